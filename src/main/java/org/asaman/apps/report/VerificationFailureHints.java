@@ -57,7 +57,8 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
             .filter(_ -> failures.stream().anyMatch(WheelsWithSameFindings::canBeAccepted)));
   }
 
-  /// Returns a command that rebuilds a wheel which failed without a build, if one would build it.
+  /// Suggests a command that rebuilds a wheel which failed the quick comparison with its sdist.
+  /// Returns no hints if a rebuild cannot help or cannot run here.
   static List<Hint> suggestRebuild(WheelsWithSameFindings group, VerificationReport report) {
     if (!rebuildMayHelp(group)) {
       return List.of();

@@ -121,7 +121,7 @@ public final class VerificationFixSuggester {
 
   private static Message describeChangedInstallation(
       WheelsWithSameFindings group, VerificationReport report) {
-    // An installer removes only the files that it knows, so any other file would stay.
+    // A reinstall removes only the files listed in `RECORD`, so the user must delete extra files.
     boolean hasExtraFiles =
         group.findings().stream()
             .anyMatch(finding -> finding.type() == FindingType.INSTALLED_STRAY);

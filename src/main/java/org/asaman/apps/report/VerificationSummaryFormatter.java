@@ -180,7 +180,7 @@ record VerificationSummaryFormatter(
     }
   }
 
-  /// Adds a line for the wheels whose build script may select other files than they have.
+  /// Reports the wheels whose file list could not be checked, because a build script decides it.
   private void addUncheckedFileSelection() {
     List<WheelVerificationResult> wheels =
         allResults()

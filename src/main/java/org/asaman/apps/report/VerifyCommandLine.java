@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
 
-/// The `asaman verify` command that gave a report, from which hints make the next one to run.
+/// The `asaman verify` command that produced a report. Hints suggest variations of this command.
 ///
 /// @param arguments the targets, and the options that choose what is checked, by their long names
 /// @param environment the virtual environment among the targets, if there is exactly one
 /// @param isSynced true if the project uses `asaman sync`
 public record VerifyCommandLine(
     List<String> arguments, Optional<Path> environment, boolean isSynced) {
-  /// Stands in where a report comes from no such command, as in `asaman serve`.
+  /// The command line for a report that does not come from `asaman verify`, as in `asaman serve`.
   public static final VerifyCommandLine PLAIN =
       new VerifyCommandLine(List.of(), Optional.empty(), false);
 
@@ -50,7 +50,8 @@ public record VerifyCommandLine(
       return Optional.of(Hint.command(text, "asaman", "sync", "--locked"));
     }
     return environment.map(directory -> {
-      // uv links installed files to its cache, so an edit may have changed the cache too.
+      // uv links installed files to its cache, so an edit may have changed the cached copy too.
+      // That is why the command has `--no-cache`.
       List<String> command =
           new ArrayList<>(
               List.of(

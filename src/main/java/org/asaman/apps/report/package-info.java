@@ -2,7 +2,8 @@
 ///
 /// Start at [VerificationReport].
 ///
-/// That class groups and counts the policy's decisions. The formats only print it, and the JSON
-/// also holds each result. The resource `rules.json` has the text of each finding type, for the
-/// reports and for `docs/rules.md`. The `.js` files in `apps/report` draw the HTML page.
+/// That class groups and counts the policy's decisions, and the formatters only print them. The
+/// JSON format also includes each wheel's result. The resource `rules.json` has the text of each
+/// finding type, for the reports and for `docs/rules.md`. The `.js` files in `apps/report` draw the
+/// HTML page.
 package org.asaman.apps.report;

@@ -13,8 +13,9 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
-/// Rejects a request that this server sent to its upstream index, and that came back to it, for
-/// example through a reverse proxy. That request would wait for the one that caused it.
+/// Rejects a request that this server sent to its upstream index and then received itself, for
+/// example through a reverse proxy. Otherwise, that request and the client's original request would
+/// wait for each other.
 final class RequestLoopGuard implements Filter {
   private static final HeaderName SERVER_ID_HEADER = HeaderNames.create("Asaman-Server-Id");
 

@@ -91,7 +91,7 @@ public record BuildVariant(
     return runnerOptions.containsKey(FRESH_PROCESSES_OPTION);
   }
 
-  /// Returns a copy that gives the source files these times, counted back from `epoch`.
+  /// Returns a copy that sets the source files' modification times, counting back from `epoch`.
   public BuildVariant withFileTimes(SourceFileTimes times, long epoch) {
     return withRunnerOption(
         "file_times", Map.of("newest", times.newestSecond(epoch), "ages", times.ages()));

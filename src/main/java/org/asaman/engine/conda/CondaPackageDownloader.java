@@ -46,7 +46,7 @@ final class CondaPackageDownloader {
   /// package, and it should be reported only once.
   private final Set<CondaPackage> reportedPackages = ConcurrentHashMap.newKeySet();
 
-  /// The packages whose files this run has written into the cache, after it checked their hashes.
+  /// The packages that this run has downloaded into the cache and verified by hash.
   private final Set<CondaPackage> freshPackages = ConcurrentHashMap.newKeySet();
 
   private record UnpackKey(CondaPackage pkg, boolean forRootfs) {}

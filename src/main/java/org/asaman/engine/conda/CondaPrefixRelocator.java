@@ -100,7 +100,7 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   /// is split.
   void relocate(String path, InputStream in, OutputStream out) throws IOException {
     Placeholder placeholder = Objects.requireNonNull(placeholders.get(path));
-    // A pattern skips ahead by the placeholder's length, where `contains` tests every byte.
+    // A regex search can skip ahead by the placeholder's length, while `contains` tests every byte.
     Pattern search = Pattern.compile(Pattern.quote(placeholder.text()));
     StringBuilder pendingText = new StringBuilder();
     byte[] buffer = new byte[1 << 16];

@@ -132,8 +132,8 @@ public enum HermeticBuildRules {
     return compareTo(FOURTH) >= 0;
   }
 
-  /// Returns true if the source files keep the order of their times in the sdist. Otherwise they
-  /// all get the same time.
+  /// Returns true if the source files keep the order of their modification times in the sdist.
+  /// Otherwise they all get the same time.
   public boolean keepsFileTimeOrder() {
     return compareTo(FOURTH) >= 0;
   }

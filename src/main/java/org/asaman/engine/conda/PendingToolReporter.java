@@ -26,7 +26,8 @@ final class PendingToolReporter {
     this.listener = listener;
   }
 
-  /// Classifies packages that are fetched together. What comes with Python counts as a part of it.
+  /// Classifies packages that are fetched together. If one of them is Python, all packages except
+  /// compilers count as part of Python.
   static Map<CondaPackage, ToolKind> classify(List<CondaPackage> packages) {
     ToolKind otherKind =
         packages.stream().anyMatch(pkg -> pkg.name().equals("python"))
@@ -48,7 +49,7 @@ final class PendingToolReporter {
     reportChange();
   }
 
-  /// Ignores a package that is not pending.
+  /// Marks the packages as fetched. Packages that are not pending are ignored.
   synchronized void finish(Collection<CondaPackage> packages) {
     packages.forEach(pendingPackages::remove);
     reportChange();

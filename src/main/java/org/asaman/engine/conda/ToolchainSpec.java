@@ -105,8 +105,8 @@ public record ToolchainSpec(
     return VERSION_PATTERN.matcher(text).matches();
   }
 
-  /// Returns the toolchain that a build record names. A malformed one counts as absent, and the
-  /// rebuild reports it as an error later.
+  /// Returns the toolchain that a build record names. Returns empty if it is malformed, because the
+  /// rebuild reports that error later.
   public static Optional<ToolchainSpec> recordedIn(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()

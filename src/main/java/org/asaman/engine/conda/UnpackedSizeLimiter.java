@@ -28,7 +28,8 @@ final class UnpackedSizeLimiter {
   /// packages together, are too large.
   long check(CondaPackage pkg, Path folder) {
     LongSummaryStatistics fileSizes = new LongSummaryStatistics();
-    // The search has already read each file's size, and ends at the first file over the limit.
+    // Add up the sizes in the filter, because `Files.find` has already read each file's attributes.
+    // The search stops as soon as there are too many files.
     try (Stream<Path> surplusFiles =
         Files.find(
             folder,

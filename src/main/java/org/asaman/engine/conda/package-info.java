@@ -7,7 +7,7 @@
 /// py-rattler resolves and unpacks the packages, and runs none of their install scripts
 /// ([RattlerCondaClient]). `CondaChannelClient` downloads them, and relays the channel's index to
 /// the solver. [CondaPackageDownloader] downloads and unpacks concurrently. Each package stays one
-/// directory in the cache, and roots link to its files ([CondaFileLocator]).
+/// directory in the cache, and root file systems link to its files ([CondaFileLocator]).
 ///
 /// A pinned toolchain is an input directory of the action, like the build environment. So sandboxes
 /// and build servers need no special support for it. For a hermetic build, [CondaRootfsAssembler]
@@ -23,6 +23,6 @@
 /// - Revision 4 adds no file here. It changes how `BuildActionFactory` calls a backend.
 ///
 /// The default settings come from the revision and never from the lock, so an edited lock cannot
-/// add a setting. A better choice of pins needs no new revision, but `CondaPinValidator` must still
-/// accept the old choice.
+/// add a setting. Changing which packages a new lock pins needs no new revision, but
+/// `CondaPinValidator` must still accept the pins of old locks.
 package org.asaman.engine.conda;

@@ -24,7 +24,7 @@ public sealed interface ProgressEvent {
   /// The whole run enters a new stage, such as `installing`.
   record Stage(String description) implements ProgressEvent {}
 
-  /// Says which tools are now being downloaded or unpacked. The set is empty once all are there.
+  /// Says which tools are now being downloaded or unpacked. The set is empty once all are ready.
   record FetchingTools(Set<ToolKind> kinds) implements ProgressEvent {}
 
   /// A status line about the whole run, which stays on the screen.

@@ -82,8 +82,8 @@ public final class AcceptedFindingsStore {
             .toList());
   }
 
-  /// Creates the policy for the updates that a sync has stopped. A sync checks too little to find
-  /// an entry obsolete, so it keeps them all.
+  /// Creates the policy for the package updates that made a sync stop. A sync checks too few wheels
+  /// to know that an accepted finding is obsolete, so this policy never drops one.
   static MultiProjectVerificationPolicy forUpdates(Path input, VerificationPolicy policy) {
     return new MultiProjectVerificationPolicy(
         policy,

@@ -36,7 +36,7 @@ public final class BuildInputOptions {
 
   final List<Path> projectDirectories = new ArrayList<>();
 
-  /// The lock or requirements file that the command uses because it got no target.
+  /// The lock or requirements file that was chosen by default, if the user named no target.
   private Optional<Path> defaultFile = Optional.empty();
 
   @Parameters(
@@ -153,7 +153,7 @@ public final class BuildInputOptions {
     return (targetCount > 1 ? settings : settings.forInput(file)).options();
   }
 
-  /// Returns a note if the command chose one of several requirements files by its name.
+  /// Returns a note that names the default input file, if the project has other candidates too.
   Optional<Message> describeDefaultFile() {
     return defaultFile.flatMap(ProjectFinder::describeChoice);
   }

@@ -84,7 +84,7 @@ public final class CacheCommand extends AbstractCliCommand {
           "clean (remove all entries) or prune (remove build environments and the directories of failed builds).")
   Optional<Action> action = Optional.empty();
 
-  /// uv takes package names here. They are parsed only to say why asaman does not.
+  /// uv accepts package names here. asaman parses them only to reject them with a helpful error.
   @Parameters(index = "1..*", paramLabel = "PACKAGE", hidden = true)
   List<String> packages = List.of();
 

@@ -44,12 +44,13 @@ record CachePurgeRunner(Console console, Path root, CachePurger.Scope scope, boo
             "the cache is still in use after " + TIMEOUT.toMinutes() + " minutes",
             Hint.of("stop the other asaman commands, or pass `--force`"));
       }
-      // The cache is closed during this random pause, so that two waiting commands get their turns.
+      // The cache is closed during this pause, so this command does not count as using it. The
+      // random length keeps two waiting commands from blocking each other again.
       Thread.sleep(ThreadLocalRandom.current().nextLong(200, 800));
     } while (!tryPurge());
   }
 
-  /// Returns false if the cache is in use.
+  /// Purges the cache and prints the result. Returns false instead if the cache is in use.
   private boolean tryPurge() throws IOException {
     try (DiskCacheStore store = DiskCacheStore.open(root)) {
       Optional<Size> removed =

@@ -271,7 +271,7 @@ public final class CommonCommandOptions {
     return createRequest(inputOptions, Path.of("wheels"), repair, servers);
   }
 
-  /// Creates a request for canonical wheels in `outputDirectory`, without their sdists.
+  /// Creates a request that writes normalized wheels, but no sdists, to `outputDirectory`.
   BuildRequest createRequest(
       BuildInputOptions inputOptions,
       Path outputDirectory,

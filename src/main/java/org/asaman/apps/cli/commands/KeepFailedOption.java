@@ -17,8 +17,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import picocli.CommandLine.Option;
 
-/// The `--keep-failed` option. Of all builds that fail in a run, it keeps the directories of those
-/// that the command reports.
+/// The `--keep-failed` option. It keeps the directory of a failed build only if the command reports
+/// that failure to the user.
 final class KeepFailedOption {
   static final String NAME = "--keep-failed";
 
@@ -35,7 +35,8 @@ final class KeepFailedOption {
         keepFailed ? FailedBuildPolicy.KEEP : FailedBuildPolicy.DELETE_WITH_HINT);
   }
 
-  /// Returns a task that runs `task`, and publishes the directories that its error names.
+  /// Wraps `task` so that, if it throws, each failed build's directory is moved to the path that
+  /// the error message names.
   <T> BuildServiceTask<T> wrap(BuildServiceTask<T> task) {
     return wrap(task, _ -> Stream.empty());
   }

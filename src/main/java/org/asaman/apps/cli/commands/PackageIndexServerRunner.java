@@ -161,7 +161,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   void serve() throws InterruptedException {
-    // This reads pip's configuration, whose errors must stop the server before it listens.
+    // This call reads pip's configuration. Do it first, so that errors stop the server early.
     String locations = lookupSession.index().describeLocations();
     try (lookupSession;
         ServeCommand.JsonLogWriter log = options.new JsonLogWriter();

@@ -8,10 +8,10 @@ import org.asaman.formats.problem.SecretRedactor;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/// Selects the arguments of `asaman verify` or `asaman evidence` that a hint repeats.
+/// Selects the arguments of `asaman verify` or `asaman evidence` to repeat in a suggested command.
 final class RepeatableVerifyArguments {
-  /// Hints leave out the options that write files or shape the output. The files of `--requirement`
-  /// are among the targets.
+  /// Hints omit the options that write files or format the output. They also omit `--requirement`,
+  /// because its files are already listed as targets.
   private static final Set<String> OMITTED_OPTIONS =
       Set.of(
           "--accept",
@@ -28,10 +28,11 @@ final class RepeatableVerifyArguments {
 
   private RepeatableVerifyArguments() {}
 
-  /// Returns the targets, followed by the options under their main names, with credentials
+  /// Returns the targets, followed by the options under their long names, with credentials
   /// redacted.
   ///
-  /// @param defaults the options that come from the settings, such as `--python=3.12`
+  /// @param defaults the options that come from the settings, such as `--python=3.12`. They are
+  ///   omitted
   static List<String> of(List<String> targets, ParseResult parsed, List<String> defaults) {
     List<String> arguments = new ArrayList<>(targets);
     for (OptionSpec option : parsed.matchedOptionsSet()) {

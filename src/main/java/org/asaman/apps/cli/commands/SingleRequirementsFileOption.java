@@ -62,7 +62,7 @@ final class SingleRequirementsFileOption {
                 Hint.of("pass the path of a file such as uv.lock or requirements.txt")));
   }
 
-  /// Returns a note if the user named no file, and `chosen` is one of several.
+  /// Returns a note that names `chosen`, if asaman picked that file from several candidates.
   Optional<Message> describeChoice(Path chosen) {
     return allFiles().stream().allMatch(Files::isDirectory) && Files.isRegularFile(chosen)
         ? ProjectFinder.describeChoice(chosen)

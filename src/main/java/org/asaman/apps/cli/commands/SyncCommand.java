@@ -188,7 +188,8 @@ public final class SyncCommand extends AbstractCliCommand {
     }
   }
 
-  /// Returns true, and says so, if a git hook sees an older lock file than the user will get back.
+  /// Prints a message and returns true if a git hook should skip the sync. During a rebase, or
+  /// while changes are stashed, the working tree may hold an outdated lock file.
   private boolean reportHiddenChanges() {
     HiddenChanges changes =
         HiddenChanges.of(projectLayout.get(), Map.copyOf(console.environment()));
@@ -208,7 +209,8 @@ public final class SyncCommand extends AbstractCliCommand {
     return lockFile.isPresent();
   }
 
-  /// Syncs. With `--accept`, it saves the user's decision on a stopped update and syncs again.
+  /// Runs the sync. If it stops at a suspicious package update and `--accept` is set, saves the
+  /// user's decision and syncs once more.
   private int syncAndReview() throws InterruptedException {
     for (boolean mayAccept = acceptOptions.enabled; ; mayAccept = false) {
       try {
@@ -289,7 +291,7 @@ public final class SyncCommand extends AbstractCliCommand {
     return ExitCode.OK;
   }
 
-  /// @param report empty if the sync has failed. It may still have written files to commit
+  /// @param report empty if the sync failed. A failed sync may still have written files to commit
   private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
     SyncChangeFormatter.formatChanges(changes, report.isPresent()).forEach(console::printWrapped);
     report.map(SyncReportFormatter::formatLines).orElse(List.of()).forEach(console::printWrapped);
@@ -340,9 +342,9 @@ public final class SyncCommand extends AbstractCliCommand {
     }
   }
 
-  /// Whether pre-commit runs `sync --locked`, in any stage. A hook before a commit still fails for
-  /// an outdated file, but not on a machine that cannot use the wheels. For the stages after a
-  /// checkout, the launcher turns every failure into a warning.
+  /// Whether the pre-commit tool is running `sync --locked`, in any hook stage. If so, a machine
+  /// that cannot use the wheels gets only a warning, but an outdated file is still an error. In the
+  /// stages after a checkout, the Python launcher turns every error into a warning.
   private boolean isPreCommitHook() {
     return locked && "1".equals(console.environment().get("PRE_COMMIT"));
   }

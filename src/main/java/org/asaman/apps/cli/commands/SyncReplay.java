@@ -17,11 +17,12 @@ import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileChangeProbe;
 
-/// The cache entry from which the launcher answers a sync that has nothing to do, without a JVM.
+/// The cached output of a sync that has nothing to do. While the inputs are unchanged, the Python
+/// launcher prints this output instead of starting a JVM.
 ///
 /// `src/python/asaman/replay.py` reads this record as JSON, so change both together.
 ///
-/// @param context the launcher's hash of what only it compares, such as the date
+/// @param context a hash of the inputs that only the launcher checks, such as the date
 /// @param variablePattern a regular expression for the names of the hashed environment variables
 /// @param changeTimes the ctime of each path, in nanoseconds
 /// @param types the result of a [FileChangeProbe.FileType] for each path
@@ -37,9 +38,9 @@ record SyncReplay(
   /// The result of a [FileChangeProbe.Listing].
   record Listing(String folder, String glob, Map<String, String> entries) {}
 
-  /// Saves the output of the next run, if the launcher has asked for that.
+  /// Caches the output that the next sync would print, if the launcher has passed a cache key.
   ///
-  /// @param printer prints that output to the console that it gets
+  /// @param printer prints that output to the given console
   static void save(
       RunInputs.Snapshot inputs, DiskCacheStore store, Console console, Consumer<Console> printer) {
     String key = System.getProperty("asaman.replay.key", "");
@@ -62,7 +63,8 @@ record SyncReplay(
         .trees()
         .forEach((root, tree) -> {
           types.put(root.toString(), tree.rootType());
-          // If two trees saw different times for a file, the file changed during this run.
+          // If a file has two ctimes, it changed during this run. Keep the older one, so that the
+          // launcher sees the change.
           tree.changeTimes().forEach((path, time) -> changeTimes.merge(path, time, Math::min));
         });
     inputs

@@ -60,7 +60,7 @@ public final class Console {
     return trackedEnvironment;
   }
 
-  /// Returns a console that writes to other streams exactly what this one would show.
+  /// Returns a console that formats its output like this one, but writes to the given streams.
   public Console redirectTo(PrintStream otherOut, PrintStream otherErr) {
     Console copy = new Console(environment, otherOut, otherErr);
     copy.isSyncedProject = isSyncedProject;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.asaman.engine.event.ProgressEvent;
 
 /// Shows progress as plain lines, for output such as CI logs. Prints a line for each finished task,
-/// and a status line every minute for each long-running task and for the tools that are missing.
+/// and a status line every minute for each long-running task and for the tools still being fetched.
 final class PlainTextProgressDisplay implements ProgressDisplay {
   private static final Duration STATUS_INTERVAL = Duration.ofMinutes(1);
 

@@ -17,7 +17,7 @@ import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationRunResult;
 
-/// Shows why a sync has stopped, and the two ways to go on.
+/// Explains why a sync stopped a package update, and how to undo or accept that update.
 ///
 /// @param input the application's lock or requirements file
 /// @param command the command line of the sync

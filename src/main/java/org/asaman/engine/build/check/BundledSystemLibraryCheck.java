@@ -38,8 +38,9 @@ public final class BundledSystemLibraryCheck implements WheelCheck<NewWheel> {
   /// The advice for one package, with the hint that shows its settings.
   record Finding(String name, SystemLibraryAdvice advice, Hint settingsHint) {}
 
-  /// Collects the wheel for [#finish]. With `system-libraries = []`, the user has already chosen to
-  /// bundle everything. A project's own wheel is for other people's systems.
+  /// Collects advice about the wheel for [#finish]. Skips a package with `system-libraries = []`,
+  /// because the user has chosen to bundle everything. Also skips the user's own project, whose
+  /// wheel must run on other people's systems.
   @Override
   public Optional<Problem> check(NewWheel newWheel) {
     BuiltWheel wheel = newWheel.built();

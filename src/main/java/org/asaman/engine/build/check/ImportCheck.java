@@ -17,8 +17,8 @@ public final class ImportCheck implements WheelCheck<NewWheel> {
     this.loadChecker = context.loadChecker();
   }
 
-  /// Only a first import shows whether the wheel needs a package that it does not declare. So this
-  /// runs the test if it can, and keeps the verdict for [#check].
+  /// Runs the import test early if possible, and saves the verdict for [#check]. Only an actual
+  /// import shows whether the wheel needs an undeclared package, which may still be building.
   @Override
   public boolean isReady(NewWheel wheel) throws InterruptedException {
     if (!needsTest(wheel)) {

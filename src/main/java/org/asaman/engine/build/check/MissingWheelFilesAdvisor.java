@@ -69,8 +69,8 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
                 BuildHints.replaceLibraries(system.userLibraries(wheel.source()), condaPackages)));
   }
 
-  /// Returns a warning if the build's log says that it went on without a program. Without a
-  /// published wheel to compare with, that is the only sign of missing files.
+  /// Returns a warning if the log says that the build continued without a missing program. If there
+  /// is no published wheel to compare with, this is the only sign that files are missing.
   Optional<Message> warnOfSkippedProgram(BuiltWheel wheel) {
     return findMissingProgram(wheel, loggedPrograms(wheel), List.of())
         .map(program ->
@@ -80,12 +80,12 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
                     "the build did not find the program " + program + ", and went on without it"));
   }
 
-  /// Returns the diagnosis if the build has looked for a program that it did not have.
+  /// Returns a diagnosis if the build probably needed a missing program to create `missingFiles`.
   ///
-  /// @param likelyPrograms the programs that usually make such files
+  /// @param likelyPrograms the programs that usually create such files, such as `msgfmt`
   private Optional<Message> diagnoseMissingProgram(
       BuiltWheel wheel, List<String> missingFiles, List<String> likelyPrograms) {
-    // Only in a hermetic build can asaman tell whether the program was there.
+    // Guess only for a hermetic build, because only there does asaman know the installed programs.
     Stream<String> guesses =
         system.bundlesLibraries()
             ? Stream.concat(

@@ -32,7 +32,7 @@ public final class NewWheel {
     return built;
   }
 
-  /// Returns what the JSON report says about the checks that have run.
+  /// Returns the results of the checks so far, for the JSON report.
   public WheelCheckResults results() {
     return results;
   }
@@ -52,7 +52,7 @@ public final class NewWheel {
   }
 
   /// Returns the Python files of a pure wheel that match neither the published wheel nor the sdist.
-  /// Nobody has run that code yet.
+  /// The build generated them, so the package's authors have not tested them.
   List<String> generatedModules() {
     return generatedModules.get();
   }

@@ -20,13 +20,13 @@ import org.asaman.formats.wheel.WheelContents;
 
 /// Runs the checks of the wheels that one run has built or downloaded.
 public final class NewWheelChecker {
-  /// Runs right after a build. A problem counts as a failure of that build.
+  /// The stage right after a build. A problem here counts as a failure of that build.
   public static final WheelCheckStage<Context, NewWheel> BUILT = new WheelCheckStage<>();
 
-  /// Runs once the dependencies of a built wheel are there, or else after the last build.
+  /// The stage once a built wheel's dependencies are available, or else after the last build.
   public static final WheelCheckStage<Context, NewWheel> INSTALLABLE = new WheelCheckStage<>();
 
-  /// Runs after the last build, for each wheel that `only-binary` takes from the index.
+  /// The stage after the last build, for each wheel that `only-binary` takes from the index.
   public static final WheelCheckStage<Context, PackageBuildOutcome.Published> DOWNLOADED =
       new WheelCheckStage<>();
 
@@ -35,7 +35,7 @@ public final class NewWheelChecker {
   private final List<WheelCheck<NewWheel>> installableChecks;
   private final List<WheelCheck<PackageBuildOutcome.Published>> downloadedChecks;
 
-  /// What the checks of new wheels may use.
+  /// The services and settings that the checks can use.
   ///
   /// @param index the index that has the sdists and the published wheels
   /// @param hasBuildLock true if a build lock pins the build dependencies
@@ -70,7 +70,7 @@ public final class NewWheelChecker {
     WheelContents _ = context.publishedWheels().list(source);
   }
 
-  /// Runs the stage [#BUILT], and throws its first problem.
+  /// Runs the checks of the [#BUILT] stage, and throws the first problem that they find.
   public NewWheel checkBuilt(BuiltWheel built) throws InterruptedException {
     NewWheel wheel = new NewWheel(built, context);
     AsamanException.throwIfAny(findProblem(builtChecks, wheel).stream().toList());
@@ -96,7 +96,7 @@ public final class NewWheelChecker {
     return findProblem(downloadedChecks, wheel);
   }
 
-  /// Prints the messages that the checks have collected about several wheels.
+  /// Prints the messages that the checks have collected. Call this after the last wheel.
   public void finish(ProgressListener listener) throws InterruptedException {
     for (WheelCheck<?> check :
         Stream.of(builtChecks, installableChecks, downloadedChecks)

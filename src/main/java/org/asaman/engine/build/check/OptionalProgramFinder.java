@@ -12,10 +12,10 @@ import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
 
-/// Finds a program that a build looks for, and does without. For example, many build scripts leave
-/// out their translations if `msgfmt` is missing.
+/// Finds optional programs, which a build skips if they are missing. For example, many build
+/// scripts leave out their translations if `msgfmt` is missing.
 ///
-/// The log and the scripts are untrusted, so only programs in asaman's own table count.
+/// The log and the scripts are untrusted, so only programs in asaman's own table are reported.
 final class OptionalProgramFinder {
   private static final int MAX_LOG_CHARS = 1 << 20;
   private static final int MAX_LINE_LENGTH = 300;
@@ -45,7 +45,8 @@ final class OptionalProgramFinder {
           .map(regex -> Pattern.compile(regex, Pattern.CASE_INSENSITIVE))
           .toList();
 
-  /// These programs add no files to a wheel, or every build of machine code has one of them.
+  /// These programs either add no files to a wheel, or are compilers. Every native build has a
+  /// compiler, even if it first looks for another one.
   private static final Set<String> IGNORED_PROGRAMS =
       Set.of(
           "git",
@@ -70,13 +71,13 @@ final class OptionalProgramFinder {
 
   private OptionalProgramFinder() {}
 
-  /// Returns false if the program is not one that makes files like these.
+  /// Returns false if `program` is a documentation tool and none of `paths` is a document.
   static boolean mayCreate(String program, List<String> paths) {
     return !DOCUMENTATION_PROGRAMS.contains(program)
         || paths.stream().anyMatch(DOCUMENTATION_PATTERN.asPredicate());
   }
 
-  /// Returns the programs that the log of a successful build calls missing.
+  /// Returns the programs that the log of a successful build reports as missing.
   static Stream<String> findInLog(String log) {
     return log.substring(0, Math.min(log.length(), MAX_LOG_CHARS))
         .lines()

@@ -10,8 +10,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 
-/// Imports the modules of an `only-binary` wheel. It only warns, because the user cannot fix
-/// someone else's wheel.
+/// Imports the modules of an `only-binary` wheel. A failure is only a warning, because the user
+/// cannot fix someone else's wheel.
 public record PublishedImportCheck(NewWheelChecker.Context context)
     implements WheelCheck<PackageBuildOutcome.Published> {
   @Override

@@ -27,7 +27,7 @@ import org.asaman.formats.wheel.WheelContents;
 /// Lists the files of the published wheel that a built wheel is compared with, usually without
 /// downloading it.
 public final class PublishedWheelLister {
-  /// A larger wheel is not downloaded just to compare the version that it reports.
+  /// The size limit for downloading a published wheel only to check the version that it reports.
   private static final long MAX_DOWNLOAD_BYTES = 50_000_000;
 
   private final BestWheelSelector wheelSelector;

@@ -26,8 +26,8 @@ import org.asaman.formats.wheel.WheelName;
 /// asks git for the version often writes a fallback such as `0.0.0` into the package.
 ///
 /// @param version the version of the release
-/// @param publishedWheel downloads the published wheel. That is needed only if one of the built
-///   wheel's changed files looks as if it stated another version
+/// @param publishedWheel downloads the published wheel. It is called only if a changed file in the
+///   built wheel seems to state a wrong version
 record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedWheel) {
   /// Only this many bytes of each file are searched.
   private static final int MAX_FILE_BYTES = 64 << 10;
@@ -42,7 +42,7 @@ record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedW
 
   /// Returns a description of the first difference, or empty if there is none.
   ///
-  /// @param changedFiles the files that differ from the published wheel, with their paths there
+  /// @param changedFiles maps each file that differs to its path in the published wheel, if any
   Optional<String> findMismatch(
       WheelName name, Path builtWheel, SortedMap<String, Optional<String>> changedFiles) {
     if (!name.version().equals(version)) {
@@ -67,7 +67,7 @@ record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedW
         .map(path -> "only the published wheel has " + version + " in " + path);
   }
 
-  /// Returns true if the text assigns the release's version, or consists of it.
+  /// Returns true if the text assigns the release's version to a variable, or is just that version.
   private boolean hasVersion(String text) {
     Matcher assignment = ASSIGNMENT_PATTERN.matcher(text);
     List<String> values =
@@ -82,7 +82,7 @@ record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedW
     return values.stream().map(Version::tryParse).anyMatch(Optional.of(version)::equals);
   }
 
-  /// Returns those of the `paths` whose text passes `filter`. An unreadable wheel has none.
+  /// Returns the `paths` whose text passes `filter`, or an empty list if the wheel is unreadable.
   private static List<String> findFiles(
       Path wheel, Set<String> paths, BiPredicate<String, String> filter) {
     List<String> matchingPaths = new ArrayList<>();

@@ -13,8 +13,9 @@ public interface WheelCheck<W> {
   /// go to the listener.
   Optional<Problem> check(W wheel) throws InterruptedException;
 
-  /// Returns false if the result may depend on a package that is still being built. Only the stage
-  /// [NewWheelChecker#INSTALLABLE] asks this, and then calls [#check] after the last build.
+  /// Returns false if the result may depend on a package that is still being built. [#check] is
+  /// then postponed until after the last build. Only the [NewWheelChecker#INSTALLABLE] stage calls
+  /// this.
   default boolean isReady(W wheel) throws InterruptedException {
     return true;
   }

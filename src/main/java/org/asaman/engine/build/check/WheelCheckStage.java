@@ -8,7 +8,7 @@ import java.util.function.Function;
 /// @param <C> the argument of the checks' constructors
 /// @param <W> the wheel that the checks get
 public final class WheelCheckStage<C, W> {
-  /// An entry in the list of all checks.
+  /// Registers a check: its stage and its constructor.
   public record Entry<C, W>(WheelCheckStage<C, W> stage, Function<C, WheelCheck<W>> constructor) {}
 
   /// Returns the entry for a check that runs at this stage.

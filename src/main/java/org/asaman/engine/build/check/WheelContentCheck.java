@@ -17,7 +17,7 @@ import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
 
 /// Compares the contents of a built wheel with the published wheel. It warns about emptied files,
-/// lost entry points, lost requirements and another version.
+/// missing entry points, missing requirements and a different version.
 public final class WheelContentCheck implements WheelCheck<NewWheel> {
   private static final int MAX_LISTED_NAMES = 8;
   private static final int MAX_NAME_LENGTH = 100;

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
-/// Things of one kind, such as files or entry points, that the published wheel has and one built
-/// wheel lacks for one reason.
+/// Items that a built wheel lacks but the published wheel has. They are all of one kind, such as
+/// files or entry points, and are missing for the same reason.
 record WheelOmission(String subject, String names, Message diagnosis) {
   /// Returns one message for each reason.
   ///

@@ -1,5 +1,5 @@
-/// Defines what a check of a wheel is, and has the checks that need no sync. `WheelChecks` in the
-/// `sync` layer lists all checks in their order.
+/// Defines the interface for wheel checks, and contains the checks that also run outside a sync.
+/// `WheelChecks` in the `sync` layer lists all checks in their order.
 ///
 /// Start at [WheelCheck]. [NewWheelChecker] runs the checks of a wheel that was just built or
 /// downloaded.
@@ -7,8 +7,8 @@
 /// [MissingWheelFilesCheck] compares a wheel's file names with those of the published wheel, which
 /// [PublishedWheelLister] reads. [WheelContentCheck] compares the entry points, the requirements
 /// and the reported version. If the wheel has generated code or machine code, [ImportCheck] imports
-/// it once its dependencies are there. If that test misses a module, it is repeated after all
-/// builds, with the wheels that have the module.
+/// it once its dependencies are available. If an import fails for lack of a module, the test is
+/// repeated after all builds, with the wheels that provide that module.
 ///
 /// Two checks tell the user what bundling libraries has changed:
 ///

@@ -182,7 +182,7 @@ public final class BuildActionFactory {
         source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
   }
 
-  /// Adds what the build rules and the patches ask of the script that calls the backend.
+  /// Adds the options for `variant.py` that the build rules and the package's patches require.
   private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
     BuildVariant newVariant = system.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
     if (source.regeneratesCythonFiles()) {

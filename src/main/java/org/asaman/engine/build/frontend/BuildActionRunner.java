@@ -113,7 +113,7 @@ public final class BuildActionRunner {
     return executeBackend(source, action, environment);
   }
 
-  /// Calls a build backend. If it fails, the result says what became of its directory.
+  /// Calls a build backend. After a failure, the result says whether the build directory was kept.
   private BuildActionResult executeBackend(
       SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
@@ -130,7 +130,7 @@ public final class BuildActionRunner {
     if (result.exitCode() == 0) {
       return result;
     }
-    // A sandbox that exceeds a limit is killed at once, and files in its memory are lost.
+    // A sandbox that exceeds a limit is killed at once, so its in-memory files cannot be kept.
     boolean canKeep =
         isLocal
             && result.exitCode() != BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 public record BuildFailureExplanation(
     List<String> lines, BuildFailureHint hint, boolean sourceIncomplete) {
 
-  /// Only the first real error and the tail of a log are scanned, so that huge build output cannot
-  /// keep the regular expressions running for hours.
+  /// Only the tail of a log and the error that stopped the build are scanned, so that huge build
+  /// output cannot keep the regular expressions running for hours.
   private static final int MAX_SCANNED_CHARS = 1 << 20;
 
   /// Searches a build log for a known error, such as a missing header. Returns a suggested fix and
@@ -58,8 +58,8 @@ public record BuildFailureExplanation(
         : fallbacks.getFirst();
   }
 
-  /// Returns the indexes of the lines to scan. They run backwards, because the last matching line
-  /// is closest to the failure.
+  /// Returns the indexes of the lines to scan, last line first, because the last match is closest
+  /// to the failure.
   private static List<Integer> selectLines(BuildLog log) {
     TreeSet<Integer> indexes = new TreeSet<>();
     log.firstError().ifPresent(indexes::add);

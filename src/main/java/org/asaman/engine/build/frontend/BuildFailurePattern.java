@@ -55,7 +55,8 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   /// first version that supports both the 2024 edition and `Cargo.lock` version 4.
   private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
-  /// Whether the pattern also matches the notices of a build that goes on, such as without git.
+  /// Whether the pattern can also match a harmless message, such as `git: not found` from a build
+  /// that continues without git.
   boolean isLoose() {
     return Set.of("tool", "command", "version", "variable").contains(kind);
   }

@@ -18,7 +18,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Suggests package settings that may fix a failed build. It holds the facts about that build, and
-/// leaves three topics to [SystemPackageAdvisor], [BuildRequirementAdvisor] and
+/// delegates some suggestions to [SystemPackageAdvisor], [BuildRequirementAdvisor] and
 /// [BuildPythonAdvisor].
 ///
 /// The build log is untrusted, so a setting that `--fix` saves never quotes the log. Suggested
@@ -28,7 +28,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// @param declaredRequirements the package's `build-system.requires`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 /// @param olderPythons the values of `build-python` that could build this package, oldest first
-/// @param installed what the build already had from conda-forge
+/// @param installed the conda-forge packages and files that the build already had
 record BuildFixAdvisor(
     Release release,
     PackageBuildConfig config,
@@ -78,8 +78,8 @@ record BuildFixAdvisor(
     return config.file().packageHint(purpose, projectName(), key, value);
   }
 
-  /// Points to the user's settings for the package. Without any, the setting is built in or only
-  /// being tried.
+  /// Returns a hint to check `settings` in the user's table for this package. If there is no such
+  /// table, the setting is built in or on trial by `--fix`, so the hint suggests other fixes.
   Hint checkSettingsHint(String settings) {
     return config.file().hasTable()
         ? Hint.of("check " + settings + " for " + projectName() + " in " + config.file().path())

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /// The lines of a failed build's log, without terminal escape sequences, and the first real error
 /// among them.
 ///
-/// Builds often test the compiler with small programs that may fail. An error is not real if it is
-/// in such a probe, or if the build went on to its next step.
+/// A real error is one that stopped the build. Errors in probes (small programs that test the
+/// compiler) do not count, nor do errors after which the build started its next step.
 ///
 /// @param firstError the index of the first real error of a compiler or another tool
 /// @param stepStart the index at which the step with that error begins; 0 without an error
@@ -25,8 +25,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
   private static final String CARGO_PROGRESS_PREFIX = "    Building [";
   private static final Pattern ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;?]*+[ -/]*+[@-~]");
 
-  /// Matches a traceback's frame in one of asaman's own scripts, which says nothing about the
-  /// cause.
+  /// Matches a traceback frame in one of asaman's own scripts. Such frames do not help to explain a
+  /// failure.
   private static final Pattern RUNNER_FRAME_PATTERN =
       Pattern.compile(
           "(?m)^  File \"\\S{1,200}pip-wheel-build/[^/\n]{1,200}/(?:runner|variant|hooks)\\.py\".*+\n(?:    .*+\n){0,2}");
@@ -58,7 +58,7 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
   private static final Pattern EXCEPTION_PATTERN =
       Pattern.compile("[\\w.]{0,100}(?:Error|Exception)(?:: |$)");
 
-  /// Python's last words if a program has failed.
+  /// Matches the final message that Python prints when a subprocess has failed.
   private static final Pattern FAILED_COMMAND_PATTERN =
       Pattern.compile(
           "CalledProcessError|CompileError|LinkError|non-zero exit|exit (?:code|status)|(?i:\\bfail(?:ed|ure))|Error \\d");
@@ -97,7 +97,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
         if (error.isPresent()) {
           return new BuildLog(lines, error, start);
         }
-        // Only extensions are built concurrently, so that another one may begin after the error.
+        // Search the previous step only if this one builds an extension. Extensions are built
+        // concurrently, so one may start after another has failed.
         if (!hasFailedCommand || !lines.get(start).startsWith("building '")) {
           break;
         }
@@ -118,8 +119,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
                     && !lines.get(i).endsWith(" git: not found"))
             .boxed()
             .toList();
-    // If the failed command names its source file, the errors in other files were survived, unless
-    // that file includes them.
+    // If the failed command names its source file, prefer errors after the log first mentions that
+    // file. Earlier errors are probably in other files, and did not stop the build.
     int fileStart =
         closingLines.stream()
             .flatMap(line -> SOURCE_FILE_PATTERN.matcher(line).results())
@@ -138,8 +139,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
     return TOOL_ERROR_PATTERN.matcher(line).lookingAt();
   }
 
-  /// Whether this line is the exception of a Python program that the build ran. One that Python
-  /// goes on to chain to another has been handled.
+  /// Whether this line ends the traceback of a Python program that the build ran. An exception does
+  /// not count if another one is chained to it, because the program caught it.
   private static boolean endsToolTraceback(List<String> lines, int index) {
     return index > 0
         && index + CLOSING_LINES < lines.size()
@@ -153,8 +154,9 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
     return firstError.isPresent() && index < stepStart;
   }
 
-  /// Whether a line is a tool's error that did not stop the build. Many builds ask git for a
-  /// version and go on without it, which is no reason for a compiler to reject their code.
+  /// Whether a line is a tool's error that did not stop the build. If the real error is a compile
+  /// error, earlier lines about git count too: many builds ask git for a version and continue
+  /// without it.
   boolean isIgnorableError(int index) {
     if (firstError.isEmpty() || index >= firstError.getAsInt()) {
       return false;
@@ -165,9 +167,10 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
   }
 
   /// Returns the lines to show to the user: the first real error with its details, and the end of
-  /// the log. Without such an error, they are the last lines, or begin at the cause.
+  /// the log. Without a real error, returns the last lines, or the lines from `cause` on if it is
+  /// earlier.
   ///
-  /// @param cause the index of the line that the diagnosis rests on
+  /// @param cause the index of the line that the diagnosis is based on
   List<String> excerpt(OptionalInt cause) {
     if (firstError.isEmpty()) {
       int start =
@@ -189,7 +192,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
         i++) {
       shown.add(i);
     }
-    // An error at the very end may only sum up what an unknown tool has printed before it.
+    // An error in the last lines may be only a summary. Also show the lines before it, where an
+    // unrecognized tool may have printed the cause.
     for (int i = error - 1;
         error >= lines.size() - CLOSING_LINES
             && i >= stepStart

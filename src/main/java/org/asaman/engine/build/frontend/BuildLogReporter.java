@@ -34,7 +34,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
 ///
-/// @param rootfs gives the root file system of a build with these pins
+/// @param rootfs returns the root file system for a package's pinned tools
 /// @param isolation false if the user passed `--no-isolation`
 /// @param applicationPackages the application's dependencies and their allowed versions. If a build
 ///   lacks one of these packages, the hint suggests those versions
@@ -82,8 +82,8 @@ public record BuildLogReporter(
                 () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs))));
   }
 
-  /// Returns the release, with the name that a project directory declares in place of the
-  /// placeholder.
+  /// Returns the package's release. For a project directory, replaces the placeholder name with the
+  /// name that the project declares.
   private Release namedRelease(SourcePackage source) {
     return source.isFolder()
         ? new Release(

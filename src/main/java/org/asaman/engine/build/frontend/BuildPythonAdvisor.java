@@ -40,7 +40,7 @@ record BuildPythonAdvisor(BuildFixAdvisor build) {
         .orElse(BuildFailureHint.UNKNOWN);
   }
 
-  /// Returns empty if no older Python can build the package.
+  /// Suggests `build-python` for `cause`. Returns empty if no older Python can build the package.
   Optional<BuildFailureHint> suggestOlderPython(String cause) {
     return preferredPython(build.olderPythons()).map(python -> suggestBuildPython(cause, python));
   }

@@ -14,7 +14,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 record BuildRequirementAdvisor(BuildFixAdvisor build) {
   /// Suggests adding an undeclared build dependency, such as numpy, to `extra-build-requires`. If
   /// the user's application also depends on it, the suggestion uses the application's version
-  /// specifier. An exact one is saved as `match-runtime`.
+  /// specifier. An exact pin such as `==2.0` is saved as `match-runtime` instead.
   ///
   /// @param name the missing module or package
   BuildFailureHint suggestBuildRequirement(String name) {
@@ -62,7 +62,8 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
                 Map.of()));
   }
 
-  /// Never copies a locked version, because that copy would go stale with the next update.
+  /// Returns the setting that adds `tool` to the build. A locked version becomes `match-runtime`,
+  /// because a copy of the version number would go stale with the next update.
   private Map<SuggestedBuildSettings.Setting, List<String>> toSetting(ProjectName tool) {
     VersionSpecifierSet versions =
         build.applicationPackages().getOrDefault(tool, VersionSpecifierSet.ANY);

@@ -11,10 +11,10 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Predicts how long a package compiles: from its last build on this machine, from
-/// `long-builds.txt`, or else from its source.
+/// Predicts how long a package takes to compile. Uses its last build on this machine, or else
+/// `long-builds.txt`, or else an estimate from its source.
 ///
-/// A prediction must only decide what is displayed and what starts first, never what is built.
+/// A prediction may affect the display and the build order, but never what is built.
 public record ExpectedBuildTime(DiskCacheStore store) {
   /// The projects that take long, some with their minutes of processor time.
   private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
@@ -35,8 +35,8 @@ public record ExpectedBuildTime(DiskCacheStore store) {
     return KNOWN_AS_LONG.containsKey(name);
   }
 
-  /// Returns the elapsed time of the last long build on this machine, or else the share of each
-  /// processor in the listed time.
+  /// Returns the duration of the package's last long build on this machine. Falls back to its CPU
+  /// time in `long-builds.txt`, divided by the number of useful processors.
   public Optional<Duration> findMeasured(ProjectName name) {
     int processors = Math.min(Runtime.getRuntime().availableProcessors(), MAX_USEFUL_PROCESSORS);
     return new BuildDurationCache(store)
@@ -47,7 +47,7 @@ public record ExpectedBuildTime(DiskCacheStore store) {
                 .map(time -> time.dividedBy(processors)));
   }
 
-  /// Returns empty if only the package's source can tell.
+  /// Predicts the time from the package's name alone. Returns empty if the source must be scanned.
   public Optional<Duration> findByName(ProjectName name) {
     Optional<Duration> listedTime = KNOWN_AS_LONG.getOrDefault(name, Optional.empty());
     return new BuildDurationCache(store)
@@ -57,8 +57,8 @@ public record ExpectedBuildTime(DiskCacheStore store) {
             Optional.of(CompileTimeEstimator.TYPICAL_LONG_BUILD).filter(_ -> isKnownAsLong(name)));
   }
 
-  /// Returns zero if the package compiles nothing, or if its source cannot be read. The build
-  /// reports such an error.
+  /// Predicts the compile time. Returns zero if the package compiles nothing, or if its source is
+  /// unreadable, which the build reports later.
   public Duration of(SourcePackage source) {
     CompileTimeEstimator estimator = new CompileTimeEstimator(source, store);
     return findByName(source.name())

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.formats.config.ConfigReader;
 
-/// What a hermetic build had from conda-forge, so that a hint does not blame what is there.
+/// The conda-forge packages and files that a hermetic build had. Hints consult this, so that they
+/// do not report an installed package as missing.
 ///
 /// @param names the packages that are pinned for this build alone
 /// @param rootfs the build's root file system
@@ -31,15 +32,16 @@ record InstalledCondaPackages(Set<String> names, Supplier<Optional<RootfsDirecto
         .reduce((_, newer) -> newer);
   }
 
-  /// Finds the one subdirectory of `/usr/include` that has a header. If several have it, the name
-  /// is too common to tell which is meant.
+  /// Finds the subdirectory of `/usr/include` that contains `header`. Returns empty if several do,
+  /// because the name is then ambiguous.
   Optional<String> findHeaderFolder(String header) {
     if (!header.matches("[\\w./+-]{1,200}") || !ConfigReader.isSafeRelativePath(header)) {
       return Optional.empty();
     }
     List<String> folders =
         list("/usr/include")
-            // The headers of Python and the C library have common names, such as `token.h`.
+            // Skip the headers of Python and the C library, which have generic names like
+            // `token.h`.
             .filter(folder ->
                 folder.matches(
                     "(?!python|(?:linux|sys|bits|asm|asm-generic|net|netinet|gnu|rpc)$)[\\w.+-]+"))

@@ -59,8 +59,8 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
               message + ", which conda-forge's " + provider + " provides",
               build.checkSettingsHint("`libraries`"));
     }
-    // Naming a package that is installed only as a dependency adds its headers and pkg-config
-    // modules.
+    // The package may be installed only as a dependency of another one. Listing it in `libraries`
+    // then adds its headers and pkg-config modules.
     return build.toHint(
         message,
         new SuggestedBuildSettings(
@@ -70,7 +70,8 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
             Map.of()));
   }
 
-  /// Suggests a program if asaman's table has it. Build logs say "not found" of many other things.
+  /// Suggests installing a program, but only if it is in asaman's table, because build logs also
+  /// report many other things as "not found".
   BuildFailureHint suggestKnownProgram(String name) {
     return DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.PROGRAM, name).isPresent()
         ? suggestSystemPackage(DistroPackageLookup.Kind.PROGRAM, name)
@@ -78,7 +79,8 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
   }
 
   /// Suggests a flag for a library or header that is installed under another name, or in a
-  /// subdirectory. The flag quotes an installed file's path, and so not the log.
+  /// subdirectory. The flag is built from an installed file's path, so the untrusted log cannot
+  /// inject text into it.
   private Optional<BuildFailureHint> suggestInstalledFile(
       DistroPackageLookup.Kind kind, String name) {
     return switch (kind) {

@@ -13,15 +13,16 @@
 /// `RemoteExecutor`. There, `runner.py` calls the backend. All scripts are in `engine/frontend`.
 ///
 /// Because `runner.py` is an input of every build, any change to it rebuilds every package. So it
-/// stays as the first build rules need it. A build gets `variant.py` only if its `BuildVariant` has
-/// options for it, such as the file times of newer rules, or imitating a release from Windows.
-/// Likewise, `hooks.py` gives each hook of the backend a fresh process, `compiler.py` imitates a
-/// publisher's compiler options, and `with_mypyc.py` compiles modules with mypyc. `run_cython.py`
-/// generates the C files again whose Cython source a patch has changed. On Windows, `windows.py`
-/// makes a backend write the bytes that it would write on Linux.
+/// stays frozen at the first revision of the build rules, and newer features have their own
+/// scripts. A build gets `variant.py` only if its `BuildVariant` has options for it, such as the
+/// file times of newer rules, or imitating a release from Windows. Likewise, `hooks.py` gives each
+/// hook of the backend a fresh process, `compiler.py` imitates a publisher's compiler options, and
+/// `with_mypyc.py` compiles modules with mypyc. `run_cython.py` regenerates a C file if a patch has
+/// changed its Cython source. On Windows, `windows.py` makes a backend write the bytes that it
+/// would write on Linux.
 ///
-/// After a failure, [BuildLog] finds the first real error, [BuildFailurePattern] recognizes a
-/// cause, and [BuildFixAdvisor] suggests settings.
+/// After a failure, [BuildLog] finds the error that stopped the build, [BuildFailurePattern]
+/// recognizes a cause, and [BuildFixAdvisor] suggests settings.
 ///
 /// [UnoptimizedBuildDetector] uses the [CompilerCommands] in a log to notice that a variable such
 /// as `CFLAGS` has turned off optimization.

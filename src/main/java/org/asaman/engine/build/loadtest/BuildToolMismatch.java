@@ -15,11 +15,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// A build tool that the application also runs with, but in another version.
+/// A package, such as numpy, that has one version in a wheel's build and another at run time.
 ///
 /// @param built the version that the wheel was built with
 /// @param locked the version that the wheel is imported with
-/// @param workingWheel a wheel of the tool that the tested wheel should fit, if one is at hand
+/// @param workingWheel a wheel of `tool` that the tested wheel is expected to work with, if any
 record BuildToolMismatch(
     ProjectName tool, Version built, Version locked, Optional<Digest> workingWheel) {
   /// Returns the error for a wheel that fails to import because of these mismatches.
@@ -56,7 +56,7 @@ record BuildToolMismatch(
             .filter(tools -> !tools.isEmpty())
             .map(tools -> suggestMatch(release.name(), tools));
     if (suggestion.isPresent()) {
-      // A sync replaces the snippet with its `--fix` command, so the detail names the setting too.
+      // A sync replaces the hint with its `--fix` command, so also name the setting in a detail.
       message =
           message
               .withDetail(

@@ -31,7 +31,7 @@ record BuildToolMismatchCheck(ImportTestRunner importTest, DependencyWheelFinder
     }
     List<String> generatedFiles = GeneratedFileFinder.find(wheel, _ -> true, importTest.store());
     if (generatedFiles.isEmpty()) {
-      // The wheel only copies the sdist, so another build would give the same one.
+      // All files are copies from the sdist, so other build tools would give the same wheel.
       return Optional.empty();
     }
     return findError(

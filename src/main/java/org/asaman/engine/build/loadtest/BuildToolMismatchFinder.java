@@ -11,31 +11,32 @@ import org.asaman.formats.requirements.ProjectName;
 /// Finds out whether an import fails because the wheel was built with another version of a locked
 /// package, such as numpy.
 ///
-/// It repeats the import with the versions of the build. If that works, they are the cause, however
-/// the error is worded. If it fails in the same way, as for a missing GPU, they are not.
+/// It repeats the import with the versions that the build used. If that import succeeds, the
+/// version mismatch is the cause, whatever the error message says. If it fails in the same way, for
+/// example for lack of a GPU, the mismatch is not the cause.
 ///
 /// @param dependencies the wheels that the failed import ran with
 record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, ImportTest test) {
-  /// How numpy, Cython and the dynamic loader say that machine code does not fit another package.
+  /// Matches the ABI mismatch errors of numpy, Cython and the dynamic loader.
   private static final Pattern ABI_ERROR_PATTERN =
       Pattern.compile(
           "(?:multiarray|umath) failed to import|_ARRAY_API|compiled (?:against|using) (?:A[BP]I|NumPy)|binary incompatibility|size changed"
               + "|does not export expected C|has wrong signature|undefined symbol");
 
-  /// If Python code from the sdist lacks a name in another package, it would lack it after any
-  /// rebuild.
+  /// Matches errors about a missing module or attribute. A rebuild cannot fix these if the failing
+  /// Python code is copied unchanged from the sdist.
   private static final Pattern MISSING_NAME_PATTERN =
       Pattern.compile(
           "No module named|cannot import name|has no attribute|does not find (?:the|its own) module");
 
   /// Imports the wheel with other dependencies, and returns the failures.
   interface ImportTest {
-    /// Returns empty if the test gave no result.
+    /// Returns empty if the test was skipped.
     Optional<List<WheelLoadFailure>> run(DependencyWheelFinder.Dependencies dependencies)
         throws InterruptedException;
   }
 
-  /// Returns the first failure that a rebuild could mend.
+  /// Returns the first failure that a rebuild could fix.
   ///
   /// @param hasGeneratedCode true if a rebuild could also change the wheel's Python code
   static Optional<WheelLoadFailure> findSuspect(
@@ -52,7 +53,7 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
         .findFirst();
   }
 
-  /// Returns those of the candidates that cause the failure, which may be none.
+  /// Returns the candidates that cause the failure, or an empty list if none does.
   List<BuildToolMismatch> findCauses(WheelLoadFailure failure, List<BuildToolMismatch> candidates)
       throws InterruptedException {
     if (candidates.isEmpty()) {
@@ -69,8 +70,8 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
         .anyMatch(other -> withoutNumbers(other).equals(withoutNumbers(failure)))) {
       return List.of();
     }
-    // The test is inconclusive. For example, another dependency may reject the older version, or
-    // the build tool may be for another processor.
+    // The retry was inconclusive, so blame the tools that the error message names. This happens if
+    // another dependency rejects the older version, or if the tool's wheel is for another CPU.
     return candidates.stream().filter(candidate -> isNamed(candidate.tool(), failure)).toList();
   }
 
@@ -95,7 +96,7 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
     return test.run(new DependencyWheelFinder.Dependencies(wheels, dependencies.missing()));
   }
 
-  /// A plug-in for another program never loads on its own, so it does not count.
+  /// Whether the import succeeded. Ignores plug-ins for other programs, which never load alone.
   private static boolean loads(List<WheelLoadFailure> failures) {
     return failures.stream()
         .allMatch(failure -> failure.kind() == WheelLoadFailure.Kind.NEEDS_HOST);

@@ -73,7 +73,7 @@ public final class DependencyWheelFinder {
     return FileDependentResultCache.put(PathCanonicalizer.of(wheel), store);
   }
 
-  /// Returns the mismatch if `dependencies` has this build tool in another version.
+  /// Returns a mismatch if `dependencies` contains a different version of the build tool `tool`.
   Optional<BuildToolMismatch> findMismatch(
       Release tool, Optional<Digest> workingWheel, Dependencies dependencies) {
     return wheels.entrySet().stream()

@@ -26,7 +26,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.JsonNode;
 
-/// Imports a wheel's modules in a sandbox, and caches the response. [WheelLoadChecker] judges it.
+/// Imports a wheel's modules in a sandbox, and caches the response. [WheelLoadChecker] decides
+/// whether a failure means that the wheel is broken.
 public record ImportTestRunner(
     DiskCacheStore store,
     TargetSystem system,

@@ -7,12 +7,12 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A wheel of an earlier sync or of another target. It was built with a package that it now has to
-/// run with in another version.
+/// A wheel reused from an earlier sync or from another target. It must now run with a different
+/// version of a package that it was built with, such as numpy.
 ///
-/// @param entry the pins that the wheel was built with
-/// @param updatedTools those of its build tools that have another version now
-/// @param workingWheels the wheels that it ran with before, where they still exist
+/// @param entry the build lock entry with the pins that the wheel was built with
+/// @param updatedTools the wheel's build tools that are now locked at a different version
+/// @param workingWheels the dependency wheels that it ran with before, if they still exist
 public record KeptWheel(
     Path file,
     LockedPackage entry,

@@ -3,9 +3,9 @@ package org.asaman.engine.build.loadtest;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The build backends and the libraries that they use themselves. Nearly every build has them, and
-/// many applications lock other versions. They put no code into a wheel that depends on their
-/// version, so that is no reason to import a pure wheel.
+/// Recognizes build backends and their own dependencies. Nearly every build uses them, and many
+/// applications lock different versions. They put no version-dependent code into a wheel, so such a
+/// mismatch does not call for an import test of a pure wheel.
 public final class PackagingTools {
   private static final Pattern NAME_PATTERN =
       Pattern.compile(

@@ -98,8 +98,8 @@ public record WheelLoadChecker(
     return evaluate(wheel, testedWheel, response, published);
   }
 
-  /// Tests a wheel of an earlier sync with the application's updated packages. Returns an error if
-  /// it no longer fits them, and warns if it fails for another reason.
+  /// Tests that a reused wheel imports with the application's updated packages. Returns an error if
+  /// an update broke the import, and warns if the import fails for another reason.
   public Optional<Problem> testKept(KeptWheel kept) throws InterruptedException {
     Release release = WheelName.of(kept.file()).release();
     Optional<List<String>> imports = importTest.configuredImports(release);

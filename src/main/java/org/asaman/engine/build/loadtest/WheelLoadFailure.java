@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 /// @param location the file or module that failed to load
 /// @param detail text for the error message, such as the name of a missing library
 record WheelLoadFailure(Kind kind, String location, String detail) {
-  /// Python's own words for a missing module, from an `import` statement or from C code. numpy's C
-  /// API replaces them with its own.
+  /// Matches Python's error for a missing module, from an `import` statement or from C code. Also
+  /// matches "numpy... failed to import", which numpy's C API raises instead.
   private static final Pattern MISSING_MODULE_PATTERN =
       Pattern.compile(
           "(?:(?:No module named|could not import module) ['\"]|(?=numpy[\\w.]{1,40} failed to import))((?<!['\"])numpy|[\\w.]+)");

@@ -30,7 +30,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelName;
 
-/// Has each built wheel checked, and writes those that pass to the output folder.
+/// Runs the checks on each built wheel, and writes the wheels that pass to the output folder.
 ///
 /// @param isAllOrNothing true if one failed package discards all wheels, as in `asaman sync`
 public record ValidatingWheelWriter(
@@ -146,7 +146,8 @@ public record ValidatingWheelWriter(
         });
   }
 
-  /// Only a sync can still discard its wheels. It checks new and kept ones in a later step.
+  /// Returns true only in a sync, which can still discard wheels after they are written. A sync
+  /// checks the patches of new and reused wheels in a later step.
   @Override
   public boolean acceptsUncheckedPatches() {
     return isAllOrNothing;

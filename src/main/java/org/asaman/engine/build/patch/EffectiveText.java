@@ -6,13 +6,14 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// Compares the parts of a file that can affect a wheel, in C, C++, Rust and project settings.
 ///
-/// Many fixes also change a comment, declare a function in a header, or set up a test. A build
-/// without such a change gives the same wheel, although nothing is missing.
+/// Many fixes also change a comment, declare a function in a header, or set up a test. Such changes
+/// do not affect the wheel, so they must not be reported as missing from it.
 final class EffectiveText {
   private static final Pattern C_FILE_PATTERN = Pattern.compile("(?i).*\\.([ch](pp|xx)?|cc|hh)");
 
-  /// Matches a string or a character as its group, or else a comment. Each alternative also matches
-  /// up to the end of the text, so that no part of it is searched twice.
+  /// Matches a comment, or captures a string or character literal as group 1 so that it can be
+  /// kept. An unclosed string or comment matches to the end of the text, which keeps the search
+  /// linear.
   private static final Pattern COMMENT_PATTERN =
       Pattern.compile(
           "(?s)(\"(?:[^\"\\\\]++|\\\\.?)*+\"?|'\\\\?.')|//[^\\n]*+|/\\*.*?(?:\\*/|\\z)");
@@ -32,7 +33,8 @@ final class EffectiveText {
 
   private EffectiveText() {}
 
-  /// Returns false for a file in any other language.
+  /// Returns true if the two texts differ only in parts that cannot affect a wheel. Always returns
+  /// false for an unsupported file type.
   static boolean isSame(String path, String before, String after) {
     if (List.of("pyproject.toml", "setup.cfg").contains(ArchiveMemberPaths.fileName(path))) {
       return withoutDevelopmentTables(before).equals(withoutDevelopmentTables(after));

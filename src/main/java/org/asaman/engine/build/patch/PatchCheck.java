@@ -16,7 +16,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
 
-/// Accounts for every file that the patches of one wheel change.
+/// Checks that every change in a package's patches has reached its wheel.
 ///
 /// @param crates the Rust crates that the build had
 public record PatchCheck(
@@ -46,8 +46,8 @@ public record PatchCheck(
 
   /// Runs the check, and caches its result.
   ///
-  /// @param comparison empty if no build may run
-  /// @return empty if only another build can tell
+  /// @param comparison runs builds without the patches; empty if building is not allowed
+  /// @return empty if the check needs such a build, but `comparison` is empty
   public Optional<PatchCheckResult> run(Optional<UnpatchedComparison> comparison)
       throws InterruptedException {
     PatchedSource patched = fetcher.readPatched(source);
@@ -64,7 +64,7 @@ public record PatchCheck(
       findings.addAll(check.findings());
     }
     PatchCheckResult result = new PatchCheckResult(findings);
-    // A later run may have a sandbox.
+    // Do not cache a check that was skipped as unsafe, because a later run may have a sandbox.
     if (findings.stream().noneMatch(finding -> finding.reason() == Reason.UNSAFE)) {
       JsonCache.put(
           fetcher.store(),

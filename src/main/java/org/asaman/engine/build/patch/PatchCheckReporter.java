@@ -25,7 +25,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlValueFormatter;
 
-/// Decides whether what a wheel lacks of its patches is an error, and says what helps.
+/// Reports the patch changes that are missing from a wheel, as errors or warnings with hints.
 ///
 /// @param config the package's settings, with its patches in the form that the build lock has
 /// @param tools the build tools of the wheel
@@ -39,16 +39,16 @@ public record PatchCheckReporter(
   private static final ProjectName CYTHON = ProjectName.of("cython");
   private static final String UNCHECKED = "cannot confirm that the wheel has its patches";
 
-  /// Why the wheel is checked.
+  /// Why the wheel is checked. This decides whether a missing change is an error or a warning.
   public enum Purpose {
-    /// A patch with `fixes` fails, unless its lock entry is older than this check. Such a lock must
-    /// keep giving its wheel.
+    /// A missing change is an error if its patch has `fixes`. Lock entries from before this check
+    /// existed are exempt, because an old lock must keep producing its wheel.
     BUILD,
-    /// Whatever other settings can mend fails too, so that `--fix` tries them.
+    /// Like [#BUILD], but also an error if a setting can fix it, so that `--fix` tries the setting.
     FIX,
-    /// Every patch with `fixes` fails.
+    /// A missing change is an error if its patch has `fixes`, even with an old lock entry.
     VERIFY,
-    /// Nothing fails.
+    /// A missing change is never an error.
     DESCRIBE
   }
 
@@ -76,7 +76,7 @@ public record PatchCheckReporter(
         };
   }
 
-  /// Says how to check the patches of a wheel that this run keeps unchecked.
+  /// Prints a note that this run did not check the wheel's patches, with commands that do.
   ///
   /// @param wheels the directory of the project's wheels
   public void noteUnchecked(Path wheels) {
@@ -112,7 +112,7 @@ public record PatchCheckReporter(
       Optional<SuggestedBuildSettings> suggestion = suggestCython(findings);
       boolean fails =
           isRequired(patch, purpose) || (purpose == Purpose.FIX && suggestion.isPresent());
-      // A failed sync ends with a command of its own.
+      // Do not suggest `asaman sync --fix` twice: a failed sync already ends with that hint.
       boolean namesCommand = isSynced && (!fails || purpose == Purpose.VERIFY);
       Message message =
           describe(patch, findings)
@@ -166,8 +166,8 @@ public record PatchCheckReporter(
         };
   }
 
-  /// A build that has Cython generates the outdated files again. The version that generated them
-  /// lets it confirm that it has the right options.
+  /// Suggests adding Cython to a build that lacks it, so that outdated C files are regenerated. It
+  /// pins the version that generated them, so the build can confirm that it uses the same options.
   private Optional<SuggestedBuildSettings> suggestCython(List<Finding> findings) {
     return outdatedFiles(findings)
         .filter(_ -> tools.stream().noneMatch(tool -> tool.name().equals(CYTHON)))

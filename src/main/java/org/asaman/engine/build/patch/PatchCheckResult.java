@@ -5,14 +5,14 @@ import java.util.Optional;
 import org.asaman.engine.source.patch.OutdatedCythonFiles;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 
-/// What a wheel lacks of its patches. Do not rename these fields or constants: they are the JSON in
-/// the cache.
+/// The patch changes that are missing from a wheel. Do not rename these fields or constants: they
+/// are stored as JSON in the cache.
 public record PatchCheckResult(List<Finding> findings) {
-  /// One thing that the wheel lacks of a patch.
+  /// One change that is missing from the wheel, or that could not be checked.
   ///
   /// @param patch the patch's path, as written in the settings
   /// @param path the file in the source; empty if the finding is about the whole patch
-  /// @param details lines that say more
+  /// @param details extra lines for the message
   /// @param outdatedFile the generated file that the build may have compiled instead of `path`
   public record Finding(
       String patch,
@@ -26,19 +26,20 @@ public record PatchCheckResult(List<Finding> findings) {
     UNUSED,
     /// A later patch has restored the file.
     REVERTED,
-    /// The change did not fit and was skipped, but the wheel installs the file.
+    /// The change did not apply and was skipped, but the wheel installs the file.
     SKIPPED,
-    /// The wheel has an extension module only without the change.
+    /// With the change, the build leaves out an extension module that it otherwise produces.
     BREAKS_EXTENSION,
-    /// The patch needs more builds to compare than asaman runs.
+    /// The change was not checked, because too many files would each need a comparison build.
     TOO_MANY,
-    /// The comparison would run an unpatched build script with a network.
+    /// The change was not checked, because an unpatched build script would have network access.
     UNSAFE,
-    /// The lock entry has the patch read leniently, which gives other files than it should.
+    /// An old lock entry selects the lenient patch parser, which applies this patch incorrectly.
     MISREAD,
-    /// The patch has `fixes`, but changes only files that the wheel owes nothing to.
+    /// The patch has `fixes`, but none of the files that it changes affects the wheel.
     NO_CODE,
-    /// Like [#NO_CODE], but `allow-unused` expects that. The wheel passes, and is not called fixed.
+    /// Like [#NO_CODE], but `allow-unused` permits it. The wheel passes, but no VEX statement
+    /// reports the advisories as fixed.
     ALLOWED_TO_BE_UNUSED
   }
 

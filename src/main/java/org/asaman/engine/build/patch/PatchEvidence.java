@@ -20,7 +20,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.python.CythonOutput;
 
-/// Says what a wheel shows about the files that one patch changes, without another build.
+/// Inspects a wheel to decide, without another build, whether one patch's changes have reached it.
 ///
 /// @param tree the source after all patches
 /// @param crates the Rust crates that the build had
@@ -37,16 +37,16 @@ record PatchEvidence(
   private static final Pattern GENERATOR_INPUT_PATTERN =
       Pattern.compile(".*\\.(y|yy|l|rl|re|inl|(c|cpp|pyx|px[di])\\.(tp|src|j2))");
 
-  /// What the wheel shows about one file.
+  /// Whether the change to one file has reached the wheel, or what a comparison build must show.
   enum Kind {
-    /// The wheel has the patched file, or the build could not avoid it.
+    /// The wheel has the patched file, or the build must have used it, as with a `Cargo.lock`.
     REACHED,
-    /// The change is to tests, documentation or text that gives no code, or it deletes a file that
-    /// the wheel lacks.
+    /// The change need not reach the wheel. It affects only tests, documentation or text such as
+    /// comments, or it deletes a file that the wheel lacks.
     NOT_NEEDED,
     /// A later patch has restored the file.
     REVERTED,
-    /// Any difference to the build without the change shows that it was used.
+    /// The wheel must differ in some way from a wheel built without the change.
     NEEDS_ANY_EFFECT,
     /// The wheel's machine code must differ from that of the build without the change.
     NEEDS_MACHINE_CODE
@@ -65,7 +65,8 @@ record PatchEvidence(
     if (hasOnlyPatchedCrates(path)) {
       return Kind.REACHED;
     }
-    // A build may have merged a deleted data file into another one, which the sdist then has too.
+    // Only deleted code can be judged by its absence from the wheel. A deleted data file may have
+    // been merged into another file, which the sdist then contains too.
     boolean isDeletedCode =
         after.isEmpty() && (AuxiliaryFiles.isPython(path) || AuxiliaryFiles.isCompiled(path));
     if ((isDeletedCode || AuxiliaryFiles.isOutsideWheels(path))
@@ -85,8 +86,8 @@ record PatchEvidence(
         : Kind.NEEDS_ANY_EFFECT;
   }
 
-  /// Whether the code that runs is not this copy, but what was made from it. Many wheels ship their
-  /// `.pyx` files beside the extension modules.
+  /// Whether the wheel's `copy` of a file is only source for the code that actually runs. For
+  /// example, many wheels ship their `.pyx` files beside the extension modules.
   private boolean isOnlySource(String path, String copy) {
     return wheel.isShadowed(copy)
         || wheel.hasOutputOfTemplate(copy)
@@ -97,15 +98,15 @@ record PatchEvidence(
     return AuxiliaryFiles.isCompiled(path) || GENERATOR_INPUT_PATTERN.matcher(path).matches();
   }
 
-  /// A wheel ships its headers so that other packages can compile against them. But a generated C
-  /// file may hold the old content of a `.pxd` file.
+  /// Whether this is a header that the wheel ships for other packages to compile against. A `.pxd`
+  /// file does not count if a generated C file may still hold its old content.
   private boolean isHeaderForOthers(String path) {
     return HEADER_PATTERN.matcher(path).matches()
         || (path.endsWith(".pxd") && source.cythonFiles().findOutputOf(path).isEmpty());
   }
 
-  /// Whether this is a `Cargo.lock` that chose the build's crates, and no crate that the patch
-  /// removes from it is among them. A build has no network, so it can use no others.
+  /// Whether `path` is a `Cargo.lock` that the build used, and the build had none of the crates
+  /// that the patch removes from it. A build has no network, so it cannot download other crates.
   private boolean hasOnlyPatchedCrates(String path) {
     if (crates.isEmpty() || !source.cargo().locks().contains(path)) {
       return false;
@@ -126,7 +127,7 @@ record PatchEvidence(
             .anyMatch(sibling -> wheel.findCopy(sibling, tree).isPresent());
   }
 
-  /// Whether a later patch has taken back every line that this one added or removed.
+  /// Whether a later patch has reverted every line that this one added or removed.
   private boolean isUndone(String path) {
     if (Objects.equals(step.after().entries().get(path), tree.entries().get(path))) {
       return false;
@@ -145,7 +146,7 @@ record PatchEvidence(
     return readText(files, path).lines().collect(Collectors.toSet());
   }
 
-  /// Returns the Cython sources of a generated file, if this patch changes both it and them.
+  /// Returns the Cython sources of a generated file that this patch changes along with that file.
   List<String> findPatchedSources(String generatedPath) {
     return OutdatedCythonFiles.describe(generatedPath, step.changedPaths(), tree, store)
         .map(OutdatedCythonFiles.Output::changedSources)
@@ -159,7 +160,8 @@ record PatchEvidence(
         OutdatedCythonFiles.describe(generatedPath, step.changedPaths(), tree, store)
             .orElseThrow()
             .source();
-    // Mere declarations are never quoted. They count if the module's own source is up to date.
+    // Cython quotes source lines in the C file, but never plain declarations. A file with only
+    // declarations therefore counts as current if the module's main source does.
     boolean isCurrent =
         matchesQuotes(generatedPath, sourcePath)
             .or(() ->

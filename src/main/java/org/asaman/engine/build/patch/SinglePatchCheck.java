@@ -18,9 +18,9 @@ import org.asaman.engine.source.fetch.PatchedSource;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.patch.PatchReport;
 
-/// Accounts for the files of one patch, and decides which builds that takes.
+/// Checks that the changes of one patch have reached the wheel, with comparison builds if needed.
 final class SinglePatchCheck {
-  /// The most files of one patch for which the package is built again.
+  /// The limit on the number of files per patch that each get a comparison build.
   static final int MAX_COMPARED_FILES = 30;
 
   private final PatchedSource patched;
@@ -40,7 +40,7 @@ final class SinglePatchCheck {
     return findings;
   }
 
-  /// Returns false if it needs a comparison, and has none.
+  /// Collects the findings. Returns false if that needs a build, but `comparison` is empty.
   boolean run(Optional<UnpatchedComparison> comparison) throws InterruptedException {
     addFindingsWithoutBuild();
     List<String> undecidedPaths = requiredPaths(Kind.NEEDS_ANY_EFFECT, Kind.NEEDS_MACHINE_CODE);
@@ -76,8 +76,9 @@ final class SinglePatchCheck {
     requiredPaths(Kind.REVERTED).forEach(path -> add(Reason.REVERTED, path, List.of()));
   }
 
-  /// Checks a fix none of whose files had to reach the wheel. It can still have an effect, for
-  /// example by deleting a file, or through a file that only some platforms compile.
+  /// Checks that a patch with `fixes` has some effect, even though none of its changes is required
+  /// in the wheel. For example, it may delete a file, or change one that only some platforms
+  /// compile.
   private boolean checkAnyEffect(Optional<UnpatchedComparison> comparison)
       throws InterruptedException {
     Set<String> codePaths =
@@ -103,8 +104,8 @@ final class SinglePatchCheck {
 
   private void compareEach(List<String> paths, UnpatchedComparison comparison)
       throws InterruptedException {
-    // A patch may change a Cython source and the C file that is generated from it. Either makes the
-    // other redundant, so they are reverted together.
+    // A patch may change both a Cython source and the C file generated from it. Reverting only one
+    // could leave the change in the wheel through the other, so revert them together.
     Set<String> remainingPaths = new TreeSet<>(paths);
     for (String path : paths) {
       List<String> sources = evidence.findPatchedSources(path);
@@ -121,7 +122,7 @@ final class SinglePatchCheck {
     }
   }
 
-  /// Returns empty if the build uses the change of `path`.
+  /// Builds without the change to `path`. Returns the problem, or empty if the change is used.
   ///
   /// @param sources the files that `path` is generated from
   private Optional<Reason> compare(
@@ -136,7 +137,8 @@ final class SinglePatchCheck {
         comparison.revert(
             patched, step, AuxiliaryFiles.isCompiled(path) ? withTestsAndDocuments(paths) : paths);
     if (effect == Effect.OTHER_FILES || effect == Effect.BUILD_FAILS) {
-      // A test or a document may have caused that. If none was reverted, this build is cached.
+      // A reverted test or document may be the cause, so retry with only `paths`. If those are the
+      // same files as before, the result comes from the cache.
       effect = comparison.revert(patched, step, paths);
     }
     return switch (effect) {
@@ -149,8 +151,9 @@ final class SinglePatchCheck {
     };
   }
 
-  /// Reverting these too turns a typical fix into the unpatched source, whose build is cached. They
-  /// do not change machine code, except that Rust often embeds the README.
+  /// Adds the patch's tests and documents to `paths`. Reverting them too usually gives the
+  /// unpatched source, whose build is cached. They do not affect machine code, except that Rust
+  /// often embeds the README.
   private Set<String> withTestsAndDocuments(Set<String> paths) {
     boolean isRust = paths.stream().anyMatch(path -> path.endsWith(".rs"));
     return Stream.concat(

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.source.fetch.PatchedSource;
 import org.asaman.engine.source.sdist.SourceTree;
 
-/// Finds out whether a build used a change, by building the package without it.
+/// Finds out whether a build used a patch's change, by building the package without that change.
 ///
 /// @param patchedWheel the wheel with all changes, before any library was bundled
 /// @param isConfined whether the builds run in a sandbox without a network
@@ -14,7 +14,7 @@ public record UnpatchedComparison(
     Builder builder, Supplier<WheelFiles> patchedWheel, boolean isConfined) {
   /// Builds the package with the tools of the patched build.
   public interface Builder {
-    /// Returns empty if these files give no valid wheel, or need other build tools.
+    /// Builds `tree`. Returns empty if it gives no valid wheel, or needs different build tools.
     Optional<WheelFiles> build(PatchedSource source, SourceTree tree) throws InterruptedException;
 
     /// Builds the patched source a second time.
@@ -26,19 +26,20 @@ public record UnpatchedComparison(
     NONE,
     OTHER_FILES,
     MACHINE_CODE,
-    /// The only binaries that differ are missing from the patched wheel.
+    /// The patched wheel lacks a binary that the unpatched wheel has. All other binaries are equal.
     LOST_MACHINE_CODE,
     BUILD_FAILS
   }
 
-  /// A patch of a build script may be there to keep that script from doing harm.
+  /// Whether it is safe to build without the change to `path`. A patch may remove harmful code from
+  /// a build script, so scripts are reverted only in a sandbox without a network.
   boolean mayRevert(String path) {
     return isConfined
         || !(path.endsWith(".py") || path.endsWith("build.rs") || path.endsWith(".sh"));
   }
 
-  /// Builds the package with `paths` as they were before a patch. The wheel's plain copies of those
-  /// files do not count.
+  /// Builds the package with `paths` as they were before the patch `step`, and compares the wheels.
+  /// Ignores the wheel's verbatim copies of those files, which always differ.
   Effect revert(PatchedSource source, PatchedSource.Step step, Set<String> paths)
       throws InterruptedException {
     Optional<WheelFiles> result = builder.build(source, source.tree().revert(paths, step.before()));
@@ -55,7 +56,7 @@ public record UnpatchedComparison(
     if (changes.stream().anyMatch(path -> unpatched.machineCode().containsKey(path))) {
       return Effect.LOST_MACHINE_CODE;
     }
-    // A file that differs in any two builds, such as one with a random number, shows nothing.
+    // Ignore files that differ even between two builds of the same source, as with random numbers.
     if (!changes.isEmpty()) {
       builder.repeat().ifPresent(repeated -> changes.removeAll(patched.changesFrom(repeated)));
     }

@@ -28,15 +28,15 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
 import org.jspecify.annotations.Nullable;
 
-/// The files of a wheel, and which files of the source they stand for.
+/// The files of a wheel, with methods that match them to files in the source.
 ///
-/// @param files the digest of each file but `RECORD`, by its path in the wheel
+/// @param files the digest of each file except `RECORD`, by its path in the wheel
 /// @param machineCode the digest of what each binary loads into memory. It leaves out debug
 ///   information, which changes whenever lines move
 public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Digest> machineCode) {
   private static final int SHF_ALLOC = 2;
 
-  /// A larger binary is compared as a whole, so that it need not fit into memory.
+  /// A larger binary is compared by its file hash, so that it need not be loaded into memory.
   private static final long MAX_PARSED_BYTES = 256 << 20;
 
   public static WheelFiles read(Path file, WheelName name) {
@@ -83,8 +83,8 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
     return machineCode.getOrDefault(path, files.get(path));
   }
 
-  /// Returns the wheel's copy of a source file. If the source has the same content twice, as with
-  /// empty files, the paths must agree too.
+  /// Returns the wheel's copy of a source file, found by content. If the file is empty, or another
+  /// source file has the same content, the paths must match too.
   Optional<String> findCopy(String path, SourceTree source) {
     Optional<Digest> content = source.findFile(path);
     List<String> copies =
@@ -120,8 +120,8 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
     return !output.equals(path) && files.containsKey(output);
   }
 
-  /// Returns the wheel's file that may come from a source file: a module of its name, which the
-  /// build may have compiled, or a copy of `content` in any directory.
+  /// Returns the wheel's file that may come from the source file `path`. That is a module with the
+  /// same name, possibly compiled, or a file in any directory with the same name and `content`.
   Optional<String> findCounterpart(String path, Digest content) {
     return findInstalled(name ->
         endsWith(withoutExtension(path), withoutExtension(installedPath(name)))
@@ -130,8 +130,8 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
                 && content.equals(files.get(name))));
   }
 
-  /// Returns the wheel's file that a skipped change is for. If the sdist lacks the file, this is
-  /// any file of the directory that it belongs in.
+  /// Returns the installed file that a skipped part of a patch would have changed. If the sdist
+  /// lacks the target file, returns any installed file in the directory where it belongs.
   public Optional<String> findSkipped(PatchReport.SkippedFile file) {
     if (file.sourceFiles().isEmpty()) {
       return findInstalled(name ->

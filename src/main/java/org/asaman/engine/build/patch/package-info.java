@@ -2,10 +2,10 @@
 ///
 /// Start at [PatchCheck].
 ///
-/// A patch that fits the source can still miss the wheel. For example, it changes a `.pyx` file,
-/// and the build compiles the C file that the sdist has beside it. So [PatchEvidence] looks for
-/// each changed file in the [WheelFiles]. If that settles nothing, [UnpatchedComparison] builds the
-/// package without the change, and compares the two wheels.
+/// A patch can apply cleanly and still have no effect on the wheel. For example, it changes a
+/// `.pyx` file, but the build compiles the C file that the sdist has beside it. So [PatchEvidence]
+/// looks for each changed file in the [WheelFiles]. If that is inconclusive, [UnpatchedComparison]
+/// builds the package without the change, and compares the two wheels.
 ///
 /// The [PatchCheckResult] lists what is missing, and is cached for the wheel. [PatchCheckReporter]
 /// turns it into warnings and errors.

@@ -174,8 +174,8 @@ public final class PackageBuildPipeline {
     listener.onEvent(new ProgressEvent.Phase(plan.sdistRequest().subject(), "lock build tools"));
     SourcePackage source = sourcePreparer.withPins(plan, unpinnedSource);
     boolean needsWork = steps.prepare(task, source);
-    // Only a few builds may run at once, so downloading during the build would keep other packages
-    // waiting. Assembling the tools needs a processor, so that is left to the build's own turn.
+    // Download the tools now, because a download during the build would block one of the few build
+    // slots. Assembling the tools is CPU-bound, so that happens in the build's slot.
     sourcePreparer.system().fetchTools(source.pins());
     listener.onEvent(new ProgressEvent.Waiting(plan.sdistRequest().subject()));
     if (needsWork) {
@@ -185,8 +185,8 @@ public final class PackageBuildPipeline {
     }
   }
 
-  /// Slow builds start first, which shortens the whole run. Among builds that compile nothing, a
-  /// large sdist and the slow setuptools backend count.
+  /// Estimates the cost of a build, because starting slow builds first shortens the whole run. A
+  /// build that compiles nothing counts as slower if its sdist is large or it uses setuptools.
   private TaskEstimate estimate(SourcePackage source) {
     boolean isSlowBackend = source.buildSystem().backend().startsWith("setuptools.");
     return new TaskEstimate(

@@ -20,9 +20,9 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 /// Runs tasks concurrently in dependency order. Among the runnable tasks, the one with the longest
 /// chain of dependents starts first, and then the slowest. Tasks are numbered from 0.
 ///
-/// The slowest build often has the most tools to download, so it is ready last. To keep it from
-/// waiting again, shorter compilations do not take the last free job. Builds that compile nothing
-/// may take it, as they soon return it.
+/// The slowest build often has the most tools to download, so it is ready last. So that it can then
+/// start at once, shorter compilations may not take the last free worker. Builds that compile
+/// nothing may take that worker, because they finish quickly.
 ///
 /// If a task throws, the whole run is aborted. If a task catches its own error, its dependents
 /// still run.
@@ -72,7 +72,7 @@ final class TaskScheduler {
     return chainLengths;
   }
 
-  /// Gives the cost of a task that is not ready yet. Until then, it may be the slowest of all.
+  /// Sets a task's cost. Until this is called, the task is assumed to be the slowest of all.
   synchronized void setEstimate(int task, TaskEstimate estimate) {
     estimates.put(task, estimate);
     notifyAll();
@@ -138,7 +138,7 @@ final class TaskScheduler {
     List<TaskEstimate> running = runningTasks.stream().map(this::estimateOf).toList();
     boolean allowsMultiCore =
         running.stream().filter(TaskEstimate::isMultiCore).count() < maxMultiCoreTasks;
-    // With a single job, the order cannot shorten the run, so waiting would only lengthen it.
+    // Never reserve the only worker: the order then saves no time, and waiting would waste some.
     boolean isLastOfSeveral = jobs > 1 && running.size() + 1 >= jobs;
     Duration minCompileTime = isLastOfSeveral ? reservedTime(running) : Duration.ZERO;
     return readyTasks.stream()
@@ -152,8 +152,9 @@ final class TaskScheduler {
                 .thenComparing(this::estimateOf, TaskEstimate.BY_COST));
   }
 
-  /// Returns the compile time of the unready task that the last job is kept for. Returns zero if a
-  /// running task is at least as slow, because then that one decides when the run ends.
+  /// Returns the compile time of the slowest unready task, for which the last worker is reserved.
+  /// Returns zero if a running task is at least as slow, because that task decides when the run
+  /// ends.
   private Duration reservedTime(List<TaskEstimate> running) {
     return unreadyTasks.stream()
         .map(task ->

@@ -3,10 +3,9 @@
 ///
 /// Start at [ParallelBuildRunner].
 ///
-/// A [PackageBuildPipeline] takes each package from its source through its pins to its build,
-/// without waiting for other packages. With `--build-deps=source`, [ParallelBuildRunner] builds the
-/// tools first, in the order of a [BuildTaskGraph]. A [BuildCompletionCallback] receives each
-/// wheel.
+/// A [PackageBuildPipeline] fetches each package's source, pins its tools and builds it, without
+/// waiting for other packages. With `--build-deps=source`, [ParallelBuildRunner] builds the tools
+/// first, in the order of a [BuildTaskGraph]. A [BuildCompletionCallback] receives each wheel.
 ///
 /// [TaskScheduler] starts the longest build first, by a [TaskEstimate] from `ExpectedBuildTime`.
 ///

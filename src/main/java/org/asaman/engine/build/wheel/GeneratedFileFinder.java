@@ -17,8 +17,8 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.wheel.WheelMember;
 import org.asaman.formats.wheel.WheelPath;
 
-/// Finds the files of a wheel that its build has made or changed, because the sdist has no file
-/// with their content.
+/// Finds the files in a wheel that its build generated or changed. A file counts as generated if
+/// the sdist has no file with the same content.
 public final class GeneratedFileFinder {
   private static final int MAX_HEADER_BYTES = 100;
 
@@ -30,7 +30,7 @@ public final class GeneratedFileFinder {
 
   private GeneratedFileFinder() {}
 
-  /// Returns the paths of such files, outside `.dist-info`.
+  /// Returns the paths of the generated files, outside `.dist-info`.
   ///
   /// @param pathFilter selects the files to examine
   public static List<String> find(

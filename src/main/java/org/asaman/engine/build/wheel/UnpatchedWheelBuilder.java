@@ -28,8 +28,8 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Builds a package without some changes of its patches, for comparison with the patched wheel.
 ///
-/// It uses the action of an ordinary build. So if the package was built before it got its patch,
-/// that result is reused.
+/// These builds have the same cache keys as ordinary builds. So if the package was built before the
+/// user added the patch, that result is reused.
 record UnpatchedWheelBuilder(WheelBuilder builder, BuiltWheel patchedWheel)
     implements UnpatchedComparison.Builder {
   private static final String PHASE = "check patches";
@@ -90,7 +90,7 @@ record UnpatchedWheelBuilder(WheelBuilder builder, BuiltWheel patchedWheel)
     if (cachedResult.isPresent()) {
       return read(source, cachedResult.get());
     }
-    // An ordinary build must not find a failure in the cache, so these have a key of their own.
+    // Cache a failed comparison under a separate key, so that ordinary builds never reuse it.
     Digest failureKey =
         Digest.ofLines(
             "failed comparison 1", action.digest().toString(), "" + runner.executesRemotely());
@@ -108,8 +108,8 @@ record UnpatchedWheelBuilder(WheelBuilder builder, BuiltWheel patchedWheel)
     return files;
   }
 
-  /// A build that was stopped, or that ran out of disk space or memory, says nothing about the
-  /// change.
+  /// Throws if the build was killed, or ran out of disk space or memory. Such a failure does not
+  /// show whether the reverted change matters.
   private void requireFinished(BuildActionResult result) {
     if (result.exitCode() == BuildActionExecutor.TIMED_OUT
         || result.exitCode() == BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED
@@ -144,7 +144,8 @@ record UnpatchedWheelBuilder(WheelBuilder builder, BuiltWheel patchedWheel)
     }
   }
 
-  /// Any other error means that the unpatched source, or its wheel, is invalid.
+  /// Rethrows a file error from the cache. Returns empty for any other error, which means that the
+  /// unpatched source or its wheel is invalid.
   private static Optional<WheelFiles> rethrowIfCacheFailed(AsamanException error) {
     if (error.problem() instanceof Problem.BadFile) {
       throw error;

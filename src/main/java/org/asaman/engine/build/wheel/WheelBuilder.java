@@ -90,7 +90,8 @@ public record WheelBuilder(
     return wheel;
   }
 
-  /// Finds what a wheel lacks of its patches. This may build the package again, without them.
+  /// Finds the patch changes that are missing from a wheel. This may run builds without the
+  /// patches.
   public PatchCheckResult checkPatches(BuiltWheel wheel) throws InterruptedException {
     return new PatchCheck(
             sourcePreparer.sourceFetcher(),
@@ -114,8 +115,8 @@ public record WheelBuilder(
     return wheel;
   }
 
-  /// Returns `wheel`, or throws if its own Python cannot install it, or if it was built with
-  /// another Python for a target that cannot use it.
+  /// Returns `wheel`. Throws if the Python that built it cannot install it, or if one of the other
+  /// Python versions that share this wheel cannot use it.
   public BuiltWheel requireFitsTargets(PackageBuildPlan plan, BuiltWheel wheel) {
     WheelTagCheck.requireSupportedTag(wheel, system.python(), logs);
     for (LockedInterpreter target : plan.wheelTargets()) {

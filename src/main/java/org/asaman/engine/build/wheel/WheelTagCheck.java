@@ -17,8 +17,8 @@ import org.asaman.formats.wheel.WheelTag;
 final class WheelTagCheck {
   private WheelTagCheck() {}
 
-  /// Throws if none of the wheel's tags fits. A user's own project may have any tag, and so may a
-  /// package whose settings name the platform.
+  /// Throws if `python` supports none of the wheel's tags. Skips the user's own project, and a
+  /// package whose settings request the wheel's platform tag.
   static void requireSupportedTag(
       BuiltWheel wheel, PythonInterpreter python, BuildLogReporter logs) {
     WheelName name = WheelName.parse(wheel.fileName());
@@ -40,8 +40,8 @@ final class WheelTagCheck {
 
   /// Returns true if one of the wheel's tags is among `supportedTags`.
   ///
-  /// @param ignoresGlibcVersion true if the wheel's binaries decide which glibc it needs. That may
-  ///   be a newer one than the build has
+  /// @param ignoresGlibcVersion true to accept any glibc version in the tag. Bundled or prebuilt
+  ///   binaries may need a newer glibc than the build has
   static boolean isSupported(
       WheelName name, Collection<WheelTag> supportedTags, boolean ignoresGlibcVersion) {
     return name.tags().stream()

@@ -120,7 +120,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     return new ExcludeNewerCutoff(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
   }
 
-  /// Returns the text that [#parse] reads as this time, which is a date if that is exact.
+  /// Formats this cutoff for [#parse]: as a date if it is midnight UTC, or else as a timestamp.
   public String toSetting() {
     return instant.toString().replace("T00:00:00Z", "");
   }

@@ -153,7 +153,8 @@ public record UvRunner(
 
   /// Returns true if uv can parse its configuration for the project that contains `file`. One
   /// invalid value makes uv ignore the whole configuration. So does an unknown key in uv 0.13.10,
-  /// while later versions only warn of it. The user's uv may be older than this one.
+  /// while later versions only warn. That warning also counts as a failure here, because the user's
+  /// uv may be older than asaman's.
   public boolean canParseProjectSettings(Path file) {
     ChildProcess process =
         new ChildProcess(

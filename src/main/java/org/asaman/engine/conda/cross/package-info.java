@@ -12,6 +12,6 @@
 /// Other code asks the strategy for requirements, a layout or a command. A `TargetSystem` has both
 /// the `python()` that the wheels are for and the `toolPython()` that builds them.
 ///
-/// Like the `HermeticBuildRules`, the classes and scripts of this package decide the bytes of
-/// wheels.
+/// Like the `HermeticBuildRules`, the classes and scripts of this package affect the bytes of the
+/// built wheels.
 package org.asaman.engine.conda.cross;
