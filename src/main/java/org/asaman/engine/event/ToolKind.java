@@ -3,12 +3,12 @@ package org.asaman.engine.event;
 import java.util.List;
 import java.util.Set;
 
-/// What a conda package is for, in the words of the progress display.
+/// The purpose of a conda package, as the progress display labels it.
 public enum ToolKind {
-  /// Python and the rest of what every build gets, such as bash.
+  /// Python and the other packages that every build gets, such as bash.
   PYTHON("Python"),
   COMPILERS("compilers"),
-  /// What only some builds need, such as libpq or CMake.
+  /// Packages that only some builds need, such as libpq or CMake.
   LIBRARIES("libraries");
 
   private final String label;

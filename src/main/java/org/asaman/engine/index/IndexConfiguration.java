@@ -89,7 +89,8 @@ public record IndexConfiguration(
         keyring);
   }
 
-  /// Returns a copy without the general indexes whose URLs match.
+  /// Returns a copy without the indexes whose URLs match `filter`. Indexes that are assigned to
+  /// specific packages are not affected.
   public IndexConfiguration withoutIndexes(Predicate<URI> filter) {
     return withRouting(
         indexes.stream().filter(index -> !filter.test(index.url())).toList(),

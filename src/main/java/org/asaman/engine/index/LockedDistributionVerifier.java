@@ -288,7 +288,7 @@ public final class LockedDistributionVerifier {
     }
   }
 
-  /// Warns of a yanked wheel in a build lock. An sdist gets its warning when it is built.
+  /// Warns if a build lock pins a yanked wheel. For a yanked sdist, the build prints the warning.
   private void warnIfYanked(Pin pin, List<DistributionFile> indexFiles) {
     if (pin.isWheel() && pin.pinFile().kind() != PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE) {
       YankedRelease.find(

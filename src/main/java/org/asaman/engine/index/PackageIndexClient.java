@@ -144,7 +144,8 @@ public final class PackageIndexClient {
   }
 
   /// Returns a client that ignores `--find-links`, and may skip all versions but those in
-  /// `releases`. It starts with the pages that this client has cached, and adds none to them.
+  /// `releases`. The new client gets its own copy of the page cache, so that its filtered pages do
+  /// not affect this client.
   public PackageIndexClient limitedTo(List<Release> releases) {
     PackageIndexClient client = new PackageIndexClient(this, new ConcurrentHashMap<>(pageCache));
     client.filterToReleases(releases);

@@ -25,11 +25,13 @@ record RemoteWheelSummarizer(DistributionFile file, Path sparseCopy, long tailBy
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
-  /// Returns the wheel's summary, or empty if the wheel is missing, corrupt or too large. It asks
-  /// for longer and longer ends of the wheel, until one has the ZIP directory and the metadata.
+  /// Returns the wheel's summary, or empty if the wheel is missing, corrupt or too large. Downloads
+  /// ever larger ranges from the end of the wheel, until a range contains the ZIP central directory
+  /// and the metadata.
   static Optional<WheelContents> fetchSummary(
       DistributionFile file, IndexHttpClient httpClient, Path sparseCopy) {
-    // The last request is worthwhile only if it gets the whole wheel.
+    // For a wheel over 256 MiB, stop after the 16 MiB request. The next request, for 256 MiB, is
+    // worth its cost only if it downloads the whole wheel.
     long maxTailBytes =
         file.size().orElse(0) <= MAX_DOWNLOAD_BYTES ? MAX_DOWNLOAD_BYTES : MAX_DOWNLOAD_BYTES / 16;
     Optional<WheelContents> summary = Optional.empty();

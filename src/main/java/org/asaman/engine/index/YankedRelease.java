@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.Release;
 
 /// A release whose file the index has yanked (PEP 592).
 ///
-/// @param reason the publisher's words, which may be empty
+/// @param reason the publisher's explanation, which may be empty
 public record YankedRelease(Release release, String reason) {
   private static final int MAX_REASON_LENGTH = 200;
 
@@ -24,13 +24,13 @@ public record YankedRelease(Release release, String reason) {
         .map(reason -> new YankedRelease(release, reason));
   }
 
-  /// Describes a release that the application's lock or requirements file names.
+  /// Returns the warning for a yanked release in the application's lock or requirements file.
   public Message asDependency() {
     return describe()
         .withHints(Hint.of("update your lock file or requirements to another version"));
   }
 
-  /// Describes a release that a build lock pins.
+  /// Returns the warning for a yanked release that a build lock pins.
   public Message asPinIn(Path lockFile) {
     return describe().at(lockFile).withHints(upgradeHint());
   }

@@ -1,3 +1,3 @@
-/// Reads and writes build locks (`file`) and offline bundles (`bundle`). `engine/pinning` creates
-/// their content.
+/// Reads and writes build locks (subpackage `file`) and offline bundles (subpackage `bundle`). The
+/// package `engine.pinning` decides what they contain.
 package org.asaman.engine.lock;

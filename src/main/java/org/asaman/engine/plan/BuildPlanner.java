@@ -444,7 +444,8 @@ public record BuildPlanner(
         Hint.of("pass a newer version, such as `--python " + python.oldestHermetic() + "`"));
   }
 
-  /// Throws what [#planLock] would throw for a hermetic request before its first download.
+  /// Validates a hermetic request early: throws the errors that [#planLock] would throw before its
+  /// first download.
   public void requireHermeticLockable(BuildRequest request, LockUpdateOptions updateOptions) {
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     BuildPlan plan = planForCondaClient(request);

@@ -19,8 +19,8 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Reads the Python version from the files that a project keeps for other tools, such as a
-/// `Dockerfile`. A file that is invalid or names no single version is skipped, as asaman does not
-/// depend on it.
+/// `Dockerfile`. These files are optional for asaman, so a file is skipped if it is invalid or
+/// names no single version.
 final class DeclaredPythonReader {
   private static final int MAX_FILE_BYTES = 256 << 10;
   private static final List<String> MISE_FILES =
@@ -40,9 +40,9 @@ final class DeclaredPythonReader {
 
   private DeclaredPythonReader() {}
 
-  /// Returns the declared versions, highest priority first. Files that only choose a Python come
-  /// before the header of a compiled requirements file. An image comes last, because a project may
-  /// have one for another purpose.
+  /// Returns the declared versions, highest priority first. Version files such as `.tool-versions`
+  /// come first, and then the header of a compiled requirements file. A `Dockerfile` comes last,
+  /// because its image may serve another purpose than running the project.
   ///
   /// @param folders the folders to search, innermost first
   static List<RequestedPythonVersion> read(Path input, List<Path> folders) {
@@ -107,7 +107,8 @@ final class DeclaredPythonReader {
         .flatMap(version -> RequestedPythonVersion.parse(file, version));
   }
 
-  /// Returns the Python of the last stage that has one, as that is nearest to the final image.
+  /// Returns the version in a `Dockerfile`'s last `FROM` line that names a Python image, because
+  /// that stage is closest to the final image.
   private static Optional<RequestedPythonVersion> readImage(Path file) {
     String text = readText(file);
     Map<String, String> arguments =

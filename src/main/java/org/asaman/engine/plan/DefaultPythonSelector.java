@@ -11,10 +11,11 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
-/// Gives a request of `asaman build`, `lock` or `bundle` the project's Python, if the user has
-/// named none. An existing build lock keeps its Python, so that its wheels keep their bytes.
+/// Selects the project's Python version for `asaman build`, `lock` or `bundle`, if the user did not
+/// specify one. An existing build lock keeps its Python, so that its wheels stay byte-identical.
 record DefaultPythonSelector(BuildPlanner planner, BuildRequest request) {
-  /// Returns the request for a build with downloaded Pythons, or with this machine's.
+  /// Returns the request with its Python selected: a downloadable one for a hermetic build, and
+  /// otherwise an installed one.
   BuildRequest select() {
     return request.settings().toolchain().hermetic() ? selectHermetic() : selectInstalled();
   }

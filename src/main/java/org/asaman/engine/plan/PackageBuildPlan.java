@@ -80,7 +80,7 @@ public record PackageBuildPlan(
         : Optional.empty();
   }
 
-  /// Whether this build serves to verify a wheel that exists already.
+  /// Returns true if the purpose of this build is to verify an existing wheel.
   public boolean isVerification() {
     return pins instanceof PinnedVersionsOrigin.Recorded
         || lockedPins().filter(lockedPins -> lockedPins.pinFile().strict()).isPresent();

@@ -175,8 +175,9 @@ public final class ParsedProjectFileCache {
         .or(() -> findStatedPython(input));
   }
 
-  /// Returns the version of `markers`, unless the file's header names the project's Python. This
-  /// run may use another only because that one is not installed.
+  /// Returns the Python version to suggest for compiling `input` again. This is the version in the
+  /// file's header if the project also requests it, and otherwise the version in `markers`. The
+  /// header wins because this run may be using a fallback for a Python that is not installed.
   private Optional<String> findPythonToResolveFor(Path input, Map<String, String> markers) {
     return new PipCompileCommand(input)
         .resolvedPython()

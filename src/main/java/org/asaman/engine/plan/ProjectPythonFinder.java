@@ -144,8 +144,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return PackageManager.UV.isProjectLock(input) ? requests.reversed() : requests;
   }
 
-  /// Returns what an input's project prefers: the first of [#readRequests], or else the first
-  /// version in a file for another tool, or else its `requires-python`. Versions that
+  /// Returns the Python that the project of `input` prefers. Tries [#readRequests] first, then the
+  /// files of other tools, such as a `Dockerfile`, and then `requires-python`. Versions that
   /// `requires-python` excludes are skipped.
   public Optional<PythonPreference> findPreference(Path input, ProgressListener listener) {
     return findPreference(input, readRequests(input, listener));
@@ -171,8 +171,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return findPreference(input, List.of());
   }
 
-  /// Like [#findDeclaredPreference], but the input's sync table overrules a file that names another
-  /// version. Otherwise a new `Dockerfile` could make markers hide a package that gets installed.
+  /// Like [#findDeclaredPreference], but if the input's `[tool.asaman.sync]` table names other
+  /// versions, the table wins. Otherwise a new `Dockerfile` could change the Python that markers
+  /// are evaluated for, and verification would skip a package that gets installed.
   static Optional<PythonPreference> findVerificationPreference(Path input) {
     return findDeclaredPreference(input)
         .map(declared ->
@@ -192,7 +193,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     });
   }
 
-  /// Whether a virtual environment is active, or an input has one of [#readRequests].
+  /// Returns true if a virtual environment is active, or [#readRequests] finds a version for any
+  /// input.
   boolean hasRequest() {
     return hasActiveVenv()
         || inputs.stream().anyMatch(input -> !readRequests(input, _ -> {}).isEmpty());

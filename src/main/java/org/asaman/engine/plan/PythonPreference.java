@@ -13,8 +13,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// The Pythons that a file of the project asks for. A command follows it where it can, and
-/// otherwise warns and goes on with another Python.
+/// The Python versions that a project file asks for. A command uses one of them if it can.
+/// Otherwise it warns and continues with another Python.
 ///
 /// @param displayName the request in messages, such as `Python 3.12` or `Python >=3.12`
 /// @param minors the acceptable minor versions, oldest first
@@ -41,7 +41,7 @@ public record PythonPreference(
             .toList());
   }
 
-  /// Returns a copy that accepts only one of its versions.
+  /// Returns a copy that accepts only the version `minor`.
   PythonPreference narrowedTo(String minor) {
     return new PythonPreference(file, displayName, implementation, List.of(minor));
   }
@@ -51,7 +51,8 @@ public record PythonPreference(
     return minors.size() == 1;
   }
 
-  /// A range accepts every implementation and build of its versions.
+  /// Returns true if `python` is acceptable. An exact version must also match the implementation
+  /// and the build variant, such as free-threaded. A range checks only the minor version.
   public boolean accepts(PythonInterpreter python) {
     return isExact()
         ? python.implementation().equals(implementation) && minors.contains(python.name().minor())
@@ -66,8 +67,8 @@ public record PythonPreference(
         .toList();
   }
 
-  /// Returns an acceptable installed Python, or else `fallback`. It says why it chose another than
-  /// `fallback`, and warns if it finds none.
+  /// Returns `fallback` if it is acceptable. Otherwise returns an acceptable installed Python, with
+  /// a note that explains the choice. If none is installed, warns and returns `fallback`.
   PythonInterpreter select(
       PythonInterpreter fallback,
       Supplier<List<PythonInterpreter>> installed,
@@ -82,7 +83,7 @@ public record PythonPreference(
     return python.orElse(fallback);
   }
 
-  /// Says where the version of this run comes from.
+  /// Returns a note that names the file that selected this run's Python version.
   public Message usedNote(String minor) {
     return Message.of(
         "using Python %s, because %s requests %s"
@@ -90,7 +91,7 @@ public record PythonPreference(
                 minor, displayPath(), displayName.equals("Python " + minor) ? "it" : displayName));
   }
 
-  /// Warns that this run uses another version. The caller adds the reason.
+  /// Returns a warning that this run does not use the requested version. The caller adds the cause.
   public Message ignoredWarning(String usedMinor) {
     return Message.of(
         "%s requests %s, but this run uses Python %s"

@@ -279,8 +279,8 @@ public final class TargetSystemFactory {
         .orElse(pythons);
   }
 
-  /// Returns the Python of `--python`, the virtual environment or `.python-version`, or else this
-  /// machine's. It ignores the files of other tools, such as a `Dockerfile`.
+  /// Returns the Python that `--python`, the virtual environment or `.python-version` selects, or
+  /// else this machine's default. Ignores the files of other tools, such as a `Dockerfile`.
   public PythonInterpreter findDefaultPython(BuildRequest request) {
     return pythonFinder(request).findTarget(listener);
   }
@@ -347,7 +347,8 @@ public final class TargetSystemFactory {
     return findInstalledPythons(List.of());
   }
 
-  /// Like [#findInstalledPythons()], but also skips the Pythons inside the projects of these files.
+  /// Like [#findInstalledPythons()], but also skips interpreters inside the projects that contain
+  /// `inputs`.
   List<PythonInterpreter> findInstalledPythons(List<Path> inputs) {
     Map<String, String> trustedEnvironment =
         new ProjectPythonFinder(inputs, resources.environment()).trustedEnvironment();

@@ -12,16 +12,17 @@
 ///    [PackageBuildPlan] for each, whose [PinnedVersionsOrigin] says where its pins come from: a
 ///    build lock, a build record, a project, or nowhere.
 ///
-/// [ProjectPythonFinder] reads which Python a project asks for, and [DeclaredPythonReader] adds the
-/// files of other tools. [DefaultPythonSelector] applies that to a request without `--python`.
+/// [ProjectPythonFinder] reads which Python a project asks for, and [DeclaredPythonReader] looks
+/// for it in the files of other tools, such as a `Dockerfile`. [DefaultPythonSelector] uses that
+/// version for a request without `--python`.
 ///
-/// One Python can build a pure wheel for another, because they share the wheel or because of the
-/// `build-python` setting. The lock of the other Python then only refers to the builder's
-/// (`BuildLock.builderOf`). [BuildLockCollector] makes these references, and
-/// `BuildPlanner.splitByPython` gives each builder its own plan.
+/// One Python can build a pure wheel for another, because both use the same wheel or because of the
+/// `build-python` setting. The other Python's lock then only refers to the lock of the building
+/// Python (`BuildLock.builderOf`). [BuildLockCollector] creates these references, and
+/// `BuildPlanner.splitByPython` gives each building Python its own plan.
 ///
-/// The build lock is untrusted, so the rule that chooses a pin must also check it. For example,
-/// `PackageManagerBuildConfig.needsSourceBuild` applies to new and to locked build tools, and
-/// [PinnedWheelValidator] repeats the choice of an `only-binary` wheel. [OutputAsInputGuard] keeps
-/// the output directory from supplying inputs.
+/// The build lock is untrusted, so each rule that chooses a new pin must also validate locked pins.
+/// For example, `PackageManagerBuildConfig.needsSourceBuild` applies to new and to locked build
+/// tools, and [PinnedWheelValidator] repeats the choice of an `only-binary` wheel.
+/// [OutputAsInputGuard] prevents files in the output directory from being used as inputs.
 package org.asaman.engine.plan;

@@ -10,8 +10,9 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Warns if `asaman lock` pins new files for the same version of a build tool. A sync notices that
-/// only by comparing the old lock with the new one, so a later sync would keep the outdated wheels.
+/// Warns if `asaman lock` pins different files for the same version of a build tool. Such a change
+/// shows only when the old lock is compared with the new one. A later `asaman sync` sees only the
+/// new lock, so it would keep the outdated wheels.
 final class ChangedToolFilesWarning {
   private static final int MAX_LISTED_PACKAGES = 20;
 

@@ -10,8 +10,8 @@ import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 
-/// Checks the patches of each built wheel, and writes no wheel. Its only outcomes are failed
-/// builds.
+/// Checks that each built wheel contains the changes of its patches, without writing the wheel. The
+/// callback returns an outcome only for a failed build.
 record PatchCheckCallback(
     WheelBuilder builder,
     BiConsumer<BuiltWheel, PatchCheckResult> results,

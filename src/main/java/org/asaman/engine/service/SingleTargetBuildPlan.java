@@ -44,7 +44,8 @@ public record SingleTargetBuildPlan(
   ///   test
   public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
 
-  /// Finds what each wheel lacks of its patches. The wheels themselves are usually cached.
+  /// Reports which changes of its patches are missing from each wheel. The wheels usually come from
+  /// the cache.
   public record ToPatchCheck(BiConsumer<BuiltWheel, PatchCheckResult> results)
       implements Destination {}
 

@@ -197,8 +197,8 @@ public final class WheelBuildService implements AutoCloseable {
     }
   }
 
-  /// The resources needed to import existing wheels. Closing the session disconnects from remote
-  /// build servers.
+  /// The resources needed to run the import test on existing wheels. Closing the session
+  /// disconnects from remote build servers.
   public record ImportSession(WheelLoadChecker loadChecker, RemoteBuildConnections connections)
       implements AutoCloseable {
     @Override
@@ -207,7 +207,8 @@ public final class WheelBuildService implements AutoCloseable {
     }
   }
 
-  /// Prepares to import wheels with the Python of `plan`, where its builds would run.
+  /// Opens a session for import tests with the Python of `plan`. The tests run where the plan's
+  /// builds would run: in a local sandbox or on a remote server.
   public ImportSession openImportSession(BuildPlan plan, BuildPlanner planner)
       throws InterruptedException {
     Optional<RemoteServerOptions.Server> server = selectServer(plan);

@@ -5,12 +5,13 @@
 ///
 /// A command calls one of these methods of [WheelBuildService]:
 ///
-/// - `run` is `asaman build`, and `lock` and `bundle` are the commands of those names.
+/// - `run`, `lock` and `bundle` implement `asaman build`, `asaman lock` and `asaman bundle`.
 /// - `build` takes the packages of one Python on one platform ([SingleTargetBuildPlan]), and
 ///   returns their pins and wheels. `asaman build`, `asaman lock`, `asaman sync` and `asaman verify
 ///   wheels` all build through it.
 /// - `rebuild` serves `asaman stress`, and `openRebuildSession` serves `asaman verify`.
-/// - `openImportSession` lets a sync import the wheels that it keeps or shares.
+/// - `openImportSession` lets `asaman sync` run the import test on the wheels that it keeps or
+///   shares.
 ///
 /// [BuildComponentFactory] constructs the objects that carry out a plan.
 package org.asaman.engine.service;

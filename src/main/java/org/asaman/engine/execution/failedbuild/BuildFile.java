@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// A file or directory that a build left behind. A method throws `IOException` only if no further
-/// file can be copied either.
+/// A file or directory that a build left behind. The methods throw `IOException` only for a failure
+/// that ends the whole copy, and not for one unreadable file.
 interface BuildFile {
   enum Kind {
     DIRECTORY,

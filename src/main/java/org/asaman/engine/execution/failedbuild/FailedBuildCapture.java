@@ -24,11 +24,11 @@ public final class FailedBuildCapture implements AutoCloseable {
   private final Set<String> inputNames;
   private final ScratchFolder folder;
 
-  /// The result so far. If it is `Kept`, its path is that of the temporary `folder`.
+  /// The result of the copy so far. A `Kept` result points to the temporary `folder`.
   private volatile FailedBuildDirectory outcome =
       new FailedBuildDirectory.Lost("the sandbox ended before its files could be copied");
 
-  /// @param label the start of the kept directory's name, such as `demo-1.0`
+  /// @param label the prefix of the copy's directory name, such as `demo-1.0`
   /// @param inputNames the names of the inputs in the working directory
   public FailedBuildCapture(DiskCacheStore store, String label, Set<String> inputNames) {
     this.store = store;
@@ -37,7 +37,8 @@ public final class FailedBuildCapture implements AutoCloseable {
     this.folder = store.createScratchFolder("failed");
   }
 
-  /// Returns the command that serves a sandbox's files to [#copyFromSandbox].
+  /// Returns the command that runs `file_server.py` in a sandbox. [#copyFromSandbox] reads the
+  /// sandbox's files through that script.
   ///
   /// @param buildCommand a command that starts Python, with a script as its last argument
   public static List<String> fileServerCommand(List<String> buildCommand) {
@@ -47,8 +48,8 @@ public final class FailedBuildCapture implements AutoCloseable {
         .toList();
   }
 
-  /// Waits for a sandbox's first output, and copies the sandbox's files if its file server has
-  /// started. Otherwise returns false, and leaves the output unread.
+  /// Waits for the first byte of a sandbox's stdout. If that byte is the file server's greeting,
+  /// copies the sandbox's files. Otherwise pushes the byte back and returns false.
   public boolean copyFromSandbox(OutputStream stdin, PushbackInputStream stdout)
       throws IOException {
     int firstByte = stdout.read();
@@ -83,7 +84,8 @@ public final class FailedBuildCapture implements AutoCloseable {
     }
   }
 
-  /// Hands the copy to the cache, under a name that is specific to this failure.
+  /// Moves the copy to the cache's staging area, from where it can be published. Its name ends with
+  /// a hash of the action and the log, so that different failures get different directories.
   public FailedBuildDirectory stage(Digest action, Digest log) {
     FailedBuildDirectory directory = outcome;
     if (!(directory instanceof FailedBuildDirectory.Kept copy)) {

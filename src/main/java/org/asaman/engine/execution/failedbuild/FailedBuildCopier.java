@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies a build's untrusted files into an empty directory, within fixed limits.
 ///
-/// The copy has only directories and regular files, with plain permissions and printable names. If
-/// not all files fit, those that are most likely to explain the failure are copied first.
+/// The copy has only directories and regular files, with owner-only permissions and printable
+/// names. If not all files fit, those that are most likely to explain the failure are copied first.
 final class FailedBuildCopier {
   /// @param maxEntries the maximum number of files and directories together
   record Limits(long maxBytes, int maxEntries, int maxDepth) {
     static final Limits DEFAULT = new Limits(500_000_000, 50_000, 50);
   }
 
-  /// The copier chooses among this many times more entries than it may keep.
+  /// The copier lists up to this many times `maxEntries` entries, and then chooses which to copy.
   private static final int LISTED_PER_KEPT_ENTRY = 6;
 
   /// Matches logs and headers, such as `config.log`, `meson-log.txt` and `CMakeConfigureLog.yaml`.
@@ -61,7 +61,7 @@ final class FailedBuildCopier {
     /// Entries with a low cost are copied first.
     final long cost;
 
-    /// Where this directory's copy is, or null if it has none yet.
+    /// The path of this directory's copy, or null if the copy has not been created yet.
     @Nullable Path copy;
 
     Entry(@Nullable Entry parent, BuildFile file, long cost) {
@@ -86,8 +86,8 @@ final class FailedBuildCopier {
     this.limits = limits;
   }
 
-  /// Copies the contents of `directory` into `target`. Returns a line for each kind of file that it
-  /// left out.
+  /// Copies the contents of `directory` into `target`. Returns one message for each reason why
+  /// files were left out.
   ///
   /// @param inputNames the top-level entries to skip
   /// @throws IOException if nothing could be copied
@@ -119,7 +119,8 @@ final class FailedBuildCopier {
     int remainingEntries = limits.maxEntries() * LISTED_PER_KEPT_ENTRY;
     while (!directories.isEmpty()) {
       Entry directory = directories.remove();
-      // One huge directory may use only half of what is left, so that it hides no other.
+      // List at most half of the remaining limit, so that one huge directory cannot crowd out the
+      // others.
       int maxEntries = remainingEntries / 2;
       Optional<List<BuildFile>> listing = directory.file.list(maxEntries);
       if (listing.isEmpty()) {
@@ -149,8 +150,9 @@ final class FailedBuildCopier {
     return entries;
   }
 
-  /// Favours small files, logs and headers. A file in a crowded directory costs more, so that a
-  /// flood of empty files cannot use up the limit on the number of files.
+  /// Returns a low cost for small files, logs and headers, so that they are copied first. A file in
+  /// a crowded directory costs more, so that a flood of empty files cannot use up the limit on the
+  /// number of files.
   private long cost(BuildFile file, int siblingCount) {
     long cost = Math.min(file.size(), limits.maxBytes()) + siblingCount * COST_PER_SIBLING;
     return LOG_OR_HEADER.matcher(file.name()).find() ? cost / LOG_OR_HEADER_DISCOUNT : cost;
@@ -206,8 +208,8 @@ final class FailedBuildCopier {
     return path;
   }
 
-  /// Returns a name that is printable and cannot lead out of its directory. It is never `.git`,
-  /// because shell prompts and editors run git, which runs the programs that `.git/config` names.
+  /// Returns a printable name that cannot escape its directory. The name is never `.git`: shell
+  /// prompts and editors run git automatically, and git runs programs named in `.git/config`.
   private static String safeName(String name) {
     String printableName = DisplayTextSanitizer.escape(name).replace('\\', '%').replace('/', '%');
     return Set.of(".", "..", ".git").contains(printableName.toLowerCase(Locale.ROOT))

@@ -20,8 +20,8 @@ import org.asaman.engine.host.files.FilePermissions;
 record HostBuildFile(Path path, Kind kind, long size) implements BuildFile {
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// Returns the directory `path` below `root`. Throws if the build has deleted one of the
-  /// directories from `root` down, or has replaced it with a symlink.
+  /// Opens the directory `path`, which is inside `root`. Throws if the build has deleted any
+  /// directory from `root` down to `path`, or has replaced one with a symlink.
   static HostBuildFile openDirectory(Path root, Path path) throws IOException {
     for (Path parent = path;
         parent != null && parent.startsWith(root);

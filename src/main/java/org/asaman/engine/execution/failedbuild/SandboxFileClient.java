@@ -17,10 +17,11 @@ import java.util.Optional;
 import org.apache.commons.io.function.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files in a running sandbox, by sending requests to `file_server.py`. A build can
-/// answer in that script's place, so every answer is checked.
+/// Reads the files in a running sandbox, by sending requests to `file_server.py`. A malicious build
+/// can impersonate that script, so every response is validated.
 final class SandboxFileClient {
-  /// The first byte that the script sends. No tar archive of a build's outputs starts with it.
+  /// The first byte that `file_server.py` sends. A successful build sends a tar archive on the same
+  /// stream, but that archive never starts with this byte.
   static final int GREETING = 1;
 
   private static final int END_OF_ANSWER = 0;
@@ -28,7 +29,7 @@ final class SandboxFileClient {
   private static final int MAX_CHUNK_BYTES = 1 << 16;
   private static final int MAX_NAME_BYTES = 255;
 
-  /// A directory entry starts with its mode and size, which its name follows.
+  /// A directory entry consists of the file's mode, size and name, in that order.
   private static final int NAME_OFFSET = Integer.BYTES + Long.BYTES;
 
   // These are the bits of `st_mode` in stat(2).
@@ -49,7 +50,8 @@ final class SandboxFileClient {
     return new SandboxFile(null, ".".getBytes(US_ASCII), BuildFile.Kind.DIRECTORY, 0);
   }
 
-  /// Sends a request, and passes on the answer. Returns false if the file is unreadable.
+  /// Sends a request, and passes each chunk of the response to `consumer`. Returns false if the
+  /// file is unreadable.
   private boolean request(String operation, String hexPath, long limit, IOConsumer<byte[]> consumer)
       throws IOException {
     requests.write((operation + " " + hexPath + " " + limit + "\n").getBytes(US_ASCII));

@@ -4,7 +4,7 @@
 /// names, sizes and contents as untrusted. It sees them as [BuildFile] objects of two kinds:
 ///
 /// - With Landlock or without a sandbox, they are on the host's disk ([HostBuildFile]).
-/// - With bubblewrap or `unshare`, they exist only while the sandbox runs. [SandboxFileClient] asks
-///   `file_server.py` for them, a script in the resource directory `engine/exec` that runs in the
-///   sandbox. That script is no input of an action.
+/// - With bubblewrap or `unshare`, they exist only while the sandbox runs. [SandboxFileClient]
+///   requests them from `engine/exec/file_server.py`, a resource that runs in the sandbox. That
+///   script is not an input of the build action, so it does not affect the cache key.
 package org.asaman.engine.execution.failedbuild;

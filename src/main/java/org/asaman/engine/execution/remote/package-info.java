@@ -4,6 +4,7 @@
 ///
 /// Start at [RemoteBuildClient]. [ActionResultCache] combines the local and remote caches.
 ///
-/// [RemoteWorkerProbe] runs `engine/remote/look.py`, which hashes a sample of a worker's files, to
-/// check what the workers really have. A server's results are cached separately from local ones.
+/// [RemoteWorkerProbe] checks which files the workers really have: it runs the resource
+/// `engine/remote/look.py`, which hashes a sample of a worker's files. A server's results are
+/// cached separately from local ones.
 package org.asaman.engine.execution.remote;

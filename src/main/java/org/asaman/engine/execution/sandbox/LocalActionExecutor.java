@@ -145,7 +145,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   /// Like [#execute(BuildAction, Observer)], but copies the working directory of a step that fails.
   /// The step's command must start Python, with a script as its last argument.
   ///
-  /// @param label the start of the copy's name, such as `demo-1.0`
+  /// @param label the prefix of the copy's directory name, such as `demo-1.0`
   public BuildActionResult executeKeepingFailed(BuildAction action, Observer observer, String label)
       throws InterruptedException {
     try (FailedBuildCapture capture =
@@ -215,7 +215,8 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           new SandboxInputMounts(
               store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
       inputs.add(inputDirectory, workingDirectory);
-      // Only a sandbox with real mounts keeps its files in memory, where asaman cannot read them.
+      // A sandbox with real mounts keeps its files in memory, so asaman needs a file server to copy
+      // them. With emulated mounts, the files are on the host's disk.
       Optional<Path> emulatedRoot = launcher.orElseThrow().emulatedRoot(scratch);
       Optional<FailedBuildCapture> sandboxCapture = capture.filter(_ -> emulatedRoot.isEmpty());
       SandboxSpec spec =

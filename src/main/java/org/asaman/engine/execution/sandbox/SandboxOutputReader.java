@@ -45,7 +45,8 @@ final class SandboxOutputReader {
   private volatile long lastOutputNanos = System.nanoTime();
   private volatile boolean isCopyFinished;
 
-  /// The sandbox's stdin, if it stays open for requests to a file server.
+  /// The sandbox's stdin, for requests to the script that serves a failed build's files. It is
+  /// empty if the sandbox has no such file server.
   private final Optional<OutputStream> sandboxInput;
 
   private final FutureTask<Long> logTask;
@@ -108,7 +109,7 @@ final class SandboxOutputReader {
     return sandboxInput.isPresent();
   }
 
-  /// Returns true if the sandbox's file server has sent all that asaman asked for.
+  /// Returns true once asaman has finished reading files from the sandbox.
   boolean isCopyFinished() {
     return isCopyFinished;
   }
@@ -122,12 +123,12 @@ final class SandboxOutputReader {
         }));
   }
 
-  /// Waits until the files that an ended sandbox has sent are written.
+  /// After the sandbox has exited, waits until the files that it sent are written to disk.
   void awaitCopy() throws InterruptedException {
     try {
       var _ = outputsTask.get(1, TimeUnit.MINUTES);
     } catch (TimeoutException | ExecutionException _) {
-      // The build's failure is reported in any case, and says if no copy was made.
+      // The build's failure is still reported, and that report says if the copy is missing.
     }
   }
 

@@ -36,8 +36,9 @@ public final class SandboxPreflightCheck {
                     environment)
                 .selectSandbox(kind);
       } catch (AsamanException e) {
-        // This check tries Landlock in /tmp, which a hermetic build does not use. Each build
-        // selects its sandbox again, so one that needs /tmp still gets the error.
+        // This check tries Landlock in /tmp, but a hermetic build does not use /tmp. So ignore the
+        // error if /tmp is unusable. Each build selects its sandbox again, so a build that needs
+        // /tmp still gets the error.
         if (forRootfs
             || OperatingSystem.current() != OperatingSystem.LINUX
             || HostBuildDirectory.isAvailable()) {

@@ -15,13 +15,15 @@
 /// [LandlockSandbox] and `--sandbox none` have no mounts. There, a build runs in a
 /// [HostBuildDirectory] with copies of its inputs.
 ///
-/// Landlock's supervisor is written in Python, because it must fork, and must outlive a killed
-/// asaman to end the build. Its scripts are in the resource directory `engine/exec`:
+/// Landlock's supervisor is written in Python, because it must fork. It must also keep running if
+/// asaman is killed, so that it can stop the build. Its scripts are in the resource directory
+/// `engine/exec`:
 ///
 /// - `confine.py` starts the build, and `kernel.py` wraps the system calls.
 /// - `restrictions.py` and `supervisor.py` protect the machine.
 /// - `view.py` hides the paths that the other sandboxes do not mount.
-/// - After a kill, `keeper.py` ends the build's processes, and `leftovers.py` removes its files.
+/// - If asaman is killed, `keeper.py` ends the build's processes, and `leftovers.py` removes its
+///   files.
 /// - `emulated_root.py` traces a hermetic build and rewrites its paths ([LandlockRootfsSandbox]).
 /// - In the build's Python, `stand_ins.py` emulates `/etc/passwd` and `/dev/shm`, and `listings.py`
 ///   lists directories in a fixed order.

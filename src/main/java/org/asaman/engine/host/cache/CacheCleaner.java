@@ -282,7 +282,7 @@ public final class CacheCleaner {
     return listEntries("cas").stream().map(CacheEntry::path).toList();
   }
 
-  /// Measures the copies of the wheels that syncs have deleted or replaced.
+  /// Returns the number and size of the backups of wheels that `asaman sync` deleted or replaced.
   public Size measureBackups() throws IOException {
     return totalSize(listEntries(DiskCacheStore.BACKUP_FOLDER));
   }

@@ -13,16 +13,17 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 import org.asaman.formats.project.DirectoryLister;
 
-/// Removes whole kinds of entries, for `asaman cache clean` and `asaman cache prune`.
+/// Removes cache entries by category, for `asaman cache clean` and `asaman cache prune`.
 ///
-/// It removes only what asaman can download or build again. So it keeps the copies of deleted
-/// wheels, the size limit, and every file at the top of the cache that asaman did not create.
+/// It removes only what asaman can download or build again. So it keeps the backups of deleted
+/// wheels, the size limit setting, and every top-level file that asaman did not create.
 public final class CachePurger {
   /// Which entries to remove.
   public enum Scope {
     /// Build environments, root file systems and the directories of failed builds.
     ENVIRONMENTS,
-    /// Also downloads, repositories and logs, which leaves the results of builds and checks.
+    /// Everything in `ENVIRONMENTS`, plus downloads, git repositories and logs. The results of
+    /// builds and checks are kept.
     ALL_BUT_RESULTS,
     ALL
   }
@@ -43,13 +44,13 @@ public final class CachePurger {
     return purge(scope, /* force= */ false);
   }
 
-  /// Removes the entries even if other runs are using them, which may then fail.
+  /// Removes the entries even if other runs are using them. Those runs may then fail.
   public Size purgeByForce(Scope scope) throws IOException {
     return purge(scope, /* force= */ true).orElseThrow();
   }
 
-  /// Moves the entries away under the cache's lock, which a starting run waits for. So that run
-  /// never sees an entry that is half deleted.
+  /// Moves the entries to a trash folder while holding the cache's lock, and deletes them there. A
+  /// new run waits for that lock, so it never sees a half-deleted entry.
   private Optional<Size> purge(Scope scope, boolean force) throws IOException {
     List<Path> downloads = scope == Scope.ALL_BUT_RESULTS ? listDownloads() : List.of();
     Path trash = tempDirectory.createFolder("removed");
@@ -83,7 +84,8 @@ public final class CachePurger {
     return entries;
   }
 
-  /// Every download is indexed by its SHA-256, while a built wheel is found through its action.
+  /// Lists the downloaded blobs. Every download is in the SHA-256 index, while a built wheel is
+  /// found through its cached build action.
   private List<Path> listDownloads() throws IOException {
     return store.cleaner().listBlobs().stream()
         .filter(blob -> store.findBySha256(String.valueOf(blob.getFileName())).isPresent())

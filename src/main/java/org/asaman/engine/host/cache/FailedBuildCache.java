@@ -10,15 +10,16 @@ import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 
 /// The directories that `--keep-failed` keeps, in the cache's `failed` folder.
 ///
-/// A run does not report every failed build, because a retry may follow. So each directory is first
-/// staged among the run's temporary files, and is deleted with them unless it is published.
+/// A run does not report every failed build, because a retry may follow. So [#stage] first moves
+/// each directory to the run's temporary files. It is deleted with those files, unless [#publish]
+/// moves it to `failed`.
 public final class FailedBuildCache {
   static final String FOLDER = "failed";
 
   private final Path folder;
   private final PerRunTempDirectory tempDirectory;
 
-  /// Maps the path at which a directory would be published to its temporary path.
+  /// Maps each staged directory's final path to its current, temporary path.
   private final Map<Path, Path> stagedPaths = new HashMap<>();
 
   FailedBuildCache(Path cacheRoot, PerRunTempDirectory tempDirectory) {
@@ -26,7 +27,7 @@ public final class FailedBuildCache {
     this.tempDirectory = tempDirectory;
   }
 
-  /// Takes over a temporary directory, and returns the path that it will have after [#publish].
+  /// Moves `directory` to the run's temporary files, and returns its final path after [#publish].
   public synchronized Path stage(Path directory, String name) throws IOException {
     Path target = folder.resolve(name);
     Path stagedPath = tempDirectory.newFilePath();
@@ -38,8 +39,8 @@ public final class FailedBuildCache {
     return target;
   }
 
-  /// Moves a staged directory to `target`, where it replaces that of an earlier run. Does nothing
-  /// if the directory is already published.
+  /// Moves a staged directory to `target`, replacing any directory that an earlier run left there.
+  /// Does nothing if the directory is already published.
   public synchronized void publish(Path target) throws IOException {
     Path stagedPath = stagedPaths.remove(target);
     if (stagedPath == null) {

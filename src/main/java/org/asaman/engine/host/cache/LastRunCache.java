@@ -131,7 +131,7 @@ public final class LastRunCache implements ProgressListener {
                 environment.digest(entry.variablePattern())));
   }
 
-  /// Caches the command's result for the next run, unless [RunInputs#snapshot] forbids that.
+  /// Caches the command's result for the next run, unless [RunInputs#snapshot] returns empty.
   public void save(String result) {
     inputs
         .snapshot()

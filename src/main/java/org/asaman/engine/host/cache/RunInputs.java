@@ -15,8 +15,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.FileChangeProbe;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
-/// Collects the files, directory listings and environment variables that a command depends on. Its
-/// result stays valid while they are unchanged.
+/// Collects the files, directory listings and environment variables that a command depends on. The
+/// command's cached result stays valid while they are unchanged.
 public final class RunInputs {
   private final Path cacheRoot;
   private final TrackedEnvironmentVariables environment;
@@ -28,7 +28,7 @@ public final class RunInputs {
   /// The state of a command's inputs.
   ///
   /// @param variablePattern a regular expression for the names of the environment variables
-  /// @param variableDigest a hash of those variables. Their values may be secret
+  /// @param variableDigest a hash of those variables, stored because their values may be secret
   public record Snapshot(
       Map<Path, TreeSnapshot> trees,
       Map<FileChangeProbe, SortedMap<Path, String>> probes,
@@ -51,8 +51,9 @@ public final class RunInputs {
     trees.put(path.toAbsolutePath().normalize(), TreeSnapshot.take(path));
   }
 
-  /// Like [#recordWrite] for a folder that was checked after its last snapshot. Marks the run
-  /// uncacheable if a file has changed since then, because the check may have missed that.
+  /// Like [#recordWrite], for a folder whose contents the command has checked, such as a virtual
+  /// environment. Marks the run uncacheable if a file has changed since the folder's last snapshot,
+  /// because the check may have missed that change.
   ///
   /// @param ownFile a file that asaman itself may have written since the snapshot
   public void recordChecked(Path folder, Path ownFile) {
@@ -68,7 +69,8 @@ public final class RunInputs {
     }
   }
 
-  /// Makes the result valid only while a file does not exist, even if this run has seen the file.
+  /// Makes the cached result valid only while `file` is missing, even if it existed earlier in this
+  /// run. If the file still exists, the result is not cached.
   public void requireMissing(Path file) {
     trees.put(
         file.toAbsolutePath().normalize(),
@@ -104,13 +106,14 @@ public final class RunInputs {
     variablePattern = environment.accessedNamesPattern();
   }
 
-  /// Records that the result depends on something else too, such as a network failure.
+  /// Prevents caching, for a result that depends on something untracked, such as a network failure.
   public void markUncacheable() {
     uncacheable = true;
   }
 
-  /// Returns empty if the result must not be reused: the run was marked uncacheable, a file changed
-  /// during the run, or its timestamps are too imprecise to reveal a later edit.
+  /// Returns the state of the inputs, or empty if the result must not be reused: the run was marked
+  /// uncacheable, a file changed during the run, or a file's timestamps are too imprecise to reveal
+  /// a later edit.
   public Optional<Snapshot> snapshot() {
     if (uncacheable || trees.containsValue(Optional.<TreeSnapshot>empty())) {
       return Optional.empty();

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.snapshot.FileChangeProbe;
 
-/// The state of a file, or of a folder with everything in it. Two snapshots show a change without
-/// reading any content.
+/// The state of a file, or of a folder with everything in it. Comparing two snapshots detects
+/// changes without reading any file's content.
 ///
 /// @param rootType what [FileChangeProbe.FileType] reports for the root, such as `missing`
 /// @param changeTimes the ctime of each path in nanoseconds. A program cannot set a ctime, and a

@@ -3,9 +3,9 @@
 /// entries are evicted when it exceeds its size limit.
 ///
 /// Start at [DiskCacheStore]. [RunInputs] collects what a whole command depends on, and
-/// [LastRunCache] stores its result, so that it ends at once if nothing has changed.
+/// [LastRunCache] stores the result, so that the next run can exit at once if nothing has changed.
 ///
-/// The code also calls the cache "the store". A `CACHEDIR.TAG` marks it, and it has these
+/// The code also calls the cache "the store". The cache has a `CACHEDIR.TAG` file and these
 /// directories:
 ///
 /// - `cas/` holds content under its SHA-256, which is checked when the content is read.
@@ -20,9 +20,9 @@
 /// - `logs/` holds the log of each build.
 /// - `failed/` holds the directories of failed builds that `--keep-failed` has kept.
 /// - `tmp/` has a directory for each run, which is locked until the run ends. The next run removes
-///   those of killed runs.
+///   the directories of killed runs.
 ///
-/// Files are written in `tmp/` and then moved to their place. [CacheCleaner] may run during other
-/// runs, and [CacheUsageTracker] tells it when each entry was last used. It is safe to delete the
-/// whole cache when no run is using it. [CachePurger] does that, but keeps `saved/`.
+/// Files are written in `tmp/` and then moved to their final path. [CacheCleaner] may run during
+/// other runs, and [CacheUsageTracker] tells it when each entry was last used. It is safe to delete
+/// the whole cache when no run is using it. [CachePurger] does that, but keeps `saved/`.
 package org.asaman.engine.host.cache;

@@ -14,7 +14,8 @@ public final class Lazy<T> implements Supplier<T> {
     this.supplier = supplier;
   }
 
-  /// Returns a value whose computation may wait. An interrupt cancels the caller's task.
+  /// Creates a lazy value from a step that may block. If the step is interrupted, the task that
+  /// asked for the value is cancelled.
   public static <T> Lazy<T> ofInterruptible(ValueOrProblem.Step<T> step) {
     return new Lazy<>(() -> {
       try {

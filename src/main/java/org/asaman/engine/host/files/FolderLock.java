@@ -27,7 +27,8 @@ public final class FolderLock implements AutoCloseable {
     this.lockedChannel = lockedChannel;
   }
 
-  /// Returns the file that exists while a run holds the lock, or after it was killed holding it.
+  /// Returns the lock file's path. The file exists while a run holds the lock, and stays behind if
+  /// that run is killed.
   public static Path lockFileIn(Path folder) {
     return folder.resolve(LOCK_FILE_NAME);
   }

@@ -26,7 +26,7 @@ import org.asaman.formats.problem.ReasonCode;
 public final class NetworkErrorClassifier {
   private NetworkErrorClassifier() {}
 
-  /// A failure that asaman itself detects during a transfer, and that a retry may mend.
+  /// A transfer failure that asaman itself detects. A retry may succeed.
   public static class TransferException extends IOException {
     private static final long serialVersionUID = 1L;
     final transient CodedReason reason;
@@ -84,7 +84,7 @@ public final class NetworkErrorClassifier {
         new Problem.IndexFailed(Urls.redact(url), message, Optional.of(reason)), error);
   }
 
-  /// Why a request failed: `text` is for the user, and `reason` identifies the error in decisions.
+  /// Why a request failed: `text` is for the user, and `reason` is the machine-readable code.
   private record Cause(String text, CodedReason reason) {}
 
   private static Cause classify(IOException error, Duration timeout) {

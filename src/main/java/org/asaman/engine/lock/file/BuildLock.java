@@ -351,8 +351,8 @@ public record BuildLock(
     return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
   }
 
-  /// Returns true if `other` pins other files for the same version of a tool that builds `release`.
-  /// [#canonicalPinsText] does not show that.
+  /// Returns true if both locks pin the same version of a build tool of `release`, but with
+  /// different file hashes. Comparing [#canonicalPinsText] would miss this difference.
   public boolean hasOtherToolFiles(Release release, BuildLock other) {
     if (builders.containsKey(release) || other.builders.containsKey(release)) {
       return builderOf(release).hasOtherToolFiles(release, other.builderOf(release));

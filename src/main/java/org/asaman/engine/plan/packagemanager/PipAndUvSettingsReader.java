@@ -407,8 +407,8 @@ public final class PipAndUvSettingsReader {
         .toString();
   }
 
-  /// Adds the versions that `match-runtime` selects in asaman's own settings. They count as
-  /// installer settings, because they too depend on the application's lock.
+  /// Adds the versions that `match-runtime` selects in asaman's own settings. They are stored with
+  /// pip's and uv's settings, because both depend on the application's lock.
   private void readRuntimeMatches(ProjectConfig config) {
     for (ProjectConfig.PackageEntry entry : config.packageEntries()) {
       for (Requirement tool : entry.runtimeMatches()) {

@@ -17,8 +17,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Implements `match-runtime`, which gives a build tool the version that the application has
-/// locked.
+/// Implements `match-runtime`, which pins a build tool to the version that the application uses at
+/// run time.
 ///
 /// @param input a lock or requirements file, or the `pyproject.toml` of a project that is being
 ///   built
@@ -59,8 +59,9 @@ record RuntimeVersionMatcher(
     return match;
   }
 
-  /// Whether a table applies to its package. A table for some versions needs an exact version in
-  /// the application's lock, as nothing is downloaded yet.
+  /// Returns true if a package's settings table applies. A table that is limited to certain
+  /// versions applies only if the application's lock pins one of them, because no sdist has been
+  /// downloaded yet to find the version.
   boolean appliesToLockedVersion(ProjectConfig.PackageEntry table) {
     return table.versions().clauses().isEmpty()
         || findLine(requirements, table.name())

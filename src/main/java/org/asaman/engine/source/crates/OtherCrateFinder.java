@@ -60,7 +60,7 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
           return patches.keys().stream()
               .flatMap(name -> patches.table(name).optionalString("path").stream())
               .map(path -> ArchiveMemberPaths.normalize(manifest + "/../" + path))
-              // As in a file system, the parent of the root is the root.
+              // Drop any leading `../`. As in a file system, the parent of the root is the root.
               .map(path -> path.replaceFirst("^(\\.\\.(/|\\z))++", ""))
               .toList();
         })

@@ -2,12 +2,13 @@
 /// downloads the crates in a sandbox, after asaman has removed untrusted URLs from each
 /// `Cargo.toml`. asaman then verifies the crates' checksums.
 ///
-/// Start at [CrateVendorer]. In `engine/crates`, `fetch.py` and `update.py` run Cargo.
+/// Start at [CrateVendorer]. `fetch.py` and `update.py`, in the resource directory `engine/crates`,
+/// run Cargo.
 ///
-/// Only Cargo knows its registries, which is why it does the download ([CrateFetcher]).
+/// Cargo does the download, because only Cargo knows its registries ([CrateFetcher]).
 /// [GitCrateVendorer] checks out the crates that come from git. [LockedCrates] is what the build
-/// lock records, and [OtherCrateFinder] adds the crates from git and those inside the sdist, for
-/// the SBOM.
+/// lock records, and [OtherCrateFinder] adds the crates from git and the crates vendored in the
+/// sdist, for the SBOM.
 ///
 /// For `--upgrade CRATE`, [CrateUpdater] has Cargo update a crate, and returns a [CrateUpdate] with
 /// a patch of `Cargo.lock`. A [HeldBackCrate] says why a crate stays below its newest release.

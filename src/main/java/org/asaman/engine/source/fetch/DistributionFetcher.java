@@ -19,13 +19,13 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Puts one known sdist or wheel into the cache, and decides whether the cache may answer for it.
+/// Fetches one known sdist or wheel into the cache, and decides when a cached copy may be used.
 public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index) {
   /// Fetches the file that was chosen for a requirement, usually by the build lock.
   ///
-  /// Nobody reviews that lock, and the cache may hold any file that it names. So if the requirement
-  /// is a URL or path without a hash, the file must be the one at that URL or path. An offline run
-  /// cannot check a URL, and its caller reports that.
+  /// Nobody reviews the build lock, and a tampered lock could name the hash of any cached file. So
+  /// if the requirement is a URL or path without a hash, the file must come from that URL or path.
+  /// An offline run cannot check a URL, which the caller reports.
   ///
   /// @param hashes the requirement's hashes that apply to this file
   public Digest fetch(RequirementLine line, DistributionFile chosenFile, List<Hash> hashes) {
@@ -56,7 +56,8 @@ public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index
     return digest;
   }
 
-  /// Downloads a URL, unless this URL has already served a file with one of the hashes.
+  /// Downloads a file, unless the cache has one that came from this URL and matches one of
+  /// `hashes`.
   Digest download(URI url, List<Hash> hashes) {
     Digest key = Digest.ofLines("file at URL 1", url.toString());
     return store
@@ -69,10 +70,10 @@ public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index
         });
   }
 
-  /// Takes any file with the right hash from the cache, or downloads it.
+  /// Returns the cached file with this hash, wherever it came from, or else downloads the file.
   ///
   /// @param hashes the requirement's hashes, which are checked in addition to the file's own hash
-  /// @param project whose files on the index are searched for a copy, if the file's URL is dead
+  /// @param project the project whose index page is searched for a copy if the file's URL fails
   Digest fetchByHash(DistributionFile file, List<Hash> hashes, Optional<ProjectName> project) {
     Digest digest =
         file.digest()

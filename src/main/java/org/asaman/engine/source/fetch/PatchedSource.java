@@ -18,18 +18,19 @@ import org.asaman.formats.problem.Message;
 /// @param sdist the files of the sdist alone
 /// @param unpatched the sdist with the user's extra `sources`
 public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, List<Step> steps) {
-  /// What one patch did.
+  /// The result of applying one patch.
   ///
-  /// @param misreading why a lenient reading of the patch has a wrong result
+  /// @param misreading present if the patch was applied with the lenient rules of older build
+  ///   locks, and the strict rules reject it or give a different result
   public record Step(
       Patch patch,
       SourceTree before,
       SourceTree after,
       PatchReport report,
       Optional<Message> misreading) {
-    /// Applies a patch in the way that its lock entry asks for.
+    /// Applies a patch with strict or lenient rules, as its entry in the build lock specifies.
     ///
-    /// @throws PatchException if the patch does not fit
+    /// @throws PatchException if the patch does not apply
     static Step apply(Patch patch, byte[] content, SourceTree before, DiskCacheStore store) {
       if (patch.locking() != PatchLocking.LENIENT) {
         PatchApplier.Result result = PatchApplier.apply(patch.name(), content, before, store);
@@ -76,8 +77,8 @@ public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, Li
     return steps.isEmpty() ? unpatched : steps.getLast().after();
   }
 
-  /// Returns the reports. They describe each skipped file as the build gets it, because a later
-  /// commit or patch may have changed it.
+  /// Returns one report for each patch. If a patch's change to a file was skipped, the report has
+  /// that file's final digest, because a later commit or patch may have changed the file.
   public List<PatchReport> reports() {
     return steps.stream().map(step -> step.report().withContentsOf(tree())).toList();
   }

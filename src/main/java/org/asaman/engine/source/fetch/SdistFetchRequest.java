@@ -29,7 +29,8 @@ public sealed interface SdistFetchRequest {
     return this instanceof FromRequirement request ? request.line().project() : Optional.empty();
   }
 
-  /// Returns a copy that applies the patches in the way that these lines of a build lock say.
+  /// Returns a copy whose patches follow the rules in `lockLines`, which come from a build lock.
+  /// For example, an older lock applies its patches leniently.
   default SdistFetchRequest withPatchesAsLockedIn(List<String> lockLines) {
     return switch (this) {
       case FromRequirement(RequirementLine line, ProjectConfig config, var lockedSdist) ->

@@ -24,7 +24,7 @@ record SdistMetadata(
     CargoFilePaths cargo,
     List<PatchReport> patches,
     OutdatedCythonFiles cythonFiles) {
-  /// Cached JSON without the last two fields is that of an unpatched sdist.
+  /// Cached JSON may lack `patches` and `cythonFiles`, which means that the sdist is unpatched.
   SdistMetadata {
     patches = Objects.requireNonNullElse(patches, List.of());
     cythonFiles = Objects.requireNonNullElse(cythonFiles, OutdatedCythonFiles.NONE);

@@ -91,7 +91,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
     };
   }
 
-  /// Returns the times that unpacking has cached, or unpacks the sdist again on a cache miss.
+  /// Returns the cached file modification times of an sdist. On a cache miss, unpacks it again.
   SourceFileTimes loadFileTimes(SourcePackage source) {
     return JsonCache.find(store, fileTimesKey(source.sdist(), source.tree()), SourceFileTimes.class)
         .orElseGet(() -> unpack(source.sdist(), source.config(), source.subject()).times());

@@ -180,8 +180,8 @@ public record SourceFetcher(
     return unpacker().inputDirectory(source);
   }
 
-  /// Returns the order of the file times in a package's sdist, with its patched files as the
-  /// newest.
+  /// Returns the relative modification times of the files in a package's sdist. Patched files count
+  /// as the newest.
   public SourceFileTimes fileTimes(SourcePackage source) {
     return unpacker().loadFileTimes(source);
   }
@@ -191,8 +191,8 @@ public record SourceFetcher(
     return unpacker().applyPatches(source.sdist(), source.config(), source.subject());
   }
 
-  /// Returns a copy of a package whose build gets `tree`, which has only some of the patches'
-  /// changes.
+  /// Returns a copy of `source` that builds from `tree`, a variant of its files in which only some
+  /// of the patches' changes are applied.
   public SourcePackage withTree(SourcePackage source, PatchedSource patched, SourceTree tree) {
     return source.with(unpacker().store(source.sdist(), source.config(), patched, tree).metadata());
   }

@@ -128,7 +128,7 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Returns a copy with other files.
+  /// Returns a copy with the source tree and build metadata of `metadata`.
   SourcePackage with(SdistMetadata metadata) {
     return new SourcePackage(
         name,
@@ -147,7 +147,8 @@ public record SourcePackage(
         installer);
   }
 
-  /// Whether the build first generates the outdated C files again, provided that it has Cython.
+  /// Returns true if the build first regenerates the C files whose Cython sources were patched. The
+  /// build does this only if Cython is installed.
   public boolean regeneratesCythonFiles() {
     return !cythonFiles.outputs().isEmpty() && !config.readsPatchesLeniently();
   }

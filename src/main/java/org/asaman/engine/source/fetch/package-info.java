@@ -4,6 +4,6 @@
 ///
 /// Start at [SourceFetcher].
 ///
-/// [DistributionFetcher] decides whether the cache may answer for a file, also for wheels.
+/// [DistributionFetcher] decides when a cached copy of an sdist or a wheel may be used.
 /// [SdistUnpacker] adds the extra files and calls `PatchApplier`.
 package org.asaman.engine.source.fetch;

@@ -22,8 +22,8 @@ import org.asaman.formats.problem.Problem;
 ///
 /// @param timeout the time limit for each git command
 /// @param maxBytes the size limit for each clone and for each exported commit
-/// @param offlineClones a folder with one clone for each object format. If present, these stand in
-///   for all repositories, and nothing is fetched
+/// @param offlineClones a folder with one clone for each git object format (SHA-1 or SHA-256). If
+///   present, these clones replace all remote repositories, and nothing is fetched
 public record GitCloneCache(
     DiskCacheStore store,
     Map<String, String> environment,

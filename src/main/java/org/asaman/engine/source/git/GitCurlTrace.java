@@ -3,8 +3,8 @@ package org.asaman.engine.source.git;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds the server's HTTP status in the trace that git writes with `GIT_TRACE_CURL`. A proxy's
-/// answer to `CONNECT` is not the server's, so it is skipped.
+/// Finds the server's HTTP status in the trace that git writes with `GIT_TRACE_CURL`. A response to
+/// `CONNECT` comes from a proxy, so it is skipped.
 final class GitCurlTrace {
   private static final Pattern LINE_PATTERN =
       Pattern.compile(

@@ -56,7 +56,7 @@ final class GitHttpSession implements AutoCloseable {
     shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(process));
   }
 
-  /// Reads git's stderr to its end, and follows the curl trace in it as it arrives.
+  /// Reads git's stderr to its end, and passes each line to the curl trace parser as it arrives.
   private String readErrors(InputStream stream) throws IOException {
     StringBuilder text = new StringBuilder();
     try {
@@ -82,7 +82,7 @@ final class GitHttpSession implements AutoCloseable {
     return text.toString();
   }
 
-  /// Connects to the server, without waiting for it. Later calls do nothing.
+  /// Starts connecting to the server, without waiting for a response. Later calls do nothing.
   void startHandshake() {
     if (!handshakeSent) {
       handshakeSent = true;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// Records which git servers and repositories were unreachable in this run, so that no later
 /// request waits for them again. Nothing is saved to disk. This class is thread-safe.
 final class GitOutageTracker {
-  /// A server counts as down once this many of its repositories fail in a row, even if its front
-  /// end still answers.
+  /// A server counts as down once this many of its repositories fail in a row, even if the server
+  /// still responds to other requests.
   private static final int MAX_CONSECUTIVE_FAILURES = 3;
 
   private final Map<String, AsamanException> errorsByUrl = new HashMap<>();
@@ -34,8 +34,8 @@ final class GitOutageTracker {
     }
   }
 
-  /// Like [#throwIfUnreachable(String)], for a repository that has no clone yet. The rules are
-  /// loaded once, and only after an outage.
+  /// Like [#throwIfUnreachable(String)], for a repository that has no clone yet. The user's
+  /// `insteadOf` rules are loaded at most once, and only after an outage.
   synchronized void throwIfUnreachable(GitRemote remote, Supplier<GitUrlRewriteRules> rulesLoader) {
     if (errorsByUrl.isEmpty()) {
       return;

@@ -52,7 +52,8 @@ public record GitRemote(String url, boolean fromUser) {
         .toLowerCase(Locale.ROOT);
   }
 
-  /// Creates an error about this repository. Reports show only `reason`, which SARIF hashes.
+  /// Creates an error about this repository. The terminal shows the full message. Reports show only
+  /// `reason`, which is hashed into SARIF fingerprints.
   AsamanException error(String reason, Hint hint) {
     return AsamanException.badFile(
         this,

@@ -126,7 +126,8 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// Starts an anonymous request for a made-up repository beside this one.
+  /// Starts an anonymous request for a nonexistent repository on the same server, to test whether
+  /// the server is up. Returns empty if the remote does not use HTTP.
   private Optional<GitHttpSession> openControlSession() {
     if (!isHttp()) {
       return Optional.empty();
@@ -181,7 +182,7 @@ final class GitRemoteClient implements AutoCloseable {
   /// runner that is configured with the remote's URL and credentials.
   ///
   /// @throws MachineSetupException if rate limiting persists, or the server rejects the token. With
-  ///   [GitRetryPolicy#FAIL_FAST], these are ordinary errors
+  ///   [GitRetryPolicy#FAIL_FAST], both cases throw a plain `AsamanException` instead
   String execute(GitRunner git, Function<GitRunner, ChildProcess.ProcessResult> request) {
     if (sharedState.retryPolicy == GitRetryPolicy.PERSISTENT || isLocal()) {
       return executeWithRetries(git, request);
@@ -199,7 +200,7 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// Runs one attempt of a request, provided that the server starts to answer in time.
+  /// Runs one attempt of a request. Throws if the server does not start to respond in time.
   private ChildProcess.ProcessResult runWatched(
       GitRequestWatchdog requestWatchdog,
       GitRunner git,
@@ -306,7 +307,8 @@ final class GitRemoteClient implements AutoCloseable {
           remote.error(
               "does not exist, or needs a login",
               Hint.of("check the URL, and whether the repository is private"));
-      // If GitHub's page did not load, the status 401 may still have been a rate limit.
+      // If the visibility check failed, status 401 may have meant a rate limit, so do not record
+      // the repository as missing.
       throw visibility == Kind.BUSY || visibility == Kind.FAILED
           ? recordUnreachable(error)
           : remote.asNotFoundError(error);
@@ -423,7 +425,8 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Downloads `url` with the `get` command of gitremote-helpers(7), which requires git 2.38.
   private GitServerResponse download(GitRunner git, String url, Path file) {
-    // Leave half of the time for the web page, which is the fallback.
+    // Use only half of the remaining time. If this download fails, the caller needs the rest to
+    // load the repository's web page.
     GitRunner timedGit =
         watchdog == null ? git : git.withTimeout(watchdog.remainingTime().dividedBy(2));
     return new GitServerResponse(

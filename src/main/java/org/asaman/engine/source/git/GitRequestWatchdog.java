@@ -95,7 +95,8 @@ final class GitRequestWatchdog implements AutoCloseable {
       if (!isSilent(traceFile)) {
         throw e;
       }
-      // These protocols connect before they name a repository, so the server itself is at fault.
+      // SSH and the git protocol connect before they name a repository. So if no packet arrives,
+      // the whole server is at fault.
       throw giveUpOnServer();
     }
   }
@@ -128,7 +129,7 @@ final class GitRequestWatchdog implements AutoCloseable {
     return giveUpOnRepository(error);
   }
 
-  /// Like [#giveUp], but takes no time for a control request.
+  /// Like [#giveUp], but records only the repository, without waiting for a control request.
   AsamanException giveUpOnRepository(AsamanException error) {
     outages.recordRepositoryFailure(url.get(), error);
     return error;

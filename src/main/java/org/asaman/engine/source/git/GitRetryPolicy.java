@@ -2,7 +2,7 @@ package org.asaman.engine.source.git;
 
 /// How long to keep trying a git server that fails or does not answer.
 public enum GitRetryPolicy {
-  /// Retries, and waits out rate limits. For work that cannot go on without the repository.
+  /// Retries, and waits until rate limits end. Use this if the repository is essential.
   PERSISTENT,
 
   /// Gives up within five seconds, and skips a server that is down for the rest of the run. A

@@ -281,7 +281,8 @@ public record GitRunner(
   }
 
   private static Problem toProblem(Object subject, String reason) {
-    // SARIF fingerprints hash `reason`, so only the terminal gets the clearer wording.
+    // SARIF fingerprints include a hash of `reason`, so rewording it would change them. Only the
+    // terminal gets the clearer wording.
     String cause =
         reason
             .replaceFirst("^the answer is ", "the server's response is ")

@@ -40,7 +40,8 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
         || hasErrorMatching("rate limited by|remote error: .*temporarily limiting")) {
       return Kind.THROTTLED;
     }
-    // Git also prompts for a proxy's password, before the server has sent anything.
+    // A password prompt counts only if the server has responded. Before that, git may be asking for
+    // a proxy's password.
     if (status == 401
         || (serverStatus() != 0
             && hasErrorMatching("terminal prompts disabled|Authentication failed for"))) {

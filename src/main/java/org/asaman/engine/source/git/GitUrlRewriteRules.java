@@ -4,10 +4,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The user's `url.<base>.insteadOf` settings, for predicting many URLs with one git process.
+/// The user's `url.<base>.insteadOf` settings. They predict how git will rewrite a URL, without
+/// starting a git process for each URL.
 ///
-/// A conditional include can give a clone other rules. So never use these to decide where a request
-/// or a token goes.
+/// With `includeIf` in git's configuration, a clone can have different rules. So never use this
+/// prediction to decide where a request or a token goes.
 record GitUrlRewriteRules(List<Rule> rules) {
   private static final Pattern RULE_PATTERN =
       Pattern.compile("url\\.([^\0]*)\\.insteadof\n([^\0]*)\0");

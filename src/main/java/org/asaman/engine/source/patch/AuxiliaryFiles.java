@@ -6,11 +6,11 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.TestFiles;
 
-/// Recognizes changelogs, documentation and tests by their paths. Only changes to these files may
-/// be skipped.
+/// Recognizes changelogs, documentation and tests by their paths. If a patch's change to such a
+/// file does not apply, asaman may skip the change. It never skips changes to other files.
 ///
-/// A path proves little, as `django/test/client.py` is code. So the check of the built wheel also
-/// looks for each of these files.
+/// A path can mislead: `django/test/client.py` is library code. So asaman also checks whether the
+/// built wheel contains any of the skipped files.
 public final class AuxiliaryFiles {
   private static final Pattern DOCUMENT_PATTERN =
       Pattern.compile(
@@ -36,8 +36,8 @@ public final class AuxiliaryFiles {
 
   private AuxiliaryFiles() {}
 
-  /// Whether a wheel usually owes nothing to this file. Besides the files whose changes may be
-  /// skipped, this includes those that serve to test the package.
+  /// Returns true if this file usually has no effect on the wheel. This covers changelogs,
+  /// documentation and tests, and also development files such as CI settings and lock files.
   public static boolean isOutsideWheels(String path) {
     String name = ArchiveMemberPaths.fileName(path);
     return contains(path)

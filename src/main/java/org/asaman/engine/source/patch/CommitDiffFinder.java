@@ -8,9 +8,9 @@ import org.asaman.formats.problem.Hint;
 
 /// Separates the diffs of a patch from its commit messages, which may quote other diffs.
 ///
-/// `git show` and `git log` indent a message. A mail, as from `git format-patch`, does not. Its
-/// message ends at the [Diffstat], or else at the first diff, unless a later one could be the
-/// commit's own.
+/// `git show` and `git log` indent a message. A mail, as from `git format-patch`, does not, so its
+/// message is taken to end at the [Diffstat], or else at the first diff. The patch is rejected if
+/// that first diff could be a quotation.
 final class CommitDiffFinder {
   private static final Pattern MAIL_START_PATTERN =
       Pattern.compile(
@@ -37,7 +37,7 @@ final class CommitDiffFinder {
 
   private CommitDiffFinder() {}
 
-  /// Returns the parts of a patch that are no commit message.
+  /// Returns the diffs of a patch, without its commit messages.
   ///
   /// @throws PatchException if a commit lacks changes, or if the end of a message is uncertain
   static List<PatchSection> find(List<String> lines) {
@@ -77,7 +77,8 @@ final class CommitDiffFinder {
         && header(rest).contains(i -> patch.line(i).startsWith("Subject: "));
   }
 
-  /// Whether a header after these lines starts another commit. A mail's message may quote one.
+  /// Returns true if a commit header after `commit` starts a new commit. In a mail that has no diff
+  /// yet, the header is only a quotation in the message.
   private static boolean isComplete(Commit commit) {
     PatchSection text = commit.text();
     if (commit.format() != Format.MAIL) {
@@ -132,7 +133,8 @@ final class CommitDiffFinder {
     return text.find(index -> text.startsDiff(index) || UnreadLineCheck.startsChange(text, index));
   }
 
-  /// Returns the diffstats that follow a line of three dashes, with at most notes between them.
+  /// Returns the diffstats that follow a `---` line. Text such as git notes may come between the
+  /// two, but a diff may not.
   private static List<Diffstat> findDiffstats(PatchSection text) {
     List<Diffstat> diffstats = new ArrayList<>();
     boolean isAfterDashes = false;
@@ -145,10 +147,10 @@ final class CommitDiffFinder {
     return diffstats;
   }
 
-  /// Throws if the text could be a quoted diff and then the commit's own. Git writes a blank line
-  /// or dashes before the diff of a commit, but not between its files.
+  /// Throws if `text` could be two diffs: one quoted in the message, and then the real one. Git
+  /// writes a blank line or `---` before a commit's diff, but never between the files of one diff.
   ///
-  /// @param certainFiles how many files are known to belong together
+  /// @param certainFiles the number of leading files that are known to belong to one diff
   private static void requireOneDiff(PatchSection text, int certainFiles) {
     int files = 0;
     boolean isBinary = false;
@@ -158,7 +160,8 @@ final class CommitDiffFinder {
       if (line.startsWith("diff -") || (text.isFileHeader(index) && !isInHeader)) {
         boolean isSeparate = text.line(index - 1).matches("(---)?\r?\n") && !isBinary;
         if (files++ >= certainFiles && isSeparate && line.startsWith("diff -")) {
-          // A diff after a signature was appended to the mail, unless git's own signature follows.
+          // Accept a diff that was appended after the mail's signature. If another signature
+          // follows, the first one may be part of a quotation.
           boolean isAppended =
               text.until(index).contains(text::isSignature)
                   && !text.from(index).contains(text::isSignature);
@@ -175,7 +178,8 @@ final class CommitDiffFinder {
     }
   }
 
-  /// Outside a mail, a diff before a diffstat may belong to a message that lost its header.
+  /// Throws if a diff precedes a diffstat in a patch that is not a mail. That diff may be a
+  /// quotation in a commit message whose mail header was removed.
   private static PatchSection requireNoDiffBeforeDiffstat(PatchSection text) {
     findDiffstats(text).forEach(diffstat -> requireNoDiff(text.until(diffstat.end())));
     return text;
@@ -195,7 +199,8 @@ final class CommitDiffFinder {
         Hint.of("or delete the commit's header and message from the patch"));
   }
 
-  /// Checks the header of a mail, and those of its attachments, which follow a line of dashes.
+  /// Throws if a mail is encoded as quoted-printable or base64. Checks the mail's header and the
+  /// header of each attachment, which follows a MIME boundary line.
   private static void requireNoTransferEncoding(PatchSection text) {
     boolean isInHeader = true;
     for (int index = text.start(); index < text.end(); index++) {

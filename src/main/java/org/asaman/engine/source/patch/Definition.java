@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A line of code that starts a function or a class. Lines are recognized by their form alone, as
-/// diff programs do.
+/// A line of code that starts a function or a class. Lines are recognized with regular expressions,
+/// as in diff programs.
 ///
 /// @param text the line, without the white space around it
 /// @param index the 0-based number of the line
@@ -16,7 +16,8 @@ record Definition(Kind kind, String name, String text, int index) {
   private static final int TAB_WIDTH = 8;
   private static final String NAME = "([\\w$\\x80-\\xff]+)";
 
-  /// Comments, preprocessor lines, and the rest of a signature say nothing about nesting.
+  /// Matches lines whose indentation says nothing about nesting: blank lines, comments,
+  /// preprocessor lines, and the end of a multi-line signature.
   private static final Pattern NEUTRAL_LINE_PATTERN =
       Pattern.compile("\\s*+($|[#)\\]{*]|/[/*]|where\\b)");
 
@@ -34,7 +35,7 @@ record Definition(Kind kind, String name, String text, int index) {
     }
   }
 
-  /// The languages that differ in how a definition looks.
+  /// The supported languages, each with its own patterns for definitions.
   enum Language {
     /// Python and Cython.
     PYTHON(
@@ -50,7 +51,8 @@ record Definition(Kind kind, String name, String text, int index) {
         new Form(Kind.CLASS, "\\s*(?:pub\\S* )?(?:unsafe )?(?:trait|struct|enum|mod)\\s+" + NAME),
         new Form(
             Kind.CLASS, "\\s*(?:unsafe )?impl\\b(?:<.*?>(?= ))? (?:.* for )?&?(?:\\w+::)*" + NAME)),
-    /// C and its relatives. A macro in capitals may wrap the type before the name.
+    /// C and languages with similar syntax. The return type may be wrapped in an uppercase macro,
+    /// as in `PyAPI_FUNC(int) name(...)`.
     C(
         "[ch](pp|xx)?|cc|cu|hh|inc|go|[cm]?js|ts|zig",
         new Form(Kind.CLASS, "(?:export )?(?:class|struct)\\s+" + NAME + "\\s*(?:[:{]|extends|$)"),
@@ -87,7 +89,7 @@ record Definition(Kind kind, String name, String text, int index) {
       return Optional.empty();
     }
 
-    /// Returns the definitions that would hold `line` at `index`, from the innermost outward.
+    /// Returns the definitions that would enclose `line` if it were at `index`, innermost first.
     List<Definition> findEnclosing(List<String> lines, int index, String line) {
       List<Definition> definitions = new ArrayList<>();
       int depth = showsNesting(line) ? indentation(line) : Integer.MAX_VALUE;

@@ -16,7 +16,7 @@ record Diffstat(List<File> files, int end) {
       Pattern.compile("(?s) (\\S.{0,4096}) \\| +(?:(\\d{1,9})|Bin)\\b.*");
   private static final Pattern TOTAL_PATTERN = Pattern.compile(" \\d+ files? changed");
 
-  /// @param pathEnd the end of the file's new path, as git shortens long paths
+  /// @param pathEnd a suffix of the file's new path, because git abbreviates long paths
   record File(int lineIndex, String pathEnd, int changedLines) {}
 
   /// Returns the diffstat that ends with the line at `index`, if there is one.
@@ -35,13 +35,14 @@ record Diffstat(List<File> files, int end) {
               file.group(1).strip().replaceAll("^\\.\\.\\./?|^.* => |[\"}]", ""),
               file.group(2) == null ? 0 : Integer.parseInt(file.group(2))));
     }
-    // Without a line of dashes or a blank line before it, the text is the context of a hunk.
+    // A real diffstat follows `---` or a blank line. Otherwise these are context lines of a hunk.
     boolean isSeparate = commit.line(previous).matches("(---)?\r?\n");
     return isSeparate ? Optional.of(new Diffstat(files, index + 1)) : Optional.empty();
   }
 
-  /// Throws if `diff` ends before the code that this list names. Users remove parts of a patch on
-  /// purpose, so a gap before the last file does not count.
+  /// Throws if `diff` is truncated, which means that it ends before all code changes that this
+  /// diffstat lists. Changes that are missing before the diff's last file are allowed, because
+  /// users remove parts of a patch on purpose.
   void requireEndOf(PatchSection diff) {
     int header = diff.indexes().filter(diff::isGitHeader).max().orElse(diff.end());
     String names = diff.line(header).strip().replace("\"", "");

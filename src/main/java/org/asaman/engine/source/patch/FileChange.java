@@ -44,7 +44,7 @@ record FileChange(
     return content instanceof Text text ? text.hunks() : List.of();
   }
 
-  /// Whether the file stays in its place, and has no lines before the change.
+  /// Returns true if this change adds lines to an empty or missing file, without renaming it.
   boolean fillsEmptyFile() {
     return oldPath.equals(newPath) && Hunk.fillEmptyFile(hunks());
   }

@@ -7,15 +7,16 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 
-/// Works out which file the `---` and `+++` lines of a diff mean, and whether it is new or deleted.
+/// Determines which file a diff's `---` and `+++` lines refer to, and whether it is new or deleted.
 ///
-/// Like GNU patch, it looks at the source where the lines alone do not say.
+/// Like GNU patch, this class checks which files exist in the source if the lines are ambiguous.
 record FileHeaderReader(SourceTree source) {
   /// A terminal or a browser may have turned the tab before the date into spaces.
   private static final Pattern DATE_SEPARATOR_PATTERN =
       Pattern.compile("\t| (?=\\d{4}-\\d\\d-\\d\\d \\d\\d:|\\w{3} \\w{3} [ \\d]\\d \\d\\d:)");
 
-  /// What `diff -N` writes as the date of a missing file, in any time zone, and Subversion's words.
+  /// Matches the markers of a missing file: the Unix epoch in any time zone, which `diff -N`
+  /// writes, and Subversion's `(nonexistent)` and `(revision 0)`.
   private static final Pattern MISSING_FILE_PATTERN =
       Pattern.compile(
           "(1970-01-01|1969-12-31) |(Thu Jan [ 0]1|Wed Dec 31) \\S+ 19(70|69)|\\((nonexistent|revision 0)\\)");
@@ -26,14 +27,15 @@ record FileHeaderReader(SourceTree source) {
       Pattern.compile(
           "(?i)([._-](orig(inal)?|org|old|bak|backup|new|fixed|patched)|~)(?=(\\.\\w+)?$)");
 
-  /// The paths in the source. One is empty if the file is missing on that side.
+  /// A file's paths in the source tree. `oldPath` is empty for a new file, and `newPath` for a
+  /// deleted one.
   record Paths(Optional<String> oldPath, Optional<String> newPath) {}
 
   /// A `---` or `+++` line.
   ///
   /// @param name the whole name, with forward slashes
-  /// @param mayBeMissing whether its date is that of a missing file. Some sdists date all their
-  ///   files so.
+  /// @param mayBeMissing true if the line has the date that marks a missing file, the Unix epoch.
+  ///   This is not proof, because some sdists give all their files that date
   private record Header(String name, boolean mayBeMissing) {
     static Header parse(String line) {
       String[] parts = DATE_SEPARATOR_PATTERN.split(line.substring(4), 2);
@@ -47,15 +49,17 @@ record FileHeaderReader(SourceTree source) {
     }
   }
 
-  /// Whether a `---` or `+++` line has the date of a missing file.
+  /// Returns true if a `---` or `+++` line marks a missing file by its date, not by `/dev/null`.
   static boolean hasDateOfMissingFile(String line) {
     Header header = Header.parse(line);
     return header.mayBeMissing() && !header.isNull();
   }
 
-  /// Reads the two lines at `index`. The paths differ if they name two files.
+  /// Parses the `---` and `+++` lines at `index`. The returned paths differ only if the lines refer
+  /// to two different files.
   ///
-  /// @param isGit whether git's header precedes them, whose two names mean a rename or a copy
+  /// @param isGit true if a `diff --git` header precedes the lines. Different names then mean a
+  ///   rename or a copy
   Paths read(PatchSection text, int index, List<Hunk> hunks, boolean isGit) {
     Header oldHeader = Header.parse(text.line(index));
     Header newHeader = Header.parse(text.line(index + 1));
@@ -91,8 +95,8 @@ record FileHeaderReader(SourceTree source) {
             .map(path -> PatchPaths.requireInsideSource(path, newName)));
   }
 
-  /// Removes the first directory, as `patch -p1` does, unless it is a directory of the source, as
-  /// after `git diff --no-prefix`.
+  /// Removes the first directory of `name`, as `patch -p1` does. Keeps it if it is a real directory
+  /// of the source, as in the output of `git diff --no-prefix`.
   String toPath(String name) {
     String path = withoutTopDirectory(name);
     String top = ArchiveMemberPaths.topLevelDirectory(name);
@@ -106,7 +110,8 @@ record FileHeaderReader(SourceTree source) {
     return isWhole ? name : path;
   }
 
-  /// Returns the file that was compared with its copy, such as `x.py.orig` or `/tmp/old/x.py`.
+  /// Returns the file to patch if the diff compares a file with a copy of it. For example, returns
+  /// `x.py` if the other name is `x.py.orig` or `/tmp/old/x.py`.
   private Optional<String> findOnlyFile(String oldPath, String newPath, String newName) {
     if (isCopyOf(oldPath, newPath)) {
       return Optional.of(newPath);

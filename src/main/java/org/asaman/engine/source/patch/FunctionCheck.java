@@ -8,17 +8,21 @@ import java.util.stream.IntStream;
 import org.asaman.engine.source.patch.Definition.Kind;
 import org.asaman.engine.source.patch.Definition.Language;
 
-/// Tells whether a place in a file lies in the function that a hunk is meant for.
+/// Checks whether the lines that a hunk matches are in the function that the hunk was written for.
 ///
-/// A hunk names its function in its first context lines, or else in its heading. The heading is the
-/// nearest line before the hunk that starts with a letter, `_` or `$`, so for a Python method it is
-/// the class. With a diff driver of git, it is the nearest definition at any depth. Either may have
-/// ended before the change. Only names are compared, as signatures change between versions.
+/// A hunk names its function in its first context lines, or else in its heading, the text after the
+/// second `@@`. By default, the heading is the nearest earlier line that starts with a letter, `_`
+/// or `$`, so for a Python method it names the class. With a git diff driver, such as
+/// `diff=python`, it is the nearest earlier definition at any depth. In both cases, that definition
+/// may end before the changed lines. Only names are compared, because signatures change between
+/// versions.
 final class FunctionCheck {
-  /// `diff -p` cuts a heading at 40 bytes and git at 80, and both remove white space at its end.
+  /// A hunk heading of this length may be truncated. `diff -p` truncates at 40 bytes and git at 80,
+  /// and both then strip trailing white space.
   private static final int MIN_CUT_HEADING_CHARS = 38;
 
-  /// Git's drivers miss Cython's `cdef`, and a Rust function with a semicolon or two qualifiers.
+  /// Matches definitions that git's diff drivers do not recognize: Cython's `cdef`, and a Rust
+  /// function with a semicolon or two qualifiers.
   private static final Pattern UNKNOWN_TO_DRIVERS_PATTERN =
       Pattern.compile("cp?def\\s|.*\\bfn .*;|.*\\b(const|async|unsafe) (unsafe|extern) ");
 
@@ -30,7 +34,7 @@ final class FunctionCheck {
   record Unknown() implements Verdict {}
 
   /// @param expected the function or class that the hunk names
-  /// @param actual the one that holds the place
+  /// @param actual the function or class that encloses the matched lines
   record Contradicted(String expected, String actual) implements Verdict {
     static Contradicted of(Definition expected, Definition actual) {
       return new Contradicted(Hunk.decodeUtf8(expected.name()), Hunk.decodeUtf8(actual.name()));
@@ -56,8 +60,8 @@ final class FunctionCheck {
     return Language.of(path).map(language -> new FunctionCheck(language, lines));
   }
 
-  /// Judges the place at which the hunk's first line has the index `start`. The outer context lines
-  /// need not match there.
+  /// Checks whether the hunk would change the right function if its first line were at index
+  /// `start` of the file. The outer context lines need not match there.
   Verdict judge(Hunk hunk, int start) {
     int contextLines = Hunk.commonLength(hunk.oldLines(), hunk.newLines());
     String changedLine =
@@ -84,7 +88,8 @@ final class FunctionCheck {
     Optional<Definition> enclosingClass =
         enclosing.stream().filter(definition -> definition.kind() == Kind.CLASS).findFirst();
     if (heading.get().kind() == Kind.CLASS && isInSource && enclosingClass.isPresent()) {
-      // Another class may have a method of the same name, so only the class's own line is proof.
+      // Another class may have a method of the same name, so a matching method proves nothing.
+      // Compare the enclosing class with the heading instead.
       Definition actual = enclosingClass.get();
       return actual.index() >= start || between(actual.index(), start).stream().anyMatch(isHeading)
           ? new Unknown()
@@ -103,7 +108,8 @@ final class FunctionCheck {
   }
 
   private Optional<Definition> parseHeading(String heading) {
-    // The name itself may be cut, or the parenthesis that marks it as a function.
+    // A truncated heading may lack the end of the name, or the `(` that marks a function. So first
+    // look for a definition in the file that starts with the heading.
     return definitions.stream()
         .filter(_ -> heading.length() >= MIN_CUT_HEADING_CHARS)
         .filter(definition -> definition.text().startsWith(heading))
@@ -112,7 +118,8 @@ final class FunctionCheck {
         .or(() -> language.parse(heading, -1));
   }
 
-  /// A function that was only made private or public is still the same, unless both names exist.
+  /// Returns a test for definitions with the name of `expected`. If the file lacks that name,
+  /// underscores are ignored, so that `parse` still matches after a rename to `_parse`.
   private Predicate<Definition> isSameAs(Definition expected) {
     boolean exists = definitions.stream().anyMatch(other -> other.name().equals(expected.name()));
     return other ->
@@ -122,8 +129,9 @@ final class FunctionCheck {
             || (!exists && other.name().replace("_", "").equals(expected.name().replace("_", "")));
   }
 
-  /// Whether a diff driver would write this heading, as it passes over the definitions after it.
-  /// For a hunk that has moved, it must be certain that a driver wrote the heading.
+  /// Returns true if a git diff driver would write this heading for a hunk at `start`, because it
+  /// recognizes no later definition before the hunk. If the hunk has moved, the definition must
+  /// also be indented, which proves that a driver wrote the heading.
   private boolean isHeadingOfDriver(Predicate<Definition> isHeading, int start, boolean hasMoved) {
     return between(-1, start).reversed().stream()
         .filter(definition -> !UNKNOWN_TO_DRIVERS_PATTERN.matcher(definition.text()).lookingAt())

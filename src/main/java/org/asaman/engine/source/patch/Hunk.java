@@ -14,14 +14,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Replaces `oldLines` with `newLines`. Lines include their line ends, and hold one character for
-/// each byte.
+/// Replaces `oldLines` with `newLines`. Lines include their line ends, and are decoded as
+/// ISO-8859-1, so each character stands for one byte.
 ///
 /// @param oldStart the 1-based number of the first line before the change
 /// @param markers the first character of each of the hunk's lines in the patch: a space, `-` or `+`
 /// @param heading the text after the second `@@`, which may name a function
-/// @param mayBeCutOff whether the patch ends within the hunk's last lines, which were completed as
-///   if an editor had removed only white space
+/// @param mayBeCutOff true if the patch may be truncated in this hunk. The parser added the missing
+///   final newline or blank lines, assuming that an editor had stripped them
 record Hunk(
     int oldStart,
     int newStart,
@@ -79,7 +79,8 @@ record Hunk(
         mayBeCutOff);
   }
 
-  /// Returns the new lines, with the context as it is in the lines that the hunk has matched.
+  /// Returns the replacement for `matchedLines`. Context lines are copied from `matchedLines`, so
+  /// that they keep the file's white space.
   List<String> replace(List<String> matchedLines) {
     List<String> result = new ArrayList<>();
     int oldIndex = 0;
@@ -141,14 +142,14 @@ record Hunk(
         .orElse(0);
   }
 
-  /// Whether these hunks are those of a file that was empty or missing.
+  /// Returns true if these hunks only add lines to a file that was empty or missing.
   static boolean fillEmptyFile(List<Hunk> hunks) {
     return hunks.size() == 1
         && hunks.getFirst().oldStart() == 0
         && hunks.getFirst().oldLines().isEmpty();
   }
 
-  /// Whether a line of a patch starts as the lines of a hunk do.
+  /// Returns true if a patch line starts with a space, `+` or `-`, as every line of a hunk does.
   static boolean isHunkLine(String line) {
     return line.startsWith(" ") || isChangedLine(line);
   }
@@ -173,7 +174,8 @@ record Hunk(
     return length;
   }
 
-  /// Decodes text that holds one character for each byte.
+  /// Converts text that was read as ISO-8859-1, with one character per byte, by decoding it as
+  /// UTF-8.
   static String decodeUtf8(String bytes) {
     return new String(bytes.getBytes(ISO_8859_1), UTF_8);
   }

@@ -17,9 +17,9 @@ import org.asaman.formats.problem.Message;
 
 /// Applies the hunks for one text file.
 ///
-/// If a hunk has moved, the nearest match is used. If its outer context lines have changed, the
-/// rest must match in exactly one place. The lines that it removes, and their neighbors, must
-/// always match. A match in another function than the hunk names does not count.
+/// If a hunk has moved, the nearest match is used. If its outer context lines have changed, its
+/// other lines must match at exactly one position. The removed lines and their neighbors must
+/// always match. A match is rejected if it is outside the function that the hunk names.
 final class HunkApplier {
   /// The number of context lines on each side that may differ, as in GNU patch.
   private static final int MAX_FUZZ = 2;
@@ -35,10 +35,11 @@ final class HunkApplier {
   private final List<String> inexactHunks = new ArrayList<>();
   private final List<String> doubts = new ArrayList<>();
 
-  /// The index after the previous hunk.
+  /// The index of the first line after the previous hunk. The next hunk cannot match before it.
   private int minIndex;
 
-  /// How far the previous hunk has moved, together with the lines that all hunks have added.
+  /// The number to add to the next hunk's line number: how far the previous hunk had moved, plus
+  /// the net number of lines that earlier hunks added.
   private int offset;
 
   HunkApplier(String path, byte[] content, Strictness strictness) {
@@ -110,7 +111,8 @@ final class HunkApplier {
     }
   }
 
-  /// An sdist that was made on Windows can have other line ends than its repository.
+  /// Converts the hunk's line ends if it does not match otherwise. An sdist that was made on
+  /// Windows can have different line ends than its repository.
   private Hunk withMatchingLineEnds(Hunk hunk, int expectedIndex) {
     Hunk result = hunk;
     for (String lineEnd : Hunk.areCrlf(originalLines) ? List.of("\r\n") : List.of("\r\n", "\n")) {
@@ -122,7 +124,8 @@ final class HunkApplier {
     return result;
   }
 
-  /// Judges the hunk's place by the file as it was, which is what the heading describes.
+  /// Checks whether a match at `index` is in the function that the hunk names. Uses the unpatched
+  /// file, because the hunk's `@@` heading describes that file.
   private Verdict judge(Hunk hunk, int index) {
     return functionCheck
         .map(check -> check.judge(hunk, index - addedLineCount()))
@@ -133,7 +136,8 @@ final class HunkApplier {
     return lines.size() - originalLines.size();
   }
 
-  /// Whether the last lines of the patch are only the start of those in the file.
+  /// Returns true if the patch was truncated in the middle of a line: one of the hunk's last lines
+  /// is only a prefix of the corresponding line in the file.
   private boolean isCutOff(Hunk hunk, int start) {
     int last = hunk.oldLines().size() - 1;
     return hunk.mayBeCutOff()

@@ -12,7 +12,8 @@ final class HunkParser {
       Pattern.compile(
           "@@ -(\\d{1,9})(?:,(\\d{1,9}))? \\+(\\d{1,9})(?:,(\\d{1,9}))? @@(.*)", Pattern.DOTALL);
 
-  /// How many blank context lines an editor may have removed from the end, as in GNU patch.
+  /// As in GNU patch, this many blank context lines may be missing at the end of a hunk, because
+  /// editors strip them.
   private static final int MAX_REMOVED_BLANK_LINES = 3;
 
   private final PatchSection text;
@@ -21,7 +22,8 @@ final class HunkParser {
   private int position;
 
   /// @param text starts at the first hunk
-  /// @param gotFinalNewline see [PatchDecoder.Text]
+  /// @param gotFinalNewline true if the patch's last line had no newline until [PatchDecoder] added
+  ///   one, so that line may be incomplete
   HunkParser(PatchSection text, boolean gotFinalNewline, Strictness strictness) {
     this.text = text;
     this.gotFinalNewline = gotFinalNewline;
@@ -102,8 +104,8 @@ final class HunkParser {
         isPadded || (gotFinalNewline && position == text.lines().size()));
   }
 
-  /// Whether the diff, the file or the hunk has ended. The header of the next file could also pass
-  /// for a removed and an added line.
+  /// Returns true at the end of the diff or at the next file's header. `---` and `+++` lines could
+  /// also be a removed and an added line, so they count only if a hunk header follows.
   private boolean atNextPart() {
     return line().isEmpty()
         || line().startsWith("diff -")
@@ -111,7 +113,8 @@ final class HunkParser {
             && HEADER_PATTERN.matcher(text.line(position + 2)).matches());
   }
 
-  /// Returns a line with its marker, and with the line end that it has in the file.
+  /// Returns the hunk's next line, including its leading space, `+` or `-`. Removes the line end if
+  /// `\ No newline at end of file` follows.
   private String nextHunkLine() {
     // An editor may have removed the leading space of a blank context line.
     boolean lacksMarker = line().equals("\n") || (isStrict && line().equals("\r\n"));
