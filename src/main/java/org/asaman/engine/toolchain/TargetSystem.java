@@ -190,7 +190,7 @@ public sealed interface TargetSystem
     return rootfs(pins).map(rootfs -> rootfs.rootfs().digest());
   }
 
-  /// Downloads and unpacks the compilers and libraries of one build, if it has its own.
+  /// Downloads and unpacks the compilers and libraries for a build. By default, there are none.
   default void fetchTools(PackagePins pins) {}
 
   /// Returns the environment variables that programs in the build's file system need, such as
@@ -238,8 +238,8 @@ public sealed interface TargetSystem
         python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
-  /// Returns true if each hook of a build backend gets a fresh process. Only a hermetic lock with
-  /// older rules keeps both hooks in one, because its wheels must not change.
+  /// Returns true if each hook of a build backend runs in a fresh process. Only hermetic locks with
+  /// older build rules run both hooks in one process, because their wheels must not change.
   default boolean usesFreshProcesses() {
     return true;
   }

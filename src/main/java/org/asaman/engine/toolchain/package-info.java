@@ -4,7 +4,7 @@
 /// Start at [TargetSystem]. `engine/conda` downloads and assembles the packages of conda-forge.
 ///
 /// There are four kinds of target system: [LocalMachineTargetSystem], [ContainerImageTargetSystem],
-/// [PinnedCompilerTargetSystem] and [HermeticTargetSystem]. Code that runs builds never asks which
-/// kind it has. It asks for a Python, a root or an executor, and learns what differs from methods
-/// such as `bundlesLibraries` and `rules`.
+/// [PinnedCompilerTargetSystem] and [HermeticTargetSystem]. Code that runs builds never checks
+/// which kind it has. It asks for a Python, a root file system or an executor, and methods such as
+/// `bundlesLibraries` and `rules` cover the other differences.
 package org.asaman.engine.toolchain;

@@ -15,7 +15,8 @@ public final class DependencyFileFinder {
 
   /// Returns the project's highest-priority dependency file, such as `uv.lock` or
   /// `requirements.txt`. Returns several files if none of them has priority, as with
-  /// `requirements-dev.txt` and `requirements-prod.txt`. A caller must then use all, or ask.
+  /// `requirements-dev.txt` and `requirements-prod.txt`. The caller must then use all of them, or
+  /// ask the user to choose.
   public static List<Path> find(Path project) {
     List<Path> preferred = findPreferred(project);
     return preferred.isEmpty()
@@ -24,7 +25,7 @@ public final class DependencyFileFinder {
   }
 
   /// Returns the files that a user could have meant instead of the one that [#find] returns. A lock
-  /// such as `uv.lock` has no alternatives, as requirements files are then exported from it.
+  /// such as `uv.lock` has no alternatives, because requirements files beside it are its exports.
   public static List<Path> findAlternatives(Path project) {
     List<Path> found = find(project);
     return found.size() != 1 || DependencyFileReader.isLock(found.getFirst())
@@ -60,7 +61,7 @@ public final class DependencyFileFinder {
   /// Like [#find], but returns nothing if the project has only a `pdm.lock`, a `Pipfile.lock`, a
   /// `requirements` folder or files such as `test-requirements.txt`.
   ///
-  /// `asaman build` reads such a file even if the folder is itself a buildable project.
+  /// `asaman build` reads the returned files even if the folder is itself a buildable project.
   public static List<Path> findPreferred(Path project) {
     return findFirstLock(
             project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)

@@ -46,8 +46,8 @@ public interface LockFileAdapter {
     return Optional.empty();
   }
 
-  /// Returns the package manager's own file in a project, if that names a Python version, together
-  /// with the version.
+  /// Returns the path of the package manager's manifest, such as `Pipfile`, and the Python version
+  /// that it asks for. Returns empty if there is no manifest, or if it names no version.
   default Optional<Map.Entry<Path, String>> manifestPython(Path project) {
     return Optional.empty();
   }
@@ -98,9 +98,9 @@ public interface LockFileAdapter {
   /// @param python the project's minor version, such as `3.12`
   List<Hint> updateLockHints(Path lock, String python);
 
-  /// Says how to lock these earlier releases again.
+  /// Returns a hint on how to change the lock back to the given earlier releases.
   ///
-  /// @param purpose starts the hint, as in "to stay on the old release"
+  /// @param purpose the first words of the hint, such as "to stay on the old release"
   default Hint pinHint(String purpose, Path lock, List<Release> releases) {
     return Hint.of(
         "%s, undo the change of %s, or require %s"

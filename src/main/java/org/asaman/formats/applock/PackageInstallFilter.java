@@ -204,7 +204,7 @@ public record PackageInstallFilter(
 
   /// Throws if the project declares a conflict between the extras or groups to install.
   ///
-  /// @param firstSteps what the user must do before installing one of them
+  /// @param firstSteps hints to show before the hint to select only one extra or group
   public void requireNoConflict(
       DependencyFileReader.ParsedFile input,
       GroupAndExtraSelection buildSelection,

@@ -26,7 +26,7 @@ public interface ArchiveMemberSink {
   /// a link method receives that member. Not called for ZIP archives.
   default void tarMetadata(String path, TarMemberMetadata metadata) {}
 
-  /// Receives the header fields of a ZIP archive's member, just before that member.
+  /// Receives a ZIP member's header fields. Called just before the sink receives the member itself.
   default void zipMetadata(ZipMember member) {}
 
   /// Receives a hard link to `target`, a regular file that appeared earlier in the archive.

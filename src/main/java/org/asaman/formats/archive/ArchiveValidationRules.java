@@ -61,7 +61,7 @@ record ArchiveValidationRules(
                 Hint.of("otherwise, try another version and report this to its maintainers")));
   }
 
-  /// Returns the error for a member whose header declares more bytes than the archive has left.
+  /// Returns the error for a member whose declared size would exceed the archive's size limit.
   ///
   /// @param reportedName the member's name in reports, or empty to blame the whole archive
   AsamanException expandsPastLimit(String reportedName, String path, long size, long allowedBytes) {

@@ -26,7 +26,7 @@ final class TarReader {
   /// The sizes of the regular files read so far, by path. Hard links may only point to these files.
   private final Map<String, Long> fileSizes = new HashMap<>();
 
-  /// How many more bytes the tar stream may have, after the headers and files seen so far.
+  /// The bytes left of the archive's size limit, after the headers and files read so far.
   private long allowedBytes;
 
   private long totalHardLinkBytes;
@@ -142,7 +142,8 @@ final class TarReader {
         header.name().endsWith("/"), header.name(), "is a file with the name of a folder");
     String path = stripLeadingDotSlash(header.name());
     if (header.size() > allowedBytes) {
-      // Accepted findings hash the member's name, which SizeLimitedInputStream leaves empty.
+      // Report an empty member name, as SizeLimitedInputStream does for the same error. The hash in
+      // `asaman-accepted.toml` covers this name, so it must not change.
       throw rules.expandsPastLimit("", path, header.size(), allowedBytes);
     }
     allowedBytes -= header.size();

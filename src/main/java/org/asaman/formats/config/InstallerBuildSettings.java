@@ -34,8 +34,9 @@ public record InstallerBuildSettings(List<Setting> entries) {
     /// Excludes recent releases of one build tool. An example value is `setuptools=1 week`.
     EXCLUDE_NEWER_PACKAGE,
     NO_BINARY_PACKAGE,
-    /// The version of a build tool that the application runs with, such as `numpy==2.2.6`. It comes
-    /// from `match-runtime` in asaman's settings, and replaces every other bound on that tool.
+    /// Pins a build tool to the version that the application uses at run time, as in
+    /// `numpy==2.2.6`. It comes from `match-runtime` in asaman's settings, and overrides other
+    /// bounds on the tool.
     MATCH_RUNTIME;
 
     @Override
@@ -181,9 +182,9 @@ public record InstallerBuildSettings(List<Setting> entries) {
         .findFirst();
   }
 
-  /// Returns a build requirement with the version that `match-runtime` gives its tool, or else
-  /// unchanged. `oldest-supported-numpy` counts as a requirement on numpy, as all it does is pin
-  /// that.
+  /// Pins a build requirement to the version from `match-runtime`, or returns it unchanged if that
+  /// setting does not cover it. `oldest-supported-numpy` is treated as numpy, because it only pins
+  /// numpy.
   public Requirement withRuntimeVersion(Requirement requirement) {
     ProjectName tool =
         requirement.name().value().equals("oldest-supported-numpy")
@@ -200,8 +201,8 @@ public record InstallerBuildSettings(List<Setting> entries) {
         .orElse(requirement);
   }
 
-  /// Applies [#withRuntimeVersion] to each requirement. The others keep their exact text, which
-  /// build locks store.
+  /// Applies [#withRuntimeVersion] to each requirement. Unaffected requirements keep their exact
+  /// text, because build locks store that text.
   public List<String> withRuntimeVersions(List<String> requirements) {
     if (values(Kind.MATCH_RUNTIME).findAny().isEmpty()) {
       return requirements;

@@ -36,12 +36,12 @@ public record PackageBuildConfig(
   /// A unified diff that is applied to the source before the build.
   ///
   /// @param name the path as written in the settings
-  /// @param digest what the build lock pins. If the patch edits files, this is the same whether or
-  ///   not git has converted its line ends
+  /// @param digest the hash that the build lock pins. If the patch edits files, the hash is the
+  ///   same whether or not git has converted the patch's line ends
   /// @param content the digest of the file when the settings were read
-  /// @param fixes the advisories that the user says it fixes, such as `CVE-2025-27516`. They do not
-  ///   affect the wheel, so the build lock says only whether there are any
-  /// @param allowUnused the files and directories whose changes need not reach the wheel, sorted
+  /// @param fixes the advisories that the user says the patch fixes, such as `CVE-2025-27516`. They
+  ///   do not affect the wheel, so the build lock records only whether there are any
+  /// @param allowUnused the sorted files and directories whose changes may be absent from the wheel
   public record Patch(
       String name,
       Path file,
@@ -95,8 +95,9 @@ public record PackageBuildConfig(
       return isConverted ? text.replace("\r\n", "\n").getBytes(ISO_8859_1) : patch;
     }
 
-    /// Returns a copy in the form that the build lock has. Older versions of asaman pinned the file
-    /// with its line ends, and read it leniently.
+    /// Returns a copy with the digest and [PatchLocking] that the build lock records. Older
+    /// versions of asaman hashed the patch without normalizing its line ends, and parsed it
+    /// leniently.
     Patch asLockedIn(List<String> lockLines) {
       return new Patch(
           name,
@@ -113,8 +114,8 @@ public record PackageBuildConfig(
       return allowUnused.stream().anyMatch(allowed -> (path + "/").startsWith(allowed + "/"));
     }
 
-    /// Whether the sync that listed a wheel under this lock entry has checked it as strictly as the
-    /// current settings ask.
+    /// Whether the build lock requires the same patch check as the current settings. If so, the
+    /// wheels in the lock were already checked that way when `asaman sync` added them.
     public boolean isCheckedByLock() {
       return locking == (fixes.isEmpty() ? PatchLocking.APPLIED : PatchLocking.REQUIRED);
     }
@@ -183,8 +184,8 @@ public record PackageBuildConfig(
     return get(PackageSettings.PATCHES);
   }
 
-  /// Returns a copy whose patches have the form that these lines of a build lock or a build record
-  /// give them.
+  /// Returns a copy in which each patch has the digest and [PatchLocking] given by `lockLines`,
+  /// which come from a build lock or a build record.
   public PackageBuildConfig withPatchesAsLockedIn(List<String> lockLines) {
     return with(
         PackageSettings.PATCHES,

@@ -33,8 +33,8 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     return new PackageSettingsFile(path, /* hasTable= */ false);
   }
 
-  /// Returns the TOML edits that add the suggested settings to this file. An entry with
-  /// `match-runtime` replaces the table's other entries for that tool.
+  /// Returns the TOML edits that add the suggested settings to this file. A requirement with
+  /// `match-runtime` replaces any other `extra-build-requires` entries for the same build tool.
   ///
   /// @param text the file's content before these edits
   public List<TomlEdit> toEdits(SuggestedBuildSettings suggestion, String text) {

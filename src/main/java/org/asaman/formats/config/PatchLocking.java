@@ -6,20 +6,21 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.toml.TomlValueFormatter;
 
-/// What a build lock says about a patch, besides its hash.
+/// How strictly a patch is applied and checked, as recorded in a package's entry in the build lock.
 ///
-/// A lock may always say less than the settings do. So `fixes` can be added without a sync, and an
-/// entry keeps its bytes until the user renews it. Each check of a wheel follows the settings.
+/// The lock may be less strict than the settings. A user can therefore add `fixes` without running
+/// a sync, and the entry stays unchanged until the user updates it. Checks of a wheel always follow
+/// the current settings.
 public enum PatchLocking {
-  /// The entry lacks the line `patch-rules 2`. Its patches are read leniently, and no generated C
-  /// file follows a change of its Cython source.
+  /// The entry lacks the line `patch-rules 2`. Its patches are parsed leniently, and C files are
+  /// not regenerated when a patch changes their Cython source.
   LENIENT,
 
-  /// The patch is read whole. A sync only warns if a change does not reach the wheel.
+  /// The patch is parsed strictly. A sync only warns if one of its changes is not in the wheel.
   APPLIED,
 
-  /// The patch is read whole, and a sync lists no wheel that lacks one of its changes. The entry
-  /// has a line such as `require-patch fix.patch except ["src/windows.c"]`.
+  /// The patch is parsed strictly, and a sync adds a wheel to the lock only if it has every change.
+  /// The entry has a line such as `require-patch fix.patch except ["src/windows.c"]`.
   REQUIRED;
 
   private static final String RULES_LINE = "patch-rules 2";
@@ -37,7 +38,8 @@ public enum PatchLocking {
         .flatMap(Function.identity());
   }
 
-  /// Returns what `lockLines` say about a patch, but never more than its settings do.
+  /// Returns the strictness that `lockLines` record for a patch. A patch whose settings have no
+  /// `fixes` is never [#REQUIRED].
   static PatchLocking read(Patch patch, List<String> lockLines) {
     if (!lockLines.contains(RULES_LINE)) {
       return LENIENT;

@@ -94,8 +94,8 @@ public record ProjectConfig(
             PackageBuildConfig::mergedWith);
   }
 
-  /// Returns a copy for settings that are only being tried. Hints then call a package's table an
-  /// existing one only if `saved` has it.
+  /// Returns a copy for trying out settings that are not saved yet. Its hints refer to a
+  /// `[packages.NAME]` table as existing only if `saved` has that table.
   public ProjectConfig asUnsavedEditOf(ProjectConfig saved) {
     List<PackageEntry> entries =
         packageEntries.stream()
@@ -115,8 +115,8 @@ public record ProjectConfig(
         file, entries, seeds, allowBinary, onlyBinary, verify, trust, options, remote, syncConfigs);
   }
 
-  /// Returns a copy for building one package whose settings a build lock or a build record lists.
-  /// See [PackageBuildConfig#withPatchesAsLockedIn].
+  /// Returns a copy that applies patches as recorded in `lockLines`, which are one package's
+  /// settings in a build lock or a build record. See [PackageBuildConfig#withPatchesAsLockedIn].
   public ProjectConfig withPatchesAsLockedIn(List<String> lockLines) {
     if (packageEntries.stream().allMatch(entry -> entry.settings().patches().isEmpty())) {
       return this;

@@ -36,7 +36,7 @@ public record PythonVersionName(String version, boolean freeThreaded) {
         freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
   }
 
-  /// Returns the oldest version that hermetic builds support, with the same threading as this one.
+  /// Returns the oldest version that hermetic builds support, free-threaded if this version is.
   public String oldestHermetic() {
     return freeThreaded ? "3.13t" : HERMETIC_VERSIONS.getFirst();
   }
@@ -69,8 +69,8 @@ public record PythonVersionName(String version, boolean freeThreaded) {
     return new PythonVersionName(languageVersion(), freeThreaded).toString();
   }
 
-  /// Returns the newest imaginable patch release of this minor version that `range` allows, such as
-  /// `3.12.99`. Returns empty if it allows none.
+  /// Returns the highest patch release of this minor version that `range` allows. The release need
+  /// not exist, as with `3.12.99`. Returns empty if `range` allows none.
   public Optional<String> newestPatchIn(VersionSpecifierSet range) {
     return IntStream.rangeClosed(0, NEWEST_PATCH)
         .mapToObj(age -> languageVersion() + "." + (NEWEST_PATCH - age))

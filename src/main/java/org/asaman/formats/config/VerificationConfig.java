@@ -112,7 +112,7 @@ public record VerificationConfig(
     return flags.contains(flag);
   }
 
-  /// Whether the settings say neither yes nor no to `check-updates`.
+  /// Whether the settings leave `check-updates` unset.
   public boolean omitsUpdateCheck() {
     return !declinesUpdateCheck && !isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
   }

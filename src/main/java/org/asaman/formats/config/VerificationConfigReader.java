@@ -18,7 +18,8 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// @param folder the folder against which relative paths are resolved
 record VerificationConfigReader(Path folder) {
-  /// Reads the table, and `check-updates` from the `sync` tables, where a first sync writes it.
+  /// Reads the `verify` table. Also reads `check-updates` from the `sync` tables, because a
+  /// project's first `asaman sync` writes it there.
   VerificationConfig read(TomlTableReader table, TomlTableReader syncTables) {
     table.rejectUnknownKeys(
         Stream.of(BooleanVerificationSetting.values())

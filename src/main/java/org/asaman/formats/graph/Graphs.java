@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Walks a directed graph that a function describes. The graph may have cycles.
+/// Traverses a directed graph, given a function for each node's successors. Cycles are allowed.
 public final class Graphs {
   private Graphs() {}
 

@@ -3,16 +3,17 @@ package org.asaman.formats.problem;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Identifies a finding or an error by a code and its fields, so that a user's decision about it
-/// outlives a change of its message.
+/// Identifies a finding or an error by a code and its fields. When a user accepts a finding,
+/// `asaman-accepted.toml` stores a hash of these, so the entry stays valid if the message changes.
 ///
 /// @param fields values such as a URL or a version, or nested reasons
 public record CodedReason(ReasonCode code, List<?> fields) {
-  /// A field with a message that has no code, such as one of the JDK. Only older decisions hash it.
+  /// A field for a message that has no [ReasonCode], such as the text of a JDK exception. Only
+  /// [#formatLegacy] includes it; [#encode] skips it.
   public record Quote(String text) {}
 
-  /// Returns the reason for an error that a finding quotes. An error without a code is identified
-  /// by the file or URL that it is about.
+  /// Returns the reason for an error that is reported as part of a finding. An error without its
+  /// own [ReasonCode] is identified by the file or URL that it is about.
   public static CodedReason of(Problem problem) {
     return switch (problem) {
       case Problem.IndexFailed p ->
@@ -43,8 +44,8 @@ public record CodedReason(ReasonCode code, List<?> fields) {
     return ReasonCode.OTHER_ERROR.with(subject, new Quote(ProblemFormatter.oneLine(problem)));
   }
 
-  /// Returns the text that a new decision hashes, such as `HOST_NAME(11:example.com)`. The lengths
-  /// keep untrusted text in one field from imitating another field.
+  /// Returns the text to hash for `asaman-accepted.toml`, such as `HOST_NAME(11:example.com)`. The
+  /// length prefixes keep untrusted text in one field from imitating another field.
   public String encode() {
     return fields.stream()
         .filter(field -> !(field instanceof Quote))
@@ -53,7 +54,7 @@ public record CodedReason(ReasonCode code, List<?> fields) {
         .collect(Collectors.joining(",", code.name() + "(", ")"));
   }
 
-  /// Returns the sentence that older versions of asaman hashed for a decision.
+  /// Returns the sentence that older versions of asaman hashed for `asaman-accepted.toml`.
   public String formatLegacy() {
     return code.formatLegacy(
         fields.stream()

@@ -3,7 +3,7 @@ package org.asaman.formats.problem;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What became of the directory in which a build failed.
+/// Whether the directory of a failed build was copied for the user to examine, and if not, why.
 public sealed interface FailedBuildDirectory {
   Hint KEEP_HINT = Hint.of("to keep the build's directory and examine it, pass `--keep-failed`");
 
@@ -17,7 +17,7 @@ public sealed interface FailedBuildDirectory {
     REMOTE
   }
 
-  /// The directory has a copy at `path`.
+  /// The directory was copied to `path`.
   ///
   /// @param omissions a line for each kind of file that the copy lacks
   record Kept(Path path, List<String> omissions) implements FailedBuildDirectory {}
@@ -25,7 +25,7 @@ public sealed interface FailedBuildDirectory {
   /// The user passed `--keep-failed`, but the directory could not be copied.
   record Lost(String reason) implements FailedBuildDirectory {}
 
-  /// Adds what the user should know about the directory to the error of its build.
+  /// Adds the copy's path, the reason why there is no copy, or a hint to the build's error message.
   default Message addTo(Message error) {
     String lostPrefix = "the build's directory was not kept: ";
     return switch (this) {

@@ -70,7 +70,8 @@ public sealed interface Problem {
 
   /// A rejected archive. `member` is the offending entry, or empty if the whole archive is invalid.
   ///
-  /// @param explanation shown in place of `message`, whose wording older decisions hash
+  /// @param explanation shown instead of `message`. The wording of `message` must not change,
+  ///   because older entries in `asaman-accepted.toml` contain its hash
   record BadArchive(String archive, String member, String message, Optional<Message> explanation)
       implements Problem {
     public BadArchive(String archive, String member, String message) {
@@ -80,7 +81,8 @@ public sealed interface Problem {
 
   /// A rejected wheel. `member` is the offending entry, or empty if the whole wheel is invalid.
   ///
-  /// @param explanation shown in place of `message`, whose wording older decisions hash
+  /// @param explanation shown instead of `message`. The wording of `message` must not change,
+  ///   because older entries in `asaman-accepted.toml` contain its hash
   record BadWheel(String wheel, String member, String message, Optional<Message> explanation)
       implements Problem {
     public BadWheel(String wheel, String member, String message) {
@@ -234,7 +236,7 @@ public sealed interface Problem {
   /// @param seedHint suggests the `seed` setting, which breaks the cycle with a published wheel
   record DependencyCycle(List<String> packages, Hint seedHint) implements Problem {}
 
-  /// A wheel was built, but a change of one of the user's patches is not in it.
+  /// A built wheel that lacks a change from one of the user's patches.
   ///
   /// @param suggestedSettings settings that `asaman sync --fix` can try
   record IncompletePatch(

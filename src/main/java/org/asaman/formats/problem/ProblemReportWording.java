@@ -2,7 +2,7 @@ package org.asaman.formats.problem;
 
 /// The wording of problems in reports, where it differs from the wording in the terminal.
 ///
-/// A finding can quote these texts, and its SARIF fingerprint then hashes them.
+/// A finding can quote these texts, so rewording one changes the finding's SARIF fingerprint.
 final class ProblemReportWording {
   private ProblemReportWording() {}
 

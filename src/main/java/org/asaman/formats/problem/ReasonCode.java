@@ -4,11 +4,11 @@ import java.util.List;
 
 /// The kinds of findings and errors that `asaman-accepted.toml` identifies by a [CodedReason].
 ///
-/// Never rename a constant or change its fields, because decisions hash them. Never edit a sentence
-/// either: it is the text that older versions hashed, and no user sees it. A new constant has no
-/// older decisions, so its sentence is empty.
+/// Never rename a constant or change its fields, because entries in that file contain their hash.
+/// Never edit a constant's sentence either: older versions of asaman hashed it, and no user sees
+/// it. Give a new constant an empty sentence, because no older entry can refer to it.
 public enum ReasonCode {
-  // What an update has gained or lost
+  // Differences between an updated release and the previous release
   STARTUP_FILE(ability("is new or changed, and runs whenever Python starts", "%s")),
   OVERSIZED_METADATA(ability("is new or changed, and too large to read", "%s %s")),
   DEPENDENCY(ability("has a new dependency: %s", "")),
@@ -28,7 +28,7 @@ public enum ReasonCode {
   NO_PREVIOUS_WHEEL(ability("could not be compared with %s, of which the index has no wheel", "")),
   FAILED_COMPARISON(ability("could not be compared with %s: %s", "")),
 
-  // What a release declares, and its commit does not
+  // Differences between what a release declares and what its git commit declares
   LINK("a link to %s", LegacyForm.SHORTENED),
   OTHER_INSTALL_PATH("the source distribution installs it as %s", LegacyForm.SHORTENED),
   NOT_INSTALLED("the source distribution does not install it", LegacyForm.SHORTENED),
@@ -110,7 +110,7 @@ public enum ReasonCode {
   BAD_MEMBER("%s: member '%s': %s"),
   OTHER_ERROR("%2$s");
 
-  /// How older versions treated a formatted sentence before they hashed it.
+  /// How older versions of asaman transformed a formatted sentence before hashing it.
   private enum LegacyForm {
     UNCHANGED,
     /// Stripped, truncated and escaped, as for display.

@@ -40,8 +40,8 @@ public record SuggestedBuildSettings(
     LIBRARIES,
     BUILD_REQUIRES,
     EXTRA_BUILD_REQUIRES,
-    /// The names of build tools that must have the application's locked version. They are saved in
-    /// `extra-build-requires`, with `match-runtime = true`.
+    /// The names of build tools that must have the same version as in the application's lock file.
+    /// They are saved in `extra-build-requires`, with `match-runtime = true`.
     MATCH_RUNTIME;
 
     /// Returns the key in the settings file, such as `build-requires`.

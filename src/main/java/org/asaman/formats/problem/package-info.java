@@ -3,12 +3,13 @@
 ///
 /// Start at [Problem] and [AsamanException].
 ///
-/// An error is data. The code that detects it words it as a [Problem], and throws that in an
+/// The code that detects an error describes it as a [Problem], and throws it wrapped in an
 /// [AsamanException]. [ProblemFormatter] turns the problem into a [Message] with its [Hint] values,
-/// and `MessagePrinter` prints that. To find where a message comes from, search for some of its
-/// words.
+/// and `MessagePrinter` prints the message. To find where a message comes from, search for some of
+/// its words.
 ///
-/// An error that a finding can quote also has a [CodedReason], which the user's decision hashes.
+/// An error that can appear in a finding also has a [CodedReason]. If the user accepts the finding,
+/// `asaman-accepted.toml` stores a hash of that reason.
 ///
 /// A [MachineSetupException] ends the whole run, for example if no sandbox works. Any other
 /// exception is a bug and gives exit code 70, except for file errors and interruptions.

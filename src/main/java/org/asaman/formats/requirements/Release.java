@@ -17,7 +17,8 @@ public record Release(ProjectName name, Version version) implements Comparable<R
     return new Release(ProjectName.of(parts[0]), Version.parse(parts[1]));
   }
 
-  /// Returns true for this release's `name-version` in any spelling, as in `a_b-1.0.dist-info`.
+  /// Returns true if `text` is this release's `name-version` after normalization, such as `a_b-1.0`
+  /// for `A.B==1.0`.
   public boolean hasNameAndVersion(String text) {
     int dash = text.lastIndexOf('-');
     return dash > 0

@@ -3,5 +3,5 @@
 /// Start at [ClasspathResources].
 ///
 /// The scripts and tables are below `src/main/resources/org/asaman`, in directories that do not
-/// mirror the Java packages. Each `package-info.java` gives its scripts' paths from there.
+/// mirror the Java packages. Script paths in each `package-info.java` are relative to that root.
 package org.asaman.formats.resource;

@@ -14,7 +14,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// The next asaman run asks again, and compares the answers to detect changes. No file content is
 /// read.
 ///
-/// The launcher's `replay.py` asks the same questions, and must word its answers alike.
+/// The launcher's `replay.py` asks the same questions, and must give identical answer strings.
 public sealed interface FileChangeProbe {
   Path path();
 

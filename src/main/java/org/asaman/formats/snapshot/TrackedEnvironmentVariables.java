@@ -63,8 +63,9 @@ public final class TrackedEnvironmentVariables extends AbstractMap<String, Strin
     return filterByName(pattern);
   }
 
-  /// Returns a regular expression for the names of all variables that were read or looked for. The
-  /// launcher matches it too, so it must use only the syntax that Python shares with Java.
+  /// Returns a regular expression for the names of all variables that were read, even unset ones.
+  /// The Python launcher also uses this expression, so its syntax must work in both Python and
+  /// Java.
   public String accessedNamesPattern() {
     return Stream.concat(
             accessedNames.stream().map(name -> name.replaceAll("[\\W&&\\p{ASCII}]", "\\\\$0")),

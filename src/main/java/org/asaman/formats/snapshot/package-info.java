@@ -3,7 +3,8 @@
 ///
 /// Start at [FileAccessTracker] and [TrackedEnvironmentVariables].
 ///
-/// `RunInputs` collects what was read, so that the next run can end early. A file that the command
-/// has looked for and not found counts too. So code that a sync runs must read and test for the
-/// user's files through [FileAccessTracker], or the next sync can miss a change.
+/// `RunInputs` collects what was read, so that the next run can exit early. It also records files
+/// that were looked for but missing. Any code that runs during `asaman sync` must therefore use
+/// [FileAccessTracker] to read the user's files or check that they exist. Otherwise the next sync
+/// can miss a change.
 package org.asaman.formats.snapshot;

@@ -3,9 +3,9 @@ package org.asaman.formats.toml;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Recognizes the plain subset of TOML that tools write into lock files, in linear time and much
-/// faster than tomlj. A statement that it accepts has no syntax error. One that it rejects may
-/// still be valid TOML.
+/// Recognizes the plain subset of TOML that tools write into lock files. It runs in linear time,
+/// and is much faster than tomlj. An accepted statement has no syntax error, but a rejected
+/// statement may still be valid TOML.
 final class PlainTomlScanner {
   private static final int MAX_DEPTH = 16;
   private static final String CONTROL = "\\x00-\\x08\\x0a-\\x1f\\x7f\\p{Cs}";
@@ -42,7 +42,7 @@ final class PlainTomlScanner {
     this.matcher = SPACE_PATTERN.matcher(text);
   }
 
-  /// Returns true if every statement of `text` is plain.
+  /// Returns true if `text` uses only the plain subset of TOML.
   static boolean isPlain(String text) {
     PlainTomlScanner scanner = new PlainTomlScanner(text);
     while (scanner.position < text.length()) {
@@ -53,7 +53,7 @@ final class PlainTomlScanner {
     return true;
   }
 
-  /// Returns the plain statements of `text`. Line numbers are not preserved.
+  /// Removes the statements that are outside the plain subset. Line numbers are not preserved.
   static String keepPlainStatements(String text) {
     PlainTomlScanner scanner = new PlainTomlScanner(text);
     StringBuilder statements = new StringBuilder();
@@ -62,7 +62,8 @@ final class PlainTomlScanner {
       if (scanner.skipStatement()) {
         statements.append(text, start, scanner.position);
       } else {
-        // After an unclosed array, the line of the error may start the next statement.
+        // Resume at the line where scanning failed, because after an unclosed array that line may
+        // start the next statement. Always advance by at least one line.
         int nextLine = text.indexOf('\n', start) + 1;
         int errorLine = text.lastIndexOf('\n', scanner.position - 1) + 1;
         scanner.position = nextLine == 0 ? text.length() : Math.max(nextLine, errorLine);

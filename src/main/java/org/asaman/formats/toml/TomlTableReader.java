@@ -56,8 +56,8 @@ import org.tomlj.internal.antlr.v4.runtime.misc.ParseCancellationException;
 /// A missing required key or a value of the wrong type throws an error with file, line and column.
 /// A `key` parameter is always a single key, never a dotted path.
 ///
-/// Older decisions hash the syntax and type errors in an sdist's `pyproject.toml`, so their wording
-/// must not change.
+/// Do not reword the syntax and type errors. Older entries in `asaman-accepted.toml` contain the
+/// hash of such messages about an sdist's `pyproject.toml`.
 public final class TomlTableReader {
   /// The size limit for lock files. Parsing needs about 50 times the file's size in memory.
   public static final long MAX_LOCK_BYTES = 16L << 20;
@@ -71,8 +71,9 @@ public final class TomlTableReader {
   /// characters are therefore pre-scanned, and cut off shortly after the first error.
   private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
 
-  /// tomlj keeps a stack trace for each line with an error such as a duplicate key, which can
-  /// exhaust the memory. A lock file of the largest allowed size has far fewer such lines.
+  /// Limits the lines that may start a key or a table. tomlj keeps a stack trace for each error,
+  /// such as a duplicate key, so too many lines could exhaust memory. A real lock file of the
+  /// largest allowed size stays far below this limit.
   private static final int MAX_STATEMENT_LINES = 200_000;
 
   private final String file;
@@ -177,7 +178,7 @@ public final class TomlTableReader {
     return root;
   }
 
-  /// Returns empty if too many lines could start a key or a table.
+  /// Parses `text`, or returns empty if it exceeds [#MAX_STATEMENT_LINES].
   private static Optional<TomlParseResult> parseWithinLimit(String text) {
     long statementLines =
         text.lines()
@@ -197,8 +198,8 @@ public final class TomlTableReader {
         .orElse(text);
   }
 
-  /// Returns the token at the first syntax error. Returns empty for a text that is too short for
-  /// its errors to be slow.
+  /// Returns the token at the first syntax error, if any. Short texts are not checked, because
+  /// tomlj recovers from their errors fast enough.
   private static Optional<Token> findSyntaxError(String text) {
     if (text.length() < MIN_LENGTH_TO_TRUNCATE || PlainTomlScanner.isPlain(text)) {
       return Optional.empty();

@@ -3,7 +3,8 @@
 ///
 /// Start at [TomlTableReader] for reading, or at [TomlEdit] for editing.
 ///
-/// tomlj is slow on long runs of comments, which [TomlCommentCollapser] works around. It is also
-/// slow on many syntax errors, so a long text is checked first, by [PlainTomlScanner] if possible.
-/// The alternative, jtoml 1.8.2, accepts invalid TOML and does not report the positions of keys.
+/// tomlj is slow on long runs of comments, which [TomlCommentCollapser] works around. It also
+/// recovers slowly from syntax errors, so a long text is checked for errors before it is parsed.
+/// [PlainTomlScanner] speeds up that check for typical lock files. The alternative, jtoml 1.8.2,
+/// accepts invalid TOML and does not report the positions of keys.
 package org.asaman.formats.toml;

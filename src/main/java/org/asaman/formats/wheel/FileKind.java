@@ -5,7 +5,7 @@ import static org.asaman.formats.wheel.WheelPath.DATA_DIRECTORY_REGEX;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a file in a wheel is, judged by its path. A file has the first kind that matches.
+/// Classifies a file in a wheel by its path. The first constant that matches wins.
 public enum FileKind {
   /// A file that Python runs whenever it starts, such as `hook.pth` or `sitecustomize.py`.
   STARTUP(
@@ -15,7 +15,8 @@ public enum FileKind {
           + FileKind.STARTUP_FILE_REGEX),
   MODULE("(?is).*\\.pyw?"),
   BYTECODE("(?is).*\\.py[co]"),
-  /// [MachineCode] has the narrower definitions, and those that read the file.
+  /// A shared library or a program. See [MachineCode] for narrower tests, and for tests that read
+  /// the file's content.
   MACHINE_CODE("(?is).*\\.(pyd|so(\\.[0-9.]+)?|dll|dylib|exe|wasm)"),
   /// Anything else that can run code, such as a script, an importable archive or a pickle.
   OTHER_CODE(
@@ -65,7 +66,7 @@ public enum FileKind {
   }
 
   /// Returns true for the bytecode that build backends leave out of a wheel. Unlike [#BYTECODE],
-  /// that includes all of `__pycache__`, but no `.pyo` file outside it.
+  /// this matches every file in `__pycache__`, but no `.pyo` file elsewhere.
   public static boolean isPycOrInPycache(String path) {
     return path.endsWith(".pyc") || ("/" + path).contains("/__pycache__/");
   }

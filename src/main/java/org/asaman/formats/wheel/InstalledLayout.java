@@ -13,19 +13,21 @@ import org.asaman.formats.requirements.Release;
 
 /// Names a wheel's files by where they are installed, so that a wheel can be compared with its
 /// source. A *layout path* is relative to `site-packages`, such as `a.py` for
-/// `demo-1.0.data/purelib/a.py`. All other files are under [#DIST_INFO] or [#DATA].
+/// `demo-1.0.data/purelib/a.py`. The layout paths of metadata and of files outside `site-packages`
+/// start with [#DIST_INFO] or [#DATA].
 ///
-/// @param prefix the start of the wheel's `.dist-info` and `.data` directories, such as `demo-1.0`
+/// @param prefix the name of the wheel's `.dist-info` and `.data` directories without the suffix,
+///   such as `demo-1.0`
 public record InstalledLayout(String prefix) {
   public static final String DIST_INFO = ".dist-info/";
 
-  /// Holds the files outside `site-packages`, with a subdirectory for each scheme.
+  /// The prefix for files installed outside `site-packages`, as in `.data/scripts/tool`.
   public static final String DATA = ".data/";
 
   public static final String SCRIPTS = DATA + "scripts/";
   public static final String HEADERS = DATA + "headers/";
 
-  /// The scheme `data`, which is installed into the root of the environment.
+  /// The prefix for files in `.data/data/`, which are installed into the root of the environment.
   public static final String ENVIRONMENT_ROOT = DATA + "data/";
 
   /// Finds the release's `.dist-info` directory among a wheel's paths. If it is missing, derives
@@ -45,8 +47,8 @@ public record InstalledLayout(String prefix) {
     return prefix + DIST_INFO;
   }
 
-  /// Returns the path in the wheel for each layout path. A file is omitted if installers or systems
-  /// disagree on where it belongs.
+  /// Maps each layout path, such as `a.py`, to the file's path in the wheel. Omits files whose
+  /// destination depends on the installer or the system.
   public NavigableMap<String, String> place(Collection<String> sortedPaths) {
     NavigableMap<String, String> members = new TreeMap<>();
     for (String path : sortedPaths) {
@@ -80,8 +82,8 @@ public record InstalledLayout(String prefix) {
     return members;
   }
 
-  /// Removes the prefix from a path in the wheel's own `.dist-info` or `.data` directory. Returns
-  /// other paths unchanged.
+  /// Turns `demo-1.0.data/scripts/tool` into `.data/scripts/tool`, and does the same for the
+  /// wheel's `.dist-info` directory. Returns other paths unchanged.
   public String withoutPrefix(String path) {
     return path.matches(Pattern.quote(prefix) + "\\.(data|dist-info)/.*")
         ? path.substring(prefix.length())
@@ -93,13 +95,13 @@ public record InstalledLayout(String prefix) {
     return path.replaceFirst("^\\.data/(pure|plat)lib/", "");
   }
 
-  /// Returns a layout path relative to its scheme, such as `tool` for `.data/scripts/tool`.
+  /// Removes the leading `.data/NAME/` from a path: `.data/scripts/tool` becomes `tool`.
   public static String withoutScheme(String layoutPath) {
     return layoutPath.replaceFirst("^\\.data/\\w+/", "");
   }
 
-  /// Returns true if the file is installed into one of these directories of the environment, such
-  /// as `share`, through the scheme `data`.
+  /// Returns true if the file is in `.data/data/`, and is installed into one of the given
+  /// directories of the environment, such as `share`.
   public static boolean isInEnvironmentDirectory(String layoutPath, String... directories) {
     return Stream.of(directories)
         .anyMatch(directory -> layoutPath.startsWith(ENVIRONMENT_ROOT + directory + "/"));

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
-/// Recognizes machine code by a file's name or first bytes. The definitions differ, so replacing
-/// one with another changes which files pass a check.
+/// Recognizes machine code by a file's name or first bytes. Each method matches slightly different
+/// files, so replacing one method with another changes which files pass a check.
 public final class MachineCode {
   static final Pattern EXTENSION_SUFFIX_PATTERN =
       Pattern.compile("(\\.(abi3t?(-[\\w-]+)?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
@@ -47,7 +47,7 @@ public final class MachineCode {
     return Arrays.equals(Arrays.copyOf(content, ELF_MAGIC.length), ELF_MAGIC);
   }
 
-  /// Consumes the stream's first four bytes.
+  /// Returns true if the stream starts with the ELF magic number. Consumes up to four bytes.
   public static boolean isElf(InputStream content) throws IOException {
     return isElf(content.readNBytes(ELF_MAGIC.length));
   }

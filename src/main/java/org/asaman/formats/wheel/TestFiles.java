@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 
-/// Recognizes the tests in a wheel or its source by their paths. The definitions differ, so
-/// replacing one with another changes which files pass a check.
+/// Recognizes the tests in a wheel or its source by their paths. Each method matches slightly
+/// different files, so replacing one method with another changes which files pass a check.
 public final class TestFiles {
   private static final String TEST_DIRECTORY_REGEX = "_?tests?";
   private static final Pattern TEST_PATH_PATTERN =
@@ -64,7 +64,8 @@ public final class TestFiles {
         .anyMatch(SUITE_DIRECTORY_PATTERN.asMatchPredicate());
   }
 
-  /// Returns true only below `/test/`, `/tests/` and `/Tests/`.
+  /// Returns true if the path contains `/test/`, `/tests/` or `/Tests/`. A top-level `tests/`
+  /// directory does not count.
   public static boolean isInTestSubdirectory(String path) {
     return Stream.of("/test/", "/tests/", "/Tests/").anyMatch(path::contains);
   }

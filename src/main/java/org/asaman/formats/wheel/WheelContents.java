@@ -19,8 +19,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
-/// The list of a wheel's files, and what two of its metadata files declare. The ZIP directory and
-/// these files are usually at the end of the archive, so a remote wheel needs no full download.
+/// A wheel's file list, requirements and entry points. The ZIP directory and the metadata files are
+/// usually at the end of the archive, so a remote wheel need not be downloaded in full.
 ///
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///
@@ -47,18 +47,18 @@ public record WheelContents(
   private static final Pattern DATA_PREFIX_PATTERN =
       Pattern.compile("^" + WheelPath.DATA_DIRECTORY_REGEX + "((purelib|platlib)/)?");
 
-  /// The size and CRC-32 of a file. They show an accidental difference, but anyone can forge them.
+  /// The size and CRC-32 of a file. They detect accidental differences, but are easy to forge.
   public record Checksum(long size, long crc) {
     static final Checksum EMPTY = new Checksum(0, 0);
   }
 
-  /// What installing the wheel does, apart from writing its files.
+  /// The requirements and entry points that a wheel declares.
   ///
   /// @param requirements the values of `Requires-Dist`
   /// @param entryPoints each entry point as `[group] name = target`
   public record Metadata(List<String> requirements, List<String> entryPoints) {}
 
-  /// Reads a wheel, of which only the end may be there. Returns empty if it has no ZIP directory.
+  /// Reads a wheel, even if only its end was downloaded. Returns empty if it has no ZIP directory.
   public static Optional<WheelContents> read(Path wheel) {
     try (ZipFile zip = new ZipFile(wheel.toFile())) {
       SortedMap<String, Checksum> files = new TreeMap<>();
@@ -73,7 +73,7 @@ public record WheelContents(
     }
   }
 
-  /// Lists files of which only the paths are known.
+  /// Creates a listing from paths alone, with empty checksums and no metadata.
   public static WheelContents ofPaths(Collection<String> paths) {
     SortedMap<String, Checksum> files = new TreeMap<>();
     paths.forEach(path -> files.put(path, Checksum.EMPTY));
@@ -92,7 +92,8 @@ public record WheelContents(
     }
   }
 
-  /// Each result repeats its group's name, so a short file could otherwise fill the memory.
+  /// Parses `entry_points.txt`, with limits on the length and number of lines. Each entry point
+  /// repeats its group's name, so without limits a small file could exhaust memory.
   private static List<String> parseEntryPoints(byte[] content) {
     String text =
         new String(content, UTF_8)
@@ -103,7 +104,7 @@ public record WheelContents(
     return EntryPoints.parseLeniently(text).toList();
   }
 
-  /// Returns no bytes if the wheel has no such file.
+  /// Returns an empty array if the wheel has no such file.
   private static byte[] readDistInfoFile(ZipFile zip, Set<String> paths, String fileName)
       throws IOException {
     Optional<ZipEntry> entry =
@@ -119,8 +120,8 @@ public record WheelContents(
     }
   }
 
-  /// Returns the path of each module and data file, by a normalized path that is the same in all
-  /// builds of a release.
+  /// Maps the normalized path of each module and data file to its path in the wheel. Normalized
+  /// paths are the same in all builds of a release: `a.abi3.so` becomes `a.so`, for example.
   NavigableMap<String, String> normalizedPaths() {
     NavigableMap<String, String> paths = new TreeMap<>();
     for (String path : files.keySet()) {
@@ -133,7 +134,8 @@ public record WheelContents(
     return paths;
   }
 
-  /// Judges by the names alone, and so misses programs, `.dll` and `.dylib` files.
+  /// Whether a file is named like an extension module or a `.so` library. This misses programs,
+  /// `.dll` files and `.dylib` files.
   public boolean hasMachineCode() {
     return files.keySet().stream()
         .anyMatch(path -> MachineCode.isExtensionModule(path) || path.contains(".so."));

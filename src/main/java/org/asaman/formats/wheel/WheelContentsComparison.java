@@ -19,13 +19,13 @@ public final class WheelContentsComparison {
   private static final Pattern EXTRA_PATTERN =
       Pattern.compile("extra *== *['\"]([\\w.-]{1,100})['\"]");
 
-  /// Matches the extras that only a package's developers install. Build scripts often read those
-  /// from files that the sdist lacks.
+  /// Matches the extras that only a package's developers install. They are not compared, because
+  /// build scripts often read their requirements from files that the sdist lacks.
   private static final Pattern DEVELOPMENT_EXTRA_PATTERN =
       Pattern.compile("dev(el(op(ment)?)?)?|test(s|ing)?|doc(s|umentation)?|lint(ing)?");
 
-  /// An index could otherwise make the comparison take hours, as it evaluates each requirement for
-  /// each extra.
+  /// The comparison evaluates each requirement once per extra. Without this limit, a malicious
+  /// index could make it take hours.
   private static final int MAX_EXTRAS = 200;
 
   private static final int MAX_STUB_BYTES = 200;
@@ -89,16 +89,16 @@ public final class WheelContentsComparison {
         .toList();
   }
 
-  /// Removes what differs between honest builds: the Python version in a name such as `pip3.12`,
-  /// and the extras after the target, which installers ignore.
+  /// Removes the parts that may legitimately differ between builds: the Python version in a name
+  /// such as `pip3.12`, and the extras after the target, which installers ignore.
   private static String normalizeEntryPoint(String line) {
     return EntryPoints.maskPythonMinorVersion(line).replaceFirst("\\[[^\\[]*]$", "");
   }
 
   /// Returns the packages that only the published wheel requires, such as `idna` or `redis (for the
-  /// extra cache)`. Other version bounds do not count, because backends rewrite those.
+  /// extra cache)`. Version bounds are not compared, because build backends rewrite them.
   ///
-  /// @param markers the environment markers of the Python that gets the wheel
+  /// @param markers the environment markers of the Python that the wheel is installed for
   public List<String> lostRequirements(ProjectName project, Map<String, String> markers) {
     List<Requirement> builtRequirements = requirements(built);
     List<Requirement> publishedRequirements = requirements(published);
@@ -114,7 +114,8 @@ public final class WheelContentsComparison {
     for (Optional<String> extra :
         Stream.concat(Stream.of(Optional.<String>empty()), extras).toList()) {
       Set<String> builtNames = requiredNames(builtRequirements, markers, extra);
-      // A package that requires its own extras may get their requirements from there.
+      // Skip an extra that refers to the package itself, as in `all = ["demo[cache]"]`. It may get
+      // the missing requirements through the other extras.
       if (extra.isEmpty() || !builtNames.contains(project.value())) {
         requiredNames(publishedRequirements, markers, extra).stream()
             .filter(name ->
@@ -157,13 +158,13 @@ public final class WheelContentsComparison {
   /// Returns the built wheel's modules and data that the published wheel lacks, or has with other
   /// content. An added file does not count if it is empty.
   ///
-  /// @return the path in the published wheel, if any, by the path in the built wheel
+  /// @return a map from each path in the built wheel to its path in the published wheel, if any
   public SortedMap<String, Optional<String>> changedFiles() {
     return changedFiles;
   }
 
-  /// Returns the files that have lost their content. They are empty, or as small as a Git LFS
-  /// pointer in place of a much larger file.
+  /// Returns the built files that lack their published content. Such a file is either empty, or as
+  /// small as a Git LFS pointer while the published file is much larger.
   public List<String> emptiedFiles() {
     return changedFiles.entrySet().stream()
         .filter(file -> {

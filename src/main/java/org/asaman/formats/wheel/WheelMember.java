@@ -8,8 +8,8 @@ import java.io.SequenceInputStream;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 
-/// A file in a wheel, after its content was read. [WheelPath] tells where the file is installed,
-/// and [FileKind] what its name says about it.
+/// A file in a wheel, with the digest of its content. [WheelPath] gives the file's install
+/// location, and [FileKind] classifies the file by its name.
 ///
 /// @param entry the ZIP headers, which tell whether the file is executable
 public record WheelMember(ZipMember entry, Digest digest, boolean isElf) {

@@ -8,8 +8,8 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 /// A path inside a wheel, and where an installer puts the file. For example,
 /// `demo-1.0.data/scripts/tool` is installed as `tool` in the directory for scripts.
 ///
-/// Like pip, this class accepts a `.data` directory of any name. [InstalledLayout] follows uv,
-/// which accepts only the wheel's own.
+/// Like pip, this class accepts any `*.data` directory. [InstalledLayout] follows uv, which accepts
+/// only the `.data` directory whose prefix matches the wheel's `.dist-info` directory.
 ///
 /// @param path the name of the ZIP entry
 /// @param installedPath the path relative to the directory of `scheme`
@@ -59,8 +59,8 @@ public record WheelPath(String path, Scheme scheme, String installedPath) {
     return scheme == Scheme.PURELIB || scheme == Scheme.PLATLIB;
   }
 
-  /// Returns the path relative to `site-packages`. Returns empty for the scheme `data`, even if the
-  /// rest of the path leads there.
+  /// Returns the path relative to `site-packages`. Returns empty for [Scheme#DATA], even for a path
+  /// such as `x.data/data/lib/python3.12/site-packages/a.py`.
   public Optional<String> inSitePackages() {
     return Optional.of(installedPath).filter(_ -> scheme == Scheme.ROOT || isInPurelibOrPlatlib());
   }
@@ -74,8 +74,8 @@ public record WheelPath(String path, Scheme scheme, String installedPath) {
         .map(directory -> path.substring(0, path.length() - installedPath.length()) + directory);
   }
 
-  /// Like [#inSitePackages], but for any directory that Python may import from: also that of the
-  /// scripts, and one such as `dist-packages` in the scheme `data`.
+  /// Like [#inSitePackages], but also covers other directories that Python may import from: the
+  /// scripts directory, and `site-packages` or `dist-packages` under [Scheme#DATA].
   public Optional<String> onImportPath() {
     return switch (scheme) {
       case ROOT, PURELIB, PLATLIB, SCRIPTS -> Optional.of(installedPath);
@@ -103,12 +103,13 @@ public record WheelPath(String path, Scheme scheme, String installedPath) {
   }
 
   /// Returns true if the file could overwrite an environment's Python or its `pyvenv.cfg`. Unlike
-  /// [#of], it ignores case and accepts any scheme.
+  /// [#of], this ignores case and looks in every subdirectory of `.data`.
   public static boolean mayReplaceInterpreter(String path) {
     return INTERPRETER_FILE_PATTERN.matcher(path).matches();
   }
 
-  /// Like the scheme [Scheme#SCRIPTS], but the `.data` directory may be at any depth.
+  /// Returns true if the path is in a `*.data/scripts/` directory at any depth. [Scheme#SCRIPTS]
+  /// covers only the top level.
   public static boolean mayBeScript(String path) {
     return path.contains(".data/scripts/");
   }
@@ -119,12 +120,13 @@ public record WheelPath(String path, Scheme scheme, String installedPath) {
     return path.contains(".data/");
   }
 
-  /// Returns true for a path in a top-level `.dist-info` directory, of whichever release.
+  /// Returns true for a path in any top-level `.dist-info` directory, even that of another release.
   public static boolean isInDistInfo(String path) {
     return DIST_INFO_PATTERN.matcher(path).matches();
   }
 
-  /// Returns true for the file `fileName`, such as `METADATA`, in such a directory.
+  /// Returns true if `path` is `fileName`, such as `METADATA`, directly inside a top-level
+  /// `.dist-info` directory.
   public static boolean isDistInfoFile(String path, String fileName) {
     String suffix = ".dist-info/" + fileName;
     return path.endsWith(suffix) && path.matches("[^/]+" + Pattern.quote(suffix));

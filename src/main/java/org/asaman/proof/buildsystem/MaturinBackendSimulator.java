@@ -248,8 +248,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
                 presence));
   }
 
-  /// Predicts an extension module that is in no package, and its type stubs: `NAME.pyi`, and those
-  /// in the directory `NAME`. They are optional, because maturin can generate stubs instead.
+  /// Predicts a top-level extension module and its type stubs, which are `NAME.pyi` or are in the
+  /// directory `NAME`. The stubs are optional, because maturin can generate its own instead.
   private static void addTopLevelExtension(
       BuildSimulationContext context, String pythonSourceRoot, String name) {
     context.predictedContents().nativeBinaries.extensionModules.add(name);

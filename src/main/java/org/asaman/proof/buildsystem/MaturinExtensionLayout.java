@@ -14,10 +14,11 @@ enum MaturinExtensionLayout {
   /// At `NAME.so`, in no package.
   TOP_LEVEL;
 
-  /// Returns the layouts that a wheel of the project can have. There are two if the setting is
-  /// `auto` and maturin 1.17 infers another layout than earlier versions did.
+  /// Returns the layouts that a wheel of the project can have. There are two if `extension-layout`
+  /// is `auto`, and maturin 1.17 infers a different layout than earlier versions do.
   ///
-  /// @param packageFiles the files of the Python package that the module's name starts with
+  /// @param packageFiles the files of the module's top-level package, such as `demo` for
+  ///   `demo._core`
   static Set<MaturinExtensionLayout> find(
       TomlTableReader settings, String moduleName, List<String> packageFiles) {
     return switch (settings.optionalString("extension-layout").orElse("auto")) {
@@ -31,7 +32,7 @@ enum MaturinExtensionLayout {
     };
   }
 
-  /// Infers the layout as maturin 1.17 does. A directory with only type stubs is no package.
+  /// Infers the layout as maturin 1.17 does. A directory with only type stubs is not a package.
   private static MaturinExtensionLayout infer(
       TomlTableReader settings, String moduleName, List<String> packageFiles) {
     if (moduleName.contains(".")) {

@@ -110,8 +110,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
         .collect(Collectors.toSet());
   }
 
-  /// Skips entries such as `{ path = "docs" }`. Unlike in `include`, poetry-core takes the table's
-  /// whole text as the pattern, so it excludes nothing.
+  /// Reads `exclude`, and skips tables such as `{ path = "docs" }`. poetry-core supports tables
+  /// only in `include`. In `exclude`, it uses the table's text as a pattern, which matches nothing.
   private static List<String> readExcludePatterns(TomlTableReader poetrySettings) {
     return poetrySettings.mapStringsAndTables("exclude", pattern -> pattern, _ -> "").stream()
         .filter(pattern -> !pattern.isEmpty())

@@ -147,7 +147,7 @@ sealed interface SetupPyExpressionValue {
     return either(this, SetupPyConstantValues.ABSENT);
   }
 
-  /// Returns the value for the case that it is present. Reverses [#orAbsent].
+  /// Removes the alternatives in which the value is absent. This reverses [#orAbsent].
   default SetupPyExpressionValue withoutAbsent() {
     return mapAlternatives(UnaryOperator.identity());
   }

@@ -16,20 +16,20 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.python.CythonOutput;
 
-/// The C and C++ files of an sdist that Cython generated from a source that a patch has changed
-/// since. Many builds compile these files, and never look at their Cython source.
+/// The C and C++ files in an sdist that are outdated, because a patch changes the Cython source
+/// that they were generated from. Many builds compile these files and ignore the Cython source.
 ///
-/// Existing build locks depend on this choice of files, so it must not change. Do not rename these
-/// fields: they are the JSON keys in the cache.
+/// Existing build locks depend on which files are selected, so the selection must not change. Do
+/// not rename these fields: they are the JSON keys in the cache.
 ///
-/// @param unpatchedSources the content of each changed Cython source before the patches, by its
-///   path; it lacks the files that a patch creates
+/// @param unpatchedSources maps the path of each changed Cython source to its content before the
+///   patches. Files that a patch creates have no entry
 public record OutdatedCythonFiles(
     List<Output> outputs, SortedMap<String, Digest> unpatchedSources) {
   public static final OutdatedCythonFiles NONE =
       new OutdatedCythonFiles(List.of(), new TreeMap<>());
 
-  /// A generated file.
+  /// A C or C++ file that Cython generated.
   ///
   /// @param source the `.pyx` or `.py` file of its module
   /// @param version the version of Cython that generated it
@@ -71,7 +71,8 @@ public record OutdatedCythonFiles(
     }
     byte[] content = store.read(file.content());
     String text = new String(content, ISO_8859_1);
-    // The output names each `.pyx` file that it includes. Mere declarations leave no trace.
+    // The generated file names each `.pyx` file that it includes. It need not name `.pxd` or `.pxi`
+    // files, so any change to one of those counts.
     List<String> changedSources =
         changedPaths.stream()
             .filter(changed ->

@@ -56,10 +56,10 @@ public final class PatchApplier {
     return apply(name, patch, source, store, Strictness.STRICT);
   }
 
-  /// Applies a patch as earlier versions of asaman did, whose build locks pin the result. It may
-  /// lose a change, or make one in the wrong place.
+  /// Applies a patch as earlier versions of asaman did, because their build locks pin the result.
+  /// This may drop a change, or apply it in the wrong place.
   ///
-  /// @throws PatchException if those versions refused the patch
+  /// @throws PatchException if the earlier versions also rejected the patch
   public static Result applyLeniently(
       String name, byte[] patch, SourceTree source, DiskCacheStore store) {
     return apply(name, patch, source, store, Strictness.LENIENT);
@@ -170,7 +170,8 @@ public final class PatchApplier {
   private void applyChange(FileChange change) {
     Optional<String> locatedPath = change.oldPath().map(this::locate);
     Optional<String> newPath = change.newPath().map(this::locate);
-    // In a diff, an empty file that is dated 1970 looks like a missing one.
+    // `diff -N` marks a missing file with the date 1970. A patch that seems to create a file may
+    // therefore edit an empty file that really has this date.
     Optional<String> oldPath =
         locatedPath.or(
             () -> newPath.filter(path -> !change.hunks().isEmpty() && isReplaceable(path)));

@@ -15,12 +15,12 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
-/// Undoes what editors, browsers and Windows shells do to a patch when they save it. Each line
-/// keeps its number.
+/// Undoes the changes that editors, browsers and Windows shells make when they save a patch, such
+/// as conversion to UTF-16. Line numbers are preserved.
 final class PatchDecoder {
   private static final String UTF8_BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
-  /// Where files were joined, a line can start with a byte order mark or with DOS's Ctrl-Z.
+  /// Matches a byte order mark or DOS's Ctrl-Z. In concatenated files, either can start any line.
   private static final Pattern FILE_MARK_PATTERN =
       Pattern.compile("(?md)^(?:" + UTF8_BYTE_ORDER_MARK + "|\\x1a)++|\\x1a\\z");
 
@@ -44,10 +44,11 @@ final class PatchDecoder {
 
   /// The lines of a patch, with their line ends and with one character for each byte.
   ///
-  /// @param gotFinalNewline whether the decoder ended the last line, which may thus be incomplete
+  /// @param gotFinalNewline true if the decoder added the final newline, so the last line may be
+  ///   truncated
   record Text(List<String> lines, boolean gotFinalNewline) {}
 
-  /// @throws PatchException if the file is no plain text, or if saving it has damaged it
+  /// @throws PatchException if the file is not plain text, or was damaged when it was saved
   static Text decode(byte[] patch) {
     Optional<Charset> utf16 = detectUtf16(patch);
     String text =
@@ -85,7 +86,8 @@ final class PatchDecoder {
   }
 
   private static byte[] toUtf8(byte[] patch, Charset charset) {
-    // Text in UTF-8 that was appended to the file would decode to one line of Chinese characters.
+    // Reject UTF-8 text appended to a UTF-16 file. It would decode without an error, as one line of
+    // Chinese characters.
     String bytes = new String(patch, ISO_8859_1);
     return tryDecode(patch, charset)
         .filter(_ -> Stream.of("\n@@ -", "diff -", "Only in ").noneMatch(bytes::contains))
@@ -116,7 +118,7 @@ final class PatchDecoder {
     }
   }
 
-  /// Whether a line is UTF-8 that a program has read in a code page.
+  /// Whether a line looks like UTF-8 that was wrongly decoded with a code page, as in `Ã©` for `é`.
   private static boolean isGarbled(String line) {
     String text = Hunk.decodeUtf8(line);
     return text.chars().anyMatch(character -> character > 0x7f)
@@ -125,7 +127,8 @@ final class PatchDecoder {
             .anyMatch(codePage -> tryDecode(text.getBytes(codePage), UTF_8).isPresent());
   }
 
-  /// Whether a patch was appended to one that lacks its final newline.
+  /// Whether `line` ends with the header of another patch. This happens if two patches are
+  /// concatenated and the first lacks its final newline.
   private static boolean endsWithHeader(String line, String nextLine) {
     if (nextLine.startsWith("--- ") && line.contains("diff -")) {
       return line.contains(" " + nextLine.substring(4).split("\t", 2)[0].strip() + " ");

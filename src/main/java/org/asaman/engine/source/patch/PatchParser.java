@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.Hint;
 
-/// Parses the changes that `diff -u` and `git diff` write, and passes over the text around them.
+/// Parses the output of `diff -u` and `git diff`, and skips any text around the diffs.
 final class PatchParser {
   static final String GIT_HEADER = "diff --git ";
   static final Hint RECREATE_HINT =
@@ -28,7 +28,8 @@ final class PatchParser {
   private static final Pattern INDEX_PATTERN =
       Pattern.compile("([0-9a-f]{40}|[0-9a-f]{64})\\.\\.([0-9a-f]{40}|[0-9a-f]{64})( .*)?");
 
-  /// The `index` line of a file that is empty or missing on both sides, for SHA-1 and SHA-256.
+  /// Matches the `index` line of a file that is empty or missing both before and after the change.
+  /// The hash of git's empty blob starts with `e69d` in SHA-1, and with `473a` in SHA-256.
   private static final Pattern EMPTY_INDEX_PATTERN =
       Pattern.compile("((0+|e69d\\w*|473a\\w*)(\\.\\.|$| .*)){2}");
 
@@ -48,7 +49,8 @@ final class PatchParser {
   private boolean isNewTreeDated1970;
   private int position;
 
-  /// @param gotFinalNewline see [PatchDecoder.Text]
+  /// @param gotFinalNewline true if [PatchDecoder] added the final newline, so the last line may be
+  ///   truncated
   PatchParser(
       PatchSection text, boolean gotFinalNewline, SourceTree source, Strictness strictness) {
     this.text = text;
@@ -74,8 +76,9 @@ final class PatchParser {
     return readLines;
   }
 
-  /// Returns the deleted files that may be meant to stay as empty ones. `diff -N` writes the same
-  /// for both if the changed files are dated 1970.
+  /// Returns the files that the patch seems to delete, but may only empty. `diff -N` marks a
+  /// deleted file with the date 1970, which is ambiguous if files in the new tree really have that
+  /// date.
   List<String> uncertainDeletions() {
     return isNewTreeDated1970 ? filesDeletedByDate : List.of();
   }
@@ -154,7 +157,8 @@ final class PatchParser {
     if (fields.containsKey("index")) {
       return EMPTY_INDEX_PATTERN.matcher(fields.get("index")).matches();
     }
-    // Mercurial writes no `index` line, but at the end of the patch it may also be cut off.
+    // Mercurial writes no `index` line, so accept a header without one. At the very end of the
+    // patch, however, the line may be missing because the patch is truncated.
     if (fields.containsKey("new file mode") || fields.containsKey("deleted file mode")) {
       return position < text.lines().size();
     }
@@ -265,7 +269,8 @@ final class PatchParser {
     return new GitBinaryDiff(oldBlobId, isDelta, data);
   }
 
-  /// [UnreadLineCheck] explains why the diff of a merge is refused.
+  /// Whether the combined diff of a merge starts here. The parser skips such a diff, so that
+  /// [UnreadLineCheck] rejects it with a specific error.
   private boolean isCombinedDiff() {
     return isStrict() && text.line(position + 2).startsWith("@@@");
   }

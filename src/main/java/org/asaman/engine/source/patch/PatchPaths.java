@@ -16,7 +16,7 @@ final class PatchPaths {
 
   private PatchPaths() {}
 
-  /// Whether a path is what an editor, a build or another tool leaves in a directory of sources.
+  /// Whether a path is a leftover of an editor, a build or another tool, such as `a.py.orig`.
   static boolean isByProduct(String path) {
     return BY_PRODUCT_PATTERN.matcher(path).matches();
   }
@@ -38,8 +38,8 @@ final class PatchPaths {
     return name.equals("/dev/null");
   }
 
-  /// Returns the first name in `a/NAME b/NAME`. Only the equal lengths separate names that have
-  /// spaces.
+  /// Returns the first name in `a/NAME b/NAME`. Names may contain spaces, so this splits the text
+  /// in the middle, relying on both names having the same length.
   static String firstNameOfGitHeader(String names) {
     return names.substring(0, names.length() / 2);
   }

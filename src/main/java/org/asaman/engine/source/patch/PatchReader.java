@@ -8,21 +8,22 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.config.PackageBuildConfig;
 
-/// Turns the bytes of a patch into its changes.
+/// Parses the bytes of a patch into a list of file changes.
 ///
-/// [PatchDecoder] restores the text, [CommitDiffFinder] leaves out the commit messages,
-/// [PatchParser] reads the diffs, and [UnreadLineCheck] makes sure that no change is left. A
-/// [Strictness#LENIENT] reading has only the parser.
+/// [PatchDecoder] decodes the text, [CommitDiffFinder] skips the commit messages, [PatchParser]
+/// parses the diffs, and [UnreadLineCheck] checks that the parser missed no change. In
+/// [Strictness#LENIENT] mode, only the parser runs.
 record PatchReader(SourceTree source, DiskCacheStore store) {
   private static final int MAX_DOUBTS = 20;
 
-  /// @param changes in the order of the patch. Several may be for the same file
-  /// @param doubts why the changes may not be what the patch's author meant
+  /// @param changes the changes in the order of the patch. A file may have several
+  /// @param doubts warnings that the changes may not be what the patch's author meant
   record Contents(List<FileChange> changes, List<String> doubts) {}
 
   /// @throws PatchException with the line number, if the patch is malformed
   Contents read(byte[] patch, Strictness strictness) {
-    // The build lock pins these bytes, so nothing else may decide the result.
+    // The build lock pins the hash of these normalized bytes, so the result must not depend on the
+    // original line ends.
     byte[] pinnedBytes = PackageBuildConfig.Patch.withoutConvertedLineEnds(patch);
     boolean isStrict = strictness == Strictness.STRICT;
     PatchDecoder.Text text =
@@ -57,7 +58,8 @@ record PatchReader(SourceTree source, DiskCacheStore store) {
         doubts.stream().limit(MAX_DOUBTS).toList());
   }
 
-  /// A handwritten patch may show a new file as an empty one that gets lines.
+  /// Treats a change that fills an empty file as creating the file, if the source lacks it.
+  /// Handwritten patches often show new files this way.
   private List<FileChange> createMissingFiles(List<FileChange> changes) {
     if (changes.stream().noneMatch(FileChange::fillsEmptyFile)) {
       return changes;
@@ -78,7 +80,7 @@ record PatchReader(SourceTree source, DiskCacheStore store) {
     return result;
   }
 
-  /// Whether all files that the patch edits have CRLF, which its new files then get too.
+  /// Whether every file that the patch edits has CRLF line ends. If so, new files get CRLF too.
   private boolean editOnlyCrlfFiles(List<FileChange> changes) {
     List<FileChange> edits =
         changes.stream().filter(change -> change.oldPath().isPresent()).toList();

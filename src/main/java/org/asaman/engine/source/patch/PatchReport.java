@@ -21,7 +21,7 @@ public record PatchReport(
     SortedMap<String, String> movedFiles,
     List<String> inexactHunks,
     List<String> doubts) {
-  /// Returns a copy whose skipped files have the digests that they have in `tree`.
+  /// Returns a copy in which the digests of the skipped files are taken from `tree`.
   public PatchReport withContentsOf(SourceTree tree) {
     List<SkippedFile> files = new ArrayList<>();
     for (SkippedFile file : skippedFiles) {

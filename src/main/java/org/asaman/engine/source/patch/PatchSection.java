@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /// A range of the lines of a patch, such as one commit.
 ///
-/// @param lines the whole patch, so that an index gives the line number
+/// @param lines all lines of the patch, so that indexes correspond to line numbers in the file
 /// @param end the index after the last line
 record PatchSection(List<String> lines, int start, int end) {
   static PatchSection of(List<String> lines) {
@@ -21,7 +21,7 @@ record PatchSection(List<String> lines, int start, int end) {
     return new PatchSection(lines, start, index);
   }
 
-  /// Returns a line with its line end. It is empty only outside the section.
+  /// Returns a line with its line end, or an empty string if `index` is outside the section.
   String line(int index) {
     return index >= start && index < end ? lines.get(index) : "";
   }
@@ -52,8 +52,8 @@ record PatchSection(List<String> lines, int start, int end) {
     return line(index).startsWith("diff -") || isFileHeader(index);
   }
 
-  /// Whether the signature of a mail starts here. A hunk that removes the line `- ` looks the same,
-  /// but no text follows it.
+  /// Whether the `-- ` of an email signature is here. A hunk that removes the line `- ` looks the
+  /// same, so this also requires ordinary text on the next line.
   boolean isSignature(int index) {
     String nextLine = line(index + 1);
     return line(index).stripTrailing().equals("--")

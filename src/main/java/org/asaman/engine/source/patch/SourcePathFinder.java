@@ -96,8 +96,8 @@ final class SourcePathFinder {
     }
   }
 
-  /// Whether the sdist has the file's own directory, so that `candidate` is another file, such as a
-  /// vendored copy.
+  /// Whether `candidate` only resembles `path`, as a vendored copy does. This is assumed if the
+  /// sdist has the directory or package of `path`, because the file has then not moved.
   private boolean isLookAlike(String path, String candidate) {
     String directory = ArchiveMemberPaths.parent(path);
     if (directory.isEmpty()) {
@@ -108,7 +108,7 @@ final class SourcePathFinder {
         return true;
       }
     }
-    // The sdist may have the package with or without `src`.
+    // The sdist may have the package either at its root or under `src/`.
     String name = directory.replaceFirst("^src/", "");
     return codeDirectories.contains(directory)
         || Stream.of(name, "src/" + name)

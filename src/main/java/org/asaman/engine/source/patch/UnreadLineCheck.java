@@ -9,14 +9,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 
-/// Refuses a patch if the lines that [PatchParser] passed over state a change.
+/// Rejects a patch if the lines that [PatchParser] skipped describe a change, which would be lost.
 final class UnreadLineCheck {
   private static final Hint UNIFIED_HINT =
       Hint.of("create the patch again, with `git diff` or `diff -ruN`");
   private static final Hint NO_SUCH_CHANGE_HINT =
       Hint.of("create a patch without that change, and add other files with `sources`");
 
-  /// Matches the start of a line, which the next line follows.
+  /// A reason to reject a skipped line. `pattern` is matched from the start of the line, and may
+  /// extend into the next line.
   private record Rule(Pattern pattern, String cause, Hint hint) {
     Rule(String regex, String cause, Hint hint) {
       this(Pattern.compile(regex, Pattern.UNIX_LINES), cause, hint);
@@ -27,7 +28,7 @@ final class UnreadLineCheck {
     }
   }
 
-  /// Changes in a form that asaman does not apply.
+  /// Rules for changes in a format that asaman cannot apply, such as a context diff.
   private static final List<Rule> FORMAT_RULES =
       List.of(
           new Rule(
@@ -63,7 +64,8 @@ final class UnreadLineCheck {
               "a patch cannot change a symbolic link or a git submodule",
               NO_SUCH_CHANGE_HINT));
 
-  /// Remains of a unified diff. A commit message may have such lines too.
+  /// Rules for fragments of a damaged unified diff. A commit message may also contain such lines,
+  /// so [#startsChange] does not use these rules.
   private static final List<Rule> DAMAGE_RULES =
       List.of(
           new Rule(
@@ -90,7 +92,8 @@ final class UnreadLineCheck {
   private static final Pattern RECURSIVE_COMMAND_PATTERN =
       Pattern.compile("diff .*? ([^\\s/]+)/(\\S+) ([^\\s/]+)/\\2\\s");
 
-  /// A file may be cut off within the word `diff`.
+  /// Matches a `diff` command line, even if the patch is truncated in the middle of the word
+  /// `diff`.
   private static final Pattern COMMAND_PATTERN = Pattern.compile("diff -|(d|di|dif|diff ?)\r?\n");
 
   private static final Pattern LIST_ITEM_OR_RULER_PATTERN = Pattern.compile("- \\S|-{3,}\\s*$");
@@ -107,14 +110,15 @@ final class UnreadLineCheck {
     this.unreadLines = text.indexes().filter(index -> !readLines.get(index)).boxed().toList();
   }
 
-  /// Whether this line states a change, although no unified diff starts with it.
+  /// Whether this line starts a change that is not a complete unified diff, such as `Only in ...`.
   static boolean startsChange(PatchSection text, int index) {
     return FORMAT_RULES.stream().anyMatch(rule -> rule.matches(text, index))
         || Stream.of("Binary files ", "@@ -", "+++ ").anyMatch(text.line(index)::startsWith)
         || ONLY_IN_PATTERN.matcher(text.line(index)).matches();
   }
 
-  /// Returns the tests and documents that the patch names without their content.
+  /// Returns the paths of tests and documents that appear only in an `Only in` line, so that the
+  /// patch lacks their content.
   ///
   /// @throws PatchException if any other change would be lost
   List<String> run() {
@@ -147,8 +151,8 @@ final class UnreadLineCheck {
     }
   }
 
-  /// Throws if added or removed lines follow a diff. The description of a further diff may have a
-  /// list or a ruler.
+  /// Throws if a skipped line after the first diff looks like part of a hunk. List items (`- item`)
+  /// and rulers (`---`) are allowed in the prose between diffs.
   private void requireNoHunkLines() {
     boolean isInDescription = false;
     for (int index = text.find(readLines::get); index < text.end(); index++) {
@@ -188,8 +192,8 @@ final class UnreadLineCheck {
     return paths;
   }
 
-  /// Matches `Only in` in another language, as in `Nur in b/demo: safe.py`. The directory must be
-  /// one of those that were compared.
+  /// Returns a pattern for `Only in` lines in another language, such as `Nur in b/demo: safe.py`.
+  /// The line must name one of the two directories that the `diff` command compared.
   private Optional<Pattern> findTranslatedOnlyInPattern() {
     return unreadLines.stream()
         .map(index -> RECURSIVE_COMMAND_PATTERN.matcher(text.line(index)))

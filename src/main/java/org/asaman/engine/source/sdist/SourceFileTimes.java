@@ -10,26 +10,26 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// The order in which the files of an sdist were last modified. Tools such as `make` and Cython
-/// compare these times to decide what to generate again.
+/// compare modification times to decide what to regenerate.
 ///
-/// Build rules 4 depend on this computation, so it must not change. Do not rename the field: it is
-/// a JSON key in the cache.
+/// Build locks with version 4 of the build rules depend on this computation, so it must not change.
+/// Do not rename the field: it is a JSON key in the cache.
 ///
-/// @param ages how many microseconds each file is older than the start of the build, by its path. A
-///   file without an entry, such as a patched one, has the age 0 and is therefore the newest
+/// @param ages maps each path to the file's age in microseconds, counted back from [#newestSecond].
+///   A file without an entry, such as a patched one, has age 0 and is therefore the newest
 public record SourceFileTimes(SortedMap<String, Long> ages) {
   private static final long MICROSECONDS = 1_000_000;
 
-  /// Longer pauses between two files are shortened to this, so that all times stay plausible even
-  /// if an sdist has files of 1970 or of the future.
+  /// The maximum gap between two consecutive modification times. Larger gaps are reduced to this,
+  /// so that all times stay plausible even if an sdist has files dated 1970 or in the future.
   private static final long MAX_PAUSE_SECONDS = 60;
 
   /// The earliest time that a ZIP archive can store. Some backends fail on an older file.
   private static final long FIRST_ZIP_SECOND =
       Instant.parse("1980-01-01T00:00:00Z").getEpochSecond();
 
-  /// Converts the times that an archive stores. The fractions of a second are kept, because some
-  /// tools compare them and others ignore them.
+  /// Converts an archive's modification times to ages. Fractions of a second are preserved, because
+  /// some tools compare them and others ignore them.
   public static SourceFileTimes of(Map<String, Instant> timesByPath) {
     TreeSet<Long> seconds =
         timesByPath.values().stream()

@@ -89,7 +89,8 @@ public record SourceTree(SortedMap<String, Entry> entries) {
   public SourceTree revert(Collection<String> paths, SourceTree earlier) {
     NavigableMap<String, Entry> newEntries = new TreeMap<>(entries);
     paths.forEach(path -> newEntries.compute(path, (_, _) -> earlier.entries.get(path)));
-    // A file cannot come back where a patch has made a directory of its name.
+    // If a patch replaced a file with a directory of the same name, remove the directory's contents
+    // so that the file can be restored.
     paths.stream()
         .filter(newEntries::containsKey)
         .forEach(path -> newEntries.subMap(path + "/", true, path + "0", false).clear());

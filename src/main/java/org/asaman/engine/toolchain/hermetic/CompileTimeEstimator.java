@@ -11,18 +11,17 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.formats.archive.ArchiveMemberSink;
 
-/// Guesses from the files of an sdist how much processor time it takes to compile. It runs no code
-/// of the package.
+/// Estimates the CPU time needed to compile an sdist, without running any of the package's code.
 public final class CompileTimeEstimator {
-  /// Stands for a build that is known to be long, but whose size is unknown.
+  /// The estimate for a build that is known to be slow, but whose amount of code is unknown.
   public static final Duration TYPICAL_LONG_BUILD = Duration.ofMinutes(3);
 
   private static final Duration MIN_LONG_BUILD = Duration.ofMinutes(1);
 
-  /// Pillow has about 20,000 statements, and takes a minute.
+  /// Calibrated on Pillow, which has about 20,000 statements and compiles in a minute.
   private static final Duration TIME_PER_STATEMENT = Duration.ofMillis(3);
 
-  /// What any compilation takes, including the bundling of its libraries.
+  /// The fixed overhead of any compilation, including bundling shared libraries into the wheel.
   private static final Duration MIN_TIME = Duration.ofSeconds(1);
 
   /// Matches what `setup.py` or `pyproject.toml` needs to compile anything.
@@ -51,12 +50,12 @@ public final class CompileTimeEstimator {
     return scanner.hasRust() || EXTENSION_PATTERN.matcher(readBuildScripts()).find();
   }
 
-  /// Returns true if the build takes a minute or more, provided that it compiles at all.
+  /// Returns true if [#estimate] is a minute or more.
   public boolean isLong() {
     return estimate().compareTo(MIN_LONG_BUILD) >= 0;
   }
 
-  /// Returns the time of the build, provided that it compiles at all.
+  /// Returns the estimated CPU time of the build, assuming that the build compiles something.
   public Duration estimate() {
     // The sdist of a Rust package is small, but its build compiles every crate that it uses.
     if (scanner.hasRust()) {
@@ -78,7 +77,8 @@ public final class CompileTimeEstimator {
         .plus(runsConfigure ? MIN_LONG_BUILD : MIN_TIME);
   }
 
-  /// Reads the start of a file that has no cache entry of its own, as `setup.py` has.
+  /// Reads the start of a file from the sdist's archive. This is needed because only a few files,
+  /// such as `setup.py`, are cached individually.
   private String readFromArchive(String projectPath) {
     String wantedPath = source.resolveProjectPath(projectPath);
     StringBuilder text = new StringBuilder();

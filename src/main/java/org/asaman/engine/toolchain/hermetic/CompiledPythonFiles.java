@@ -8,10 +8,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// A guess at the `.py` files of an sdist that its build compiles with mypyc or Cython.
+/// An estimate of which `.py` files in an sdist are compiled with mypyc or Cython.
 ///
-/// @param includes globs, which may match from any directory of the sdist
-/// @param excludes globs of the same form, which take precedence
+/// @param includes globs for the compiled files. A match may start in any directory of the sdist
+/// @param excludes globs for the files that are not compiled, even if `includes` matches them
 record CompiledPythonFiles(List<String> includes, List<String> excludes) {
   /// Matches the line of `pyproject.toml` that names a build script, and captures the path.
   static final Pattern SCRIPT_SETTING_PATTERN =
@@ -23,11 +23,11 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
   private static final Pattern QUOTED_FILE_PATTERN =
       Pattern.compile("[\"']([\\w*][\\w*./-]{0,200}\\.py)[\"']");
 
-  /// Matches the files that a build script names in order to read or write its version.
+  /// Matches files that a build script names only for metadata, such as the package's version.
   private static final Pattern METADATA_FILE_PATTERN =
       Pattern.compile("(?:.*/)?(?:setup|__init__|__about__|_*version_*)\\.py");
 
-  /// Matches the calls in which a glob stands for code. In other places, it selects data files.
+  /// Matches calls whose glob arguments select source files. Globs elsewhere select data files.
   private static final Pattern SOURCE_CALL_PATTERN =
       Pattern.compile("(?:glob|cythonize|mypycify|Extension)\\(");
 
@@ -96,7 +96,8 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
             .limit(MAX_GLOBS)
             .toList();
     if (script.contains("mypycify")) {
-      // A script that searches for its modules names only those that it leaves out.
+      // If the script finds its modules with `glob` or `walk`, the files that it names are
+      // exclusions, so assume that all modules are compiled.
       boolean searches = namedFiles.isEmpty() || FILE_SEARCH_PATTERN.matcher(script).find();
       return new CompiledPythonFiles(searches ? ALL_FILES : namedFiles, List.of());
     }
@@ -114,7 +115,7 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
         : !METADATA_FILE_PATTERN.matcher(literal.group(1)).matches();
   }
 
-  /// Returns a test for the path of a `.py` file in the sdist.
+  /// Returns a predicate that is true if the `.py` file at a path in the sdist is compiled.
   Predicate<String> matcher() {
     return matchesAny(includes).and(matchesAny(excludes).negate());
   }
@@ -133,7 +134,8 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
             .split("\\*+", -1));
   }
 
-  /// Takes linear time, which a regular expression made from a package's glob would not.
+  /// Whether `path` contains all `parts` in order. This takes linear time, whereas a regular
+  /// expression built from an untrusted glob could backtrack.
   private static boolean containsInOrder(String path, List<String> parts) {
     int position = 0;
     for (String part : parts) {

@@ -147,8 +147,8 @@ record CondaRequirementCollector(
         .map(CondaRequirement.Kind.FOUND::of);
   }
 
-  /// Tells `--verbose` why the build gets each of these libraries. It leaves out those that are not
-  /// among the pinned packages.
+  /// Reports in `--verbose` output why the build gets each library. Skips libraries that are not
+  /// among the pinned `packages`.
   void reportReasons(
       List<CondaRequirement> libraries, List<CondaPackage> packages, ProgressListener listener) {
     Map<String, CondaRequirement> librariesByName = new TreeMap<>();

@@ -16,23 +16,23 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
-/// How much an sdist has to compile, outside folders such as `tests` and `docs`.
+/// The amount of code to compile in an sdist, not counting folders such as `tests` and `docs`.
 ///
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///
-/// @param statements the C, C++, Cython, Fortran and compiled Python code, as the number of C
-///   statements that take as long. Counting bytes would overrate tables and comments
+/// @param statements the amount of C, C++, Cython, Fortran and compiled Python code, in units of
+///   the time to compile one C statement. Counting bytes would overrate tables and comments
 /// @param hasArchive true if the sdist has a tar archive, which is one way to bundle a library
 record SdistCodeSize(long statements, boolean hasConfigureScript, boolean hasArchive) {
   private static final int STATEMENTS_PER_CPP_STATEMENT = 4;
 
-  /// This also holds for a line of Python that mypyc or Cython compiles.
+  /// The cost of one line of Cython, or of one line of Python that mypyc or Cython compiles.
   private static final int STATEMENTS_PER_CYTHON_LINE = 3;
 
   /// For each file, the compiler starts again and parses headers such as `Python.h`.
   private static final int STATEMENTS_PER_FILE = 50;
 
-  /// Even an empty module gets the code that creates and imports it.
+  /// The fixed cost of a compiled module: even an empty one needs generated initialization code.
   private static final int STATEMENTS_PER_PYTHON_MODULE = 400;
 
   /// Most of what Cython writes is boilerplate that the preprocessor drops.

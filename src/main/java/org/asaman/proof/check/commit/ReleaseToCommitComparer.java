@@ -40,7 +40,7 @@ public final class ReleaseToCommitComparer {
   ///   not be fetched
   /// @param uncheckedFindings one finding per file that could not be checked, such as a compiled
   ///   binary
-  /// @param explainedPaths the files of an sdist that the commit has too, or that follow from it
+  /// @param explainedPaths the files of an sdist that match the commit or can be derived from it
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,

@@ -54,7 +54,7 @@ public record WheelAndSdistBuilder(
         Optional.empty());
   }
 
-  /// Builds the wheel of a published sdist, with the build dependencies of its time.
+  /// Builds a wheel from a published sdist, with build dependencies as of the sdist's upload time.
   public static PublishedWheelRebuilder.RebuiltWheel buildWheelOf(
       Release release,
       DistributionFile file,

@@ -3,9 +3,9 @@
 /// Start at [ReleaseToCommitComparer]. `proof/check/source/cython_backend.py` runs Cython again.
 ///
 /// [SdistToCommitComparer] also requires that the sdist and the commit have the same
-/// `PredictedWheelContents`. So the comparison of the wheel with the sdist needs no commit, and can
-/// be cached.
+/// `PredictedWheelContents`. The wheel can therefore be compared with the sdist alone, and that
+/// result can be cached independently of the commit.
 ///
-/// Unless the run is quick, [WheelBuiltFromCommitCheck] also builds a wheel from the commit, and
-/// compares it with the one from the sdist.
+/// Without `--quick`, [WheelBuiltFromCommitCheck] also builds a wheel from the commit, and compares
+/// it with the wheel built from the sdist.
 package org.asaman.proof.check.commit;

@@ -116,8 +116,8 @@ public final class GitRepositoryCheck {
   ///
   /// @param file the index entry of the release's sdist, or of a wheel if there is no sdist
   /// @param archive the downloaded copy of `file`
-  /// @param replacedFile an sdist or wheel of the release that this one replaces, if both must name
-  ///   the same repository
+  /// @param replacedFile an sdist or wheel of the release that the project is updating from. If
+  ///   present, both releases must name the same repository
   public GitRepositoryCheckResult check(
       Release release,
       DistributionFile file,

@@ -40,7 +40,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   /// Checks that earlier releases declare the same Git repository as `release`, and returns a
   /// problem if they do not.
   ///
-  /// @param replacedFile a file of the release that a project updates from, to check as well
+  /// @param replacedFile a file of the release that the project is updating from. It is checked in
+  ///   addition to the other earlier releases
   /// @param branch the branch that contains the release's commit
   /// @param notes receives notes for the report, such as "the repository was renamed or mirrored"
   Optional<RepositoryProblem> check(

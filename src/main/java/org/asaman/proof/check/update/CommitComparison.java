@@ -23,10 +23,10 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 
-/// The comparison of one sdist or wheel with the commit of its release. It runs no build, but can
-/// open the commit again for a closer look.
+/// The comparison of one sdist or wheel with the git commit of its release. Creating it runs no
+/// build. [#compare] can reopen the commit later, to compare other files or to build it.
 ///
-/// @param byCommit the comparison with each commit that was tried, by commit ID and directory
+/// @param byCommit the result for each commit that was tried, keyed by commit ID and directory
 record CommitComparison(
     Supplier<GitRepositoryCheck> repositories,
     Release release,
@@ -104,7 +104,7 @@ record CommitComparison(
   /// Compares other files with the same commit, such as a wheel of the release. Returns empty if
   /// the commit cannot be read again.
   ///
-  /// @param builders build the commit if some files differ; may be empty
+  /// @param builders used to build the commit if some files differ; pass an empty list to skip that
   Optional<ComparisonResult> compare(
       SdistOrWheelWithGitBlobIds otherFiles,
       List<PublishedWheelRebuilder> builders,

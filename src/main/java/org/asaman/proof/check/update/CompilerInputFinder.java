@@ -16,8 +16,8 @@ import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Finds the differences between an sdist and its commit that may have changed a wheel's machine
-/// code. A wheel does not show what went into that code, so every file counts that a build could
-/// read.
+/// code. A wheel does not show which sources were compiled, so any file that a build could read
+/// counts as a compiler input.
 final class CompilerInputFinder {
   private final FileTree wheel;
   private final PreviousRelease previous;
@@ -58,19 +58,21 @@ final class CompilerInputFinder {
     if (sdist.isMachineCode(path)) {
       return true;
     }
-    // Deeper in the tree, a directory named `test` may well be part of a library.
+    // Ignore only top-level directories such as `test`. A nested one may be part of a library.
     if (AuxiliaryFiles.isCompiled(path)) {
       return !AuxiliaryFiles.isInAuxiliaryDirectory(
           ArchiveMemberPaths.topLevelDirectory(path) + ArchiveMemberPaths.fileName(path));
     }
-    // setuptools loads the plugins that the project's own entry points name.
+    // Of the metadata files, only `entry_points.txt` can affect the build: setuptools loads plugins
+    // from the project's own entry points.
     if (GeneratedSourceFileVerifier.isMetadata(path)) {
       return path.endsWith("/entry_points.txt");
     }
     return !AuxiliaryFiles.isOutsideWheels(path) && !isInstalledInPackage(sdist, path);
   }
 
-  /// The comparison of the wheel with the commit judges such a file.
+  /// Whether the wheel has an identical copy of this sdist file inside a package. Such a file is
+  /// already checked when the wheel is compared with the commit.
   private boolean isInstalledInPackage(FileTree sdist, String path) {
     return Stream.of(path, path.substring(path.indexOf('/') + 1))
         .anyMatch(copy ->
@@ -80,7 +82,8 @@ final class CompilerInputFinder {
                 && wheel.fingerprint(copy).equals(sdist.fingerprint(path)));
   }
 
-  /// A file of the previous sdist passed unseen if that release compiled nothing.
+  /// Whether the previous sdist has the same file, and the previous release also had machine code.
+  /// If that release compiled nothing, the file was never checked as a compiler input.
   private boolean isInherited(FileTree sdist, String path) {
     return sdist.fingerprint(path).sha256().equals(previousSource.get().get(path))
         && previous.installedFiles().filter(old -> !findMachineCode(old).isEmpty()).isPresent();
