@@ -11,11 +11,11 @@ import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 
-/// What a machine needs before a sync can lock or build on it.
+/// Checks that this machine has what a sync needs to lock or build packages.
 final class BuildPreconditions {
   private BuildPreconditions() {}
 
-  /// Throws if the project's builds are hermetic, and cannot run on this system.
+  /// Throws if the project uses hermetic builds and this system cannot run them.
   static void requireBuildHost(SyncRequest request) {
     if (request.kind().hermetic() && !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       throw AsamanException.usage(
@@ -27,7 +27,7 @@ final class BuildPreconditions {
     }
   }
 
-  /// Also runs the checks that the engine makes when it plans the builds, such as for a sandbox.
+  /// Runs [#requireBuildHost] and the checks that precede any build, such as for a working sandbox.
   static void requireAll(SyncPlan plan, BuildPlanner planner) {
     SyncRequest request = plan.request();
     requireBuildHost(request);

@@ -22,11 +22,11 @@ import org.asaman.sync.write.WriteStep;
 
 /// The result of `asaman sync --dry-run`, which writes nothing into the project.
 ///
-/// @param notes name the long compilations
-/// @param errors name the packages that the sync could not build, as they have no sdist
+/// @param notes the messages about packages that take long to compile
+/// @param errors the messages about packages that the sync could not build, as they have no sdist
 public record DryRun(SyncPreview preview, List<Message> notes, List<Message> errors) {
-  /// Plans a sync, and judges the builds that it would run. It throws what the sync would throw
-  /// without building a package.
+  /// Plans a sync, and examines the builds that it would run. Throws the errors of a real sync that
+  /// can be found without building a package.
   ///
   /// @param command the command line, for hints that add an option to it
   public static DryRun of(

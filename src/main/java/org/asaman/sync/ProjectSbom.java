@@ -32,11 +32,11 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.render.GeneratedFiles;
 
-/// `asaman sbom`: describes the wheels that a sync would install. It reads the locks and the
-/// wheels. It builds only to check a fix that no sync has checked.
+/// Runs `asaman sbom`, which describes the wheels that a sync would install. It reads the locks and
+/// the wheels. It builds a package only to check a security patch that no sync has checked.
 ///
-/// @param pythons minor versions; empty for all of the lock
-/// @param platforms empty for all of the lock
+/// @param pythons the minor versions to describe; empty for all locked versions
+/// @param platforms the platforms to describe; empty for all locked platforms
 public record ProjectSbom(
     WheelBuildService engine,
     ProgressListener listener,
@@ -86,12 +86,14 @@ public record ProjectSbom(
         entries);
   }
 
-  /// Returns the advisories of each patch that the wheel lacks in part, or that cannot be checked.
+  /// Returns the advisories that the wheel's patches claim to fix, for each patch that is not fully
+  /// in the wheel or that cannot be checked.
   private Set<String> findUnconfirmedFixes(PlannedWheel planned, PatchCheckRunner patchCheck)
       throws InterruptedException {
     List<Patch> fixes =
         planned.patches().stream().filter(patch -> !patch.fixes().isEmpty()).toList();
-    // With `allow-unused`, a sync also lists a wheel that has nothing of the patch.
+    // An earlier sync proves nothing about a patch with `allow-unused`, because it accepts a wheel
+    // even if the patch had no effect.
     boolean isCheckedByLock =
         fixes.stream().allMatch(patch -> patch.isCheckedByLock() && patch.allowUnused().isEmpty());
     if (fixes.isEmpty() || (isCheckedByLock && patchCheck.isListed(planned))) {

@@ -96,7 +96,7 @@ public record Sync(
                 : wheel.origin());
   }
 
-  /// Syncs a project, once no other run is working in it.
+  /// Syncs a project. Waits first if another asaman run is working in the project.
   public SyncResult run(ProjectLayout layout) throws InterruptedException {
     listener.onEvent(new ProgressEvent.Stage("reading " + layout.input()));
     SyncLog log =

@@ -50,7 +50,7 @@ public record SyncReport(
         environment);
   }
 
-  /// Returns what a repeated sync would report.
+  /// Returns the report of a repeated sync, in which every wheel counts as already up to date.
   SyncReport withAllKept() {
     SortedMap<WheelFile.Origin, Integer> counts = new TreeMap<>();
     wheelCounts.values().forEach(count -> counts.merge(WheelFile.Origin.KEPT, count, Integer::sum));

@@ -5,13 +5,14 @@ import java.util.Optional;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.cache.RunInputs;
 
-/// What a successful `asaman sync` did.
+/// The result of a successful `asaman sync`.
 ///
-/// @param nextRun empty if the next sync must do its own work, even if nothing changes until then
+/// @param nextRun the output that the launcher can replay if nothing changes; empty if the next
+///   sync must run in full anyway
 public record SyncResult(SyncReport report, Optional<NextRun> nextRun) {
   /// What the same command would report next time, provided that `inputs` are unchanged.
   ///
-  /// @param messages its notes and warnings
+  /// @param messages the notes and warnings to print again
   public record NextRun(
       RunInputs.Snapshot inputs, List<ProgressEvent> messages, SyncReport report) {}
 }

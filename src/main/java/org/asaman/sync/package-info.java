@@ -3,7 +3,8 @@
 /// Start at [Sync], or at [DryRun] for `--dry-run`.
 ///
 /// `Sync.sync` shows the steps in order. The [SyncResult] has a report, which `SyncReportFormatter`
-/// prints. It also says what the sync depended on, so that the launcher can answer the next one.
+/// prints. The result also lists the sync's inputs, so that the launcher can skip the next sync if
+/// they are unchanged.
 ///
 /// [ProjectSbom] (`asaman sbom`), [ProjectBundle] (`asaman bundle`), `verify`, `describe` and
 /// `asamangenerate` read the project with the same reader as a sync.

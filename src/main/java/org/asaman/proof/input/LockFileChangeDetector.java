@@ -55,7 +55,7 @@ public record LockFileChangeDetector(
         currentRelease);
   }
 
-  /// Returns the one of a project's earlier dependencies that `currentRelease` replaces.
+  /// Returns the earlier dependency, among `candidates`, that `currentRelease` replaces.
   public static <T> Optional<T> selectReplaced(
       Stream<T> candidates, Function<T, Release> releaseOf, Release currentRelease) {
     // The earlier lock file may hold several versions. Pick the highest one up to the current

@@ -160,9 +160,10 @@ public final class VerifyCommandArgumentParser {
         : List.of();
   }
 
-  /// Returns the files with a usual name, so that an edit of the settings cannot hide one. Unless
-  /// the project syncs its one main file, such as `uv.lock`, this adds the synced files. So a new
-  /// `requirements-docs.txt` cannot hide those.
+  /// Returns the dependency files with a standard name, whatever the settings say, so that an edit
+  /// of the settings cannot hide one. It adds the files that `[tool.asaman.sync]` names, so that a
+  /// new `requirements-docs.txt` cannot hide them. It adds none if the project syncs its one main
+  /// file, such as `uv.lock`.
   private static List<Path> findProjectFiles(Path directory) {
     List<Path> files = DependencyFileFinder.find(directory);
     List<Path> realFiles = files.stream().map(PathCanonicalizer::of).toList();

@@ -54,7 +54,7 @@ public record DependencyToVerify(
         .map(version -> new Release(requirement.name(), version));
   }
 
-  /// Whether an installer may take the file of this release that has this hash.
+  /// Whether this dependency lets an installer use the file of release `other` with this hash.
   public boolean allows(Release other, String sha256) {
     return release.equals(other) && (hashes.isEmpty() || hashes.contains(Hash.sha256(sha256)));
   }

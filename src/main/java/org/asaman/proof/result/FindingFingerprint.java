@@ -14,8 +14,8 @@ import org.asaman.formats.problem.CodedReason;
 /// @param sha256 the hash of the published file, or of the requirements or entry points that
 ///   differ; empty if absent
 /// @param source the hash of the content in the rebuilt wheel, sdist or commit; empty if absent
-/// @param legacySha256 the value that older versions of asaman had for `sha256`, where they hashed
-///   the finding's message. Their decisions match this hash
+/// @param legacySha256 the `sha256` of older asaman versions, which hashed the finding's message.
+///   Findings that were accepted with those versions still match by this hash
 public record FindingFingerprint(
     String path,
     String sha256,
@@ -26,7 +26,8 @@ public record FindingFingerprint(
     this(path, sha256, source, Optional.empty());
   }
 
-  /// Returns the fingerprint of a finding that a file's content alone does not identify.
+  /// Returns a fingerprint that hashes the reason for a finding. Use it if a file's content alone
+  /// does not identify the finding.
   ///
   /// @param scope the text to hash before the reason, such as the release
   public static FindingFingerprint ofReason(

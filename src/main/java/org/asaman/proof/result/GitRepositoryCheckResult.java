@@ -130,7 +130,7 @@ public record GitRepositoryCheckResult(
   /// @param detail extra information, such as a URL or Git's error message; may be empty. SARIF
   ///   fingerprints hash this text, so its wording must not change
   /// @param repositoryNotFound true if the host answered that the repository does not exist.
-  ///   Reports list that as `unreachable` too, and do not store this flag
+  ///   Reports show a missing repository as `unreachable`, and do not store this flag
   public record RepositoryProblem(
       ProblemReason reason, String detail, @JsonIgnore boolean repositoryNotFound) {
     private static final String NO_EARLIER_REPOSITORY_SUFFIX =

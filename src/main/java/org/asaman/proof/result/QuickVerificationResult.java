@@ -12,7 +12,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// @param hasDynamicFileList true if a build script decides which files go into the wheel, so the
 ///   list cannot be predicted exactly
 /// @param buildHook the build script or plugin that may generate files
-/// @param failedRebuild the failed attempt to rebuild the wheel, if this result stands in for it
+/// @param failedRebuild the failed attempt to rebuild the wheel, if this result is used instead
 public record QuickVerificationResult(
     List<VerificationFinding> findings,
     List<WheelFileOrigin> memberSources,
@@ -58,9 +58,9 @@ public record QuickVerificationResult(
         Optional.of(failure));
   }
 
-  /// Returns true if a Python module passes only because a build script could have copied it from
-  /// elsewhere in the sdist. Only a build shows whether the script does. It is no relocation if all
-  /// modules come from one usual directory, such as `src`.
+  /// Returns true if a Python module matches the sdist only at another path, from where a build
+  /// script could have copied it. Only a build shows whether the script really does. Returns false
+  /// if all modules come from one standard directory, such as `src`.
   public boolean hasRelocatedModule() {
     List<WheelFileOrigin> modules =
         memberSources.stream()

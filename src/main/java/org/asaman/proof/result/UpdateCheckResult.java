@@ -15,7 +15,7 @@ public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
     Optional<RepositoryProblem> unchecked) {
-  /// Whether a later run may be able to check more.
+  /// Whether a code host did not answer, so that a later run may be able to check more.
   public boolean isIncomplete() {
     return unchecked.filter(RepositoryProblem::isUnanswered).isPresent();
   }

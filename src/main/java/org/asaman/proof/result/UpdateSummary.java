@@ -25,7 +25,7 @@ public record UpdateSummary(Map<Release, UpdateCheckResult> results) {
     return new UpdateSummary(results);
   }
 
-  /// Returns no line if there is no update.
+  /// Returns the lines of the summary, or an empty list if there are no updates.
   public List<String> formatLines() {
     if (results.isEmpty()) {
       return List.of();

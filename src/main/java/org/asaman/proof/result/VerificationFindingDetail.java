@@ -18,7 +18,7 @@ public sealed interface VerificationFindingDetail {
   /// A requirement, entry point or setting that differs between the published package and its
   /// source.
   ///
-  /// @param reason what the finding's fingerprint hashes in place of `text`
+  /// @param reason if present, the finding's fingerprint hashes this instead of `text`
   record ChangedDeclaration(String text, Optional<CodedReason> reason)
       implements VerificationFindingDetail {
     public ChangedDeclaration(String text) {

@@ -16,7 +16,8 @@ public record WheelFileOrigin(
     Optional<String> source,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("explained-by")
         Optional<String> explainedBy) {
-  /// The rule that allows a copy of any file in the sdist, if a build script may have made it.
+  /// The name of the rule that lets a wheel file match an sdist file at any path, because a build
+  /// script may have copied it.
   public static final String COPIED_FILE_RULE = "copied-file";
 
   public WheelFileOrigin(String path, Kind kind, Optional<String> source) {

@@ -22,9 +22,10 @@ import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 /// Decides how to verify each wheel that `asaman sync` downloaded: by rebuilding it, or just by
 /// comparing its files with the sdist.
 ///
-/// Users often choose `only-binary` because the sdist does not build. The comparison of files then
-/// decides, if the reviewed files name the package and pin the wheel's hash. A module that the
-/// comparison finds only at another path still needs the build.
+/// Users often choose `only-binary` because the sdist does not build. After a failed build, the
+/// comparison of files decides, provided that the user's settings name the package and the user's
+/// lock file pins the wheel's hash. The build must still succeed if a module of the wheel is at
+/// another path in the sdist.
 final class DownloadedWheelRebuildPolicy {
   private final Set<String> packageNames = new HashSet<>();
   private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
@@ -63,7 +64,8 @@ final class DownloadedWheelRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Says whether an online run rebuilds a wheel, given the comparison of its files.
+  /// Returns whether an online run rebuilds a wheel. `screened` is the result of comparing the
+  /// wheel's files with its sdist.
   PublishedWheelScreening.Rebuild rebuildOf(WheelVerificationResult screened) {
     PublishedWheelScreening.Rebuild rebuild = rebuildOf(screened.artifact().filename());
     return rebuild == PublishedWheelScreening.Rebuild.ATTEMPTED

@@ -379,7 +379,8 @@ record LocallyBuiltWheelVerifier(
         Stream.concat(causes.stream(), rebuildResult.notes().stream()).toList());
   }
 
-  /// `asaman stress` takes the files that list a package, or its sdist, but not its name.
+  /// Suggests `asaman stress`. That command accepts a lock or requirements file, or an sdist, but
+  /// not a package name.
   private static Hint suggestStress(WheelRebuildRequest request) {
     return request.inputs().stream()
         .map(InterpreterFilteredRequirements::path)

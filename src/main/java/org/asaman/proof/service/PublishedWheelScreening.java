@@ -2,14 +2,14 @@ package org.asaman.proof.service;
 
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// What can be said without a build about how `asaman verify wheels` will judge a published wheel.
+/// Predicts, without a build, how `asaman verify wheels` will judge a published wheel.
 ///
-/// @param verdict the decision on the comparison of the wheel's files with its sdist
+/// @param verdict whether the wheel passes the comparison of its files with its sdist
 public record PublishedWheelScreening(WheelVerificationVerdict verdict, Rebuild rebuild) {
   /// Whether `asaman verify wheels` also rebuilds the wheel. A rebuild overrides the verdict.
   public enum Rebuild {
     NONE,
-    /// The verdict stands if the sdist does not build.
+    /// The rebuild is tried. If the sdist does not build, the verdict applies.
     ATTEMPTED,
     /// The wheel fails if the sdist does not build.
     REQUIRED

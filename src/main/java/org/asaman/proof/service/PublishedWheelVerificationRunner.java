@@ -200,8 +200,8 @@ final class PublishedWheelVerificationRunner {
     return options.policy().checksUpdates() && targets.changeDetector().isPresent();
   }
 
-  /// Returns the published wheels that the lock of `--since` did not allow. One that cannot be
-  /// downloaded is left out, as it fails anyway.
+  /// Returns the published wheels that the lock file did not allow at the `--since` revision. A
+  /// wheel that cannot be downloaded is left out, as it fails verification anyway.
   private List<PackageUpdate> listUpdates(List<ReleaseVerificationPlan> plans) {
     List<PackageUpdate> updates = new ArrayList<>();
     for (WheelToVerify target : plans.stream().flatMap(plan -> plan.wheels().stream()).toList()) {

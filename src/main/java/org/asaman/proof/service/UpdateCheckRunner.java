@@ -29,7 +29,7 @@ public record UpdateCheckRunner(
     ProjectConfig config,
     VerificationConfig verifyConfig,
     ProgressListener listener) {
-  /// Returns one result for each release, by its public version.
+  /// Returns one result for each release. The keys have no local version label, such as `+cpu`.
   public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
       throws InterruptedException {
     if (updates.isEmpty()) {

@@ -21,8 +21,8 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// Writes signed attestations for wheel verification results.
 ///
-/// @param results the results before any policy was applied, so that a statement does not depend on
-///   its signer's strictness
+/// @param results the results before any policy was applied, so that an attestation does not depend
+///   on how strict its signer's settings are
 /// @param locallyBuiltWheels the verified wheels that asaman built, with their build records
 /// @param store the cache that holds the attestations downloaded from trusted builders
 public record VerificationAttestationWriter(

@@ -58,7 +58,7 @@ public record VerifyOptions(
 
   /// Creates the options that a plain `asaman verify wheels` has in a project with these settings.
   ///
-  /// @param policy decides on the results
+  /// @param policy decides which results pass
   public static VerifyOptions forProject(
       String asamanVersion,
       BuildRequest buildRequest,

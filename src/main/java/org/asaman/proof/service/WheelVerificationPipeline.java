@@ -46,8 +46,8 @@ record WheelVerificationPipeline(
     ProgressListener warningListener) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
-  /// The causes that say that an sdist does not build here. An index that does not answer is not
-  /// one.
+  /// The causes that mean that an sdist does not build on this machine. An unreachable index does
+  /// not count as a build failure.
   private static final Set<VerificationResultCause> BUILD_FAILURE_CAUSES =
       Set.of(
           VerificationResultCause.BUILD_FAILS,
@@ -63,7 +63,7 @@ record WheelVerificationPipeline(
     /// rebuilds.
     SCREEN_ONLY,
     REBUILD,
-    /// Rebuilds the wheel, and screens it instead if its sdist does not build.
+    /// Rebuilds the wheel. If its sdist does not build, compares its files with the sdist instead.
     REBUILD_OR_SCREEN,
     /// Rebuilds the wheel even if a rebuild result is cached.
     REBUILD_AGAIN,
@@ -292,8 +292,8 @@ record WheelVerificationPipeline(
     }
   }
 
-  /// Replaces a failed build with the comparison of the wheel's files. A rebuild that differs
-  /// stays, and so does a failed build that the user has waived.
+  /// If the sdist failed to build, returns the result of comparing the wheel's files with the sdist
+  /// instead. It never replaces a rebuild that differs, or a failure that the user has waived.
   private WheelVerificationResult screenIfBuildFailed(
       WheelVerificationResult result, QuickVerificationResult screening) {
     return result.wheelComparison() instanceof VerificationNotRunResult failure

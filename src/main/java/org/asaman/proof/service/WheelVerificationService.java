@@ -133,7 +133,7 @@ public record WheelVerificationService(
         wheelWithoutRecord -> results.replaceAll(wheelWithoutRecord::addLockStatus));
     results.addAll(0, targets.unverifiableResults());
     results.addAll(0, syncOutput.fileFailures());
-    // A quarantined release already has its verdict, so a passing result would be a second one.
+    // A quarantined release has already failed, so do not also report a passing result for it.
     Set<Release> quarantined =
         syncOutput.fileFailures().stream()
             .filter(failure -> failure.hasCause(VerificationResultCause.QUARANTINED))

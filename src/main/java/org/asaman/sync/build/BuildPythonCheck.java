@@ -10,12 +10,12 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
-/// Rejects a wheel of `build-python` that a target cannot use. A build checks this too, but a new
-/// target gets the wheel without a build.
+/// Rejects a wheel that was built with the `build-python` setting if a target Python cannot use it.
+/// The build checks this too, but a target that is added later reuses the wheel without a build.
 public final class BuildPythonCheck implements WheelCheck<PlannedWheel> {
   private final Set<Release> rejectedReleases = new HashSet<>();
 
-  /// Returns a problem for only the first target that cannot use a release.
+  /// Reports each release only once, for the first target that cannot use its wheel.
   @Override
   public Optional<Problem> check(PlannedWheel planned) {
     if (!planned.usesBuildPython()) {

@@ -30,8 +30,8 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
   /// @param errors why the sync would fail
   public record Result(List<Message> notes, List<Message> errors) {}
 
-  /// Returns the messages about these builds. Like a sync, it rejects a new `--only-binary` package
-  /// that has no wheel, and a wheel of `build-python` that a target cannot use.
+  /// Returns the messages about these builds. Like a sync, it throws if a new `--only-binary`
+  /// package has no wheel, or if a target cannot use a wheel that was built with `build-python`.
   ///
   /// @param builds the wheels that no wheelhouse is expected to supply
   public Result of(List<PlannedWheel> builds) throws InterruptedException {
@@ -85,7 +85,8 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
               .flatMap(planned -> check.check(planned).stream())
               .toList());
     }
-    // The one command that handles all packages comes last, with the error if there is one.
+    // Suggest one command for all packages, at the end. Attach it to the error if there is one, and
+    // otherwise to the notes.
     Optional<Hint> suggestion = formatter.command(names, "run");
     notes.addAll(
         formatter.notes(

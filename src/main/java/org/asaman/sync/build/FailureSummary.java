@@ -140,7 +140,7 @@ record FailureSummary(
     return failure
         .project()
         .filter(_ -> !isFixable(failure) && isBuildProblem(failure.problem()))
-        // A published wheel would lack the patches.
+        // Do not suggest the published wheel of a patched package, as it would lack the patches.
         .filter(name ->
             request.layout().settings().packageEntries().stream()
                 .noneMatch(

@@ -4,7 +4,8 @@ import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.sync.plan.PlannedWheel;
 
-/// Describes a plan's published wheels to the verification, for a sync and `verify wheels` alike.
+/// Converts a plan's published wheels into the input of the verifier. Both `asaman sync` and
+/// `asaman verify wheels` use this class.
 public final class OnlyBinaryWheels {
   private OnlyBinaryWheels() {}
 

@@ -23,11 +23,12 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
-/// Finds what a planned wheel lacks of its patches, in the cheapest way that gives an answer: from
-/// the cache, from the sdist, or by building.
+/// Finds the changes of a patch that are missing from a wheel. It uses the cheapest method that
+/// gives an answer: a cached result, a comparison with the sdist, or a build.
 public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
-  /// Whether an earlier sync has listed this wheel under its current lock entry. A patch without
-  /// effect leaves the hash as it was, so the hash alone does not tell.
+  /// Whether an earlier sync wrote this wheel to the verified requirements file, with the same lock
+  /// entry as now. The wheel's hash alone cannot show that, because a new patch that has no effect
+  /// leaves the hash unchanged.
   public boolean isListed(PlannedWheel planned) {
     Release release = planned.lockedRelease();
     String seal = planned.target().seal(release, planned.chosenWheel().hash(), plan.request());
@@ -46,7 +47,7 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
                 planned.chosenWheel().digest(), sdist, planned.config(), engine.store()));
   }
 
-  /// Returns the result, or why there is none.
+  /// Checks the wheel's patches. Returns the result, or the problem that prevented the check.
   public ValueOrProblem<PatchCheckResult> run(PlannedWheel planned, boolean mayBuild)
       throws InterruptedException {
     return ValueOrProblem.capture(
@@ -70,7 +71,8 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
         planner.listener());
   }
 
-  /// This needs neither the build's Python nor a sandbox, so it works on every machine.
+  /// Checks the patches without a build. This needs neither the build's Python nor a sandbox, so it
+  /// works on every machine.
   private Optional<PatchCheckResult> compareWithSdist(PlannedWheel planned)
       throws InterruptedException {
     SdistPrefetcher sources =

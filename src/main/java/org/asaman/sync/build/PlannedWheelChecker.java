@@ -16,14 +16,16 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the checks of one stage for every wheel of a sync, whether it is new, kept or shared. Each
-/// check gets this object, and sees all wheels before the next check starts.
+/// Runs the checks of one stage on every wheel of a sync: new wheels, existing ones, and those that
+/// several targets share. Each check is constructed with this object, and sees all wheels before
+/// the next check starts.
 public final class PlannedWheelChecker {
   /// Runs after each round of builds, so that `--fix` can mend the problems.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> FIXABLE =
       new WheelCheckStage<>();
 
-  /// Runs after the last build. A problem makes the sync try again, with the oldest Python first.
+  /// Runs after the last build, on wheels that several Pythons share. After a failure, the sync
+  /// tries again and builds with the oldest Python first.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> SHARED =
       new WheelCheckStage<>();
 
@@ -101,8 +103,8 @@ public final class PlannedWheelChecker {
     return results;
   }
 
-  /// Returns the import test with the Python and the wheels of the target that is being checked.
-  /// The first call for a target may download that Python.
+  /// Returns the checker that imports wheels with the Python and the other wheels of `target`. The
+  /// first call for a target may download that Python.
   public WheelLoadChecker loadChecker(SyncTarget target) throws InterruptedException {
     if (session == null) {
       BuildRequest request = BuildStep.buildRequest(planner, plan(), target);

@@ -47,10 +47,10 @@ final class Prefetch implements AutoCloseable {
 
   private final ExecutorService fromIndex = Executors.newFixedThreadPool(THREADS);
 
-  /// One thread gets Python, and the other works through `toolchains`.
+  /// One thread downloads Python, and the other runs the downloads in `toolchains`.
   private final ExecutorService fromChannel = Executors.newFixedThreadPool(2);
 
-  /// The downloads of the builds' tools. That of the longest build is taken first.
+  /// The queued downloads of build tools. The tools of the longest build come first.
   private final BlockingQueue<ToolDownload> toolchains =
       new PriorityBlockingQueue<>(1, Comparator.comparing(ToolDownload::buildTime).reversed());
 
@@ -151,7 +151,8 @@ final class Prefetch implements AutoCloseable {
             RootfsDirectory _ = channel.materializeRootfs(shared.get());
             stopped = true;
           });
-      // A lock tells which builds have tools of their own, so all of them can be compared first.
+      // The lock says which builds need extra tools. Estimate the time of all these builds before
+      // any tool is downloaded, so that the longest build gets its tools first.
       List<PlannedWheel> withPins =
           wheels.stream()
               .filter(wheel ->
@@ -191,8 +192,9 @@ final class Prefetch implements AutoCloseable {
       toolchains.add(new ToolDownload(buildTime, () -> layOutRoot(pins)));
     }
 
-    /// Gets the tools of one build at a time, so that the longest has the network to itself. The
-    /// sdists arrive while Python's packages are resolved, which has to come first anyway.
+    /// Downloads the tools of one build at a time, so that the longest build gets all the
+    /// bandwidth. Waiting for the estimates costs little: their sdists download while Python's
+    /// conda packages are resolved, which must happen first anyway.
     private void fetchToolchains(CountDownLatch estimates) {
       PinnedToolchain _ = shared.get();
       try {

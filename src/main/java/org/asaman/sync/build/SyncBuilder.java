@@ -32,9 +32,10 @@ public record SyncBuilder(
   }
 
   /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
-  /// pinned, so that a failed build loses no pins. For the exception, see [#changesToolFiles].
+  /// pinned, so that a failed build loses no pins. The exception is a failed sync for which
+  /// [#changesToolFiles] is true.
   ///
-  /// @throws AsamanException with every failure, and a command that helps
+  /// @throws AsamanException with every failure, and a suggested command
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
     SyncRequest request = plan.request();
     BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
@@ -113,8 +114,9 @@ public record SyncBuilder(
     return checker.results();
   }
 
-  /// Only a comparison with the old lock shows that a tool's files have changed. So a failed sync
-  /// must keep that lock, or the next one would keep the outdated wheels.
+  /// Whether the new lock pins other files for the same version of a build tool. Only a comparison
+  /// with the old lock shows this. So a failed sync must not overwrite the old lock, or the next
+  /// sync would reuse the outdated wheels.
   private static boolean changesToolFiles(SyncPlan plan) {
     return plan.wheels().stream()
         .flatMap(planned -> planned.release().stream())

@@ -2,22 +2,22 @@
 ///
 /// Start at [BuildStep], and at [SyncBuilder] for what only a sync does, such as `--fix`.
 ///
-/// [FetchStep] downloads listed wheels from wheelhouses, [LockUpdater] renews the build lock, and
-/// [BuildStep] builds the rest. It plans again after each target, because only a wheel's file name
-/// shows which other targets can use it. A [BuildPurpose] receives the wheels.
+/// [FetchStep] downloads the wheels that a wheelhouse already has, [LockUpdater] renews the build
+/// lock, and [BuildStep] builds the rest. It plans again after each target, because only a wheel's
+/// file name shows which other targets can use it. A [BuildPurpose] receives the wheels.
 /// [PlannedWheelChecker] then runs the checks that `WheelChecks` lists.
 ///
 /// These classes handle special cases:
 ///
 /// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`. The sync then goes on
 ///   as with any new patch.
-/// - [PatchCheckRunner] finds what a wheel lacks of its patches, for a sync and `asaman sbom`.
+/// - [PatchCheckRunner] checks that a wheel contains its patches, for a sync and `asaman sbom`.
 /// - [BundleCheck] requires that a bundle has the locked files.
-/// - [BuildTagStep] adds an automatic build tag to an existing wheel, as the tag is no input of its
-///   build.
+/// - [BuildTagStep] adds an automatic build tag to an existing wheel, as the tag does not affect
+///   the build.
 /// - [Prefetch] fills the cache while Python downloads, first with the tools of the longest build.
 ///   It may fetch a file that a later check refuses, and runs none of what it fetches.
 /// - [BuildAnnouncer] names the long builds before any compiler starts, and `DryRun` prints the
 ///   same notes. [BuildEffortEstimator] finds them with `CompileTimeEstimator`. Only builds that
-///   may compile wait for it.
+///   may compile wait for the announcement.
 package org.asaman.sync.build;

@@ -11,10 +11,10 @@ import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncRequest;
 
-/// Checks that the wheels of a sync have their patches.
+/// Checks that each wheel of a sync contains the changes of its patches.
 ///
-/// It skips a wheel that an earlier sync has checked as strictly and then listed. So a colleague or
-/// a deployment repeats no build for this.
+/// It skips a wheel that an earlier sync has checked just as strictly and written to the verified
+/// requirements file. So a colleague or a deployment does not repeat a build for this check.
 record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) throws InterruptedException {
@@ -40,8 +40,8 @@ record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<Plan
     if (planned.chosenWheel().isNewlyBuilt()) {
       return reporter.report(runner.run(planned, /* mayBuild= */ true), purpose);
     }
-    // An existing wheel must stay usable without a network or a compiler, above all with
-    // `--locked`.
+    // An existing wheel must stay usable without a network or a compiler, especially with
+    // `--locked`. So build only for `--fix` or for a security patch.
     boolean mayBuild =
         request.sources().mayBuild()
             && (mayFix || planned.patches().stream().anyMatch(patch -> !patch.fixes().isEmpty()));

@@ -23,8 +23,9 @@ import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Warns if a new wheel of `build-python` needs a package that the application's lock lacks. An old
-/// `setup.py` may choose its dependencies by the Python that runs it.
+/// Warns if a new wheel that was built with `build-python` requires a package that the
+/// application's lock lacks. An old `setup.py` may choose its dependencies by the Python version
+/// that runs it.
 final class BuildPythonDependencyCheck implements WheelCheck<PlannedWheel> {
   private final Map<Release, Set<String>> missing = new TreeMap<>();
   private final SyncPlan plan;

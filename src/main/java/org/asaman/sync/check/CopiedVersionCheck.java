@@ -17,8 +17,8 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 
-/// Warns if an update leaves behind a copy of the old locked version in `extra-build-requires`.
-/// Older versions of `--fix` saved such copies.
+/// Warns if `extra-build-requires` still pins the old version of a package that the application has
+/// updated. In older asaman versions, `--fix` copied such pins from the application's lock.
 record CopiedVersionCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) {

@@ -23,9 +23,10 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Tests that a kept wheel still loads after the application has updated a package that the wheel
-/// was built with, such as numpy. It also tests a shared wheel on each target that locks another
-/// version of such a package than the target that built it. Otherwise it starts nothing.
+/// Tests that an existing wheel can still be imported after the application has updated a package
+/// that the wheel was built with, such as numpy. If several targets share a wheel, it also tests
+/// each target that locks another version of that package than the target that built the wheel. In
+/// all other cases it starts no process.
 final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
   private final PlannedWheelChecker checker;
   private final SyncPlan plan;
@@ -69,7 +70,7 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
                 workingWheels));
   }
 
-  /// Returns the wheel's build tools that its target now has in another version.
+  /// Returns the wheel's build requirements that its target now locks at another version.
   private Set<ProjectName> findUpdatedTools(PlannedWheel planned) {
     WheelFile wheel = planned.chosenWheel();
     List<Release> untestedReleases = findUntestedReleases(planned);
@@ -109,7 +110,7 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
                 .toList());
   }
 
-  /// Returns those wheels of `builder` that `target` can install too.
+  /// Returns the wheels of the target `builder` that `target` can install too.
   private Map<ProjectName, Path> findInstallableWheels(SyncTarget builder, SyncTarget target) {
     return plan.finished(builder).entrySet().stream()
         .filter(wheel -> target.python().canInstall(WheelName.of(wheel.getValue())))
@@ -118,8 +119,8 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
                 wheel -> wheel.getKey().name(), Map.Entry::getValue, (first, _) -> first));
   }
 
-  /// Whether the target did not have this release after the last successful sync. A failed sync may
-  /// have written the lock, but never the verified file.
+  /// Whether the target did not have this release after the last successful sync. The lock alone
+  /// cannot show that: a failed sync may write the lock, but never the verified requirements file.
   private static boolean isNew(Release release, SyncProject project, SyncTarget target) {
     return !project.listed().has(release)
         || (project.newLock().isPresent()

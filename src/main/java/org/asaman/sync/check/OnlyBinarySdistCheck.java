@@ -30,8 +30,8 @@ import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Compares each newly added `only-binary` wheel with its sdist, and says in advance what `asaman
-/// verify wheels` will make of it. It builds nothing, as the user has opted out of that.
+/// Compares each newly added `only-binary` wheel with its sdist, and warns if `asaman verify
+/// wheels` may reject it. It builds nothing, because the user opted out of building the package.
 final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
   private final Map<Path, WheelsFromAsamanSync.OnlyBinaryWheel> added = new TreeMap<>();
   private final WheelBuildService engine;

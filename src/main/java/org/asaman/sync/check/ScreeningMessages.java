@@ -19,7 +19,7 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.proof.service.PublishedWheelScreening;
 import org.asaman.proof.service.PublishedWheelScreening.Rebuild;
 
-/// Words what a sync says about a new published wheel that may fail `asaman verify wheels`.
+/// Creates a sync's messages about a new published wheel that may fail `asaman verify wheels`.
 ///
 /// @param wheelDirectory the argument of `asaman verify`, usually `wheels`
 record ScreeningMessages(Path wheelDirectory, PackageSettingsFile settingsFile) {
@@ -68,7 +68,8 @@ record ScreeningMessages(Path wheelDirectory, PackageSettingsFile settingsFile) 
         Hint.command("to compare them again, run", "asaman", "verify", wheelDirectory));
   }
 
-  /// Returns notes on the wheels that have passed so far, but that a rebuild may still fail.
+  /// Returns notes about the wheels that match their sdists, but may still fail when `asaman verify
+  /// wheels` rebuilds them.
   List<Message> rebuildNotes(List<PublishedWheelScreening> screenings) {
     return Stream.concat(
             rebuildNote(

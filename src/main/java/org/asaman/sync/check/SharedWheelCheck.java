@@ -58,7 +58,8 @@ final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
             || !project.listed().has(wheel));
   }
 
-  /// Returns false if this check fails anyway, so that a target's Python is not worth downloading.
+  /// Returns false if this check has already rejected a wheel, or will reject one for its module
+  /// names. The target's Python is then not worth downloading.
   private boolean mayImport(SyncTarget target) {
     return checker.results().outcomes().size() == builds.outcomes().size()
         && builds.plan().wheels(target).stream()

@@ -23,7 +23,7 @@ import org.asaman.sync.build.BuildPythonCheck;
 /// The checks of a wheel, in the order in which they run.
 ///
 /// `asaman build` and `asaman sync` run the first three stages for each wheel that they build or
-/// download. A sync then runs the other stages for all its wheels, whether new, kept or shared.
+/// download. A sync then runs the other stages for all its wheels, even existing or shared ones.
 ///
 /// `WheelBuilder` has already refused a wheel that is malformed or has the wrong tag. That is part
 /// of the build, so it also applies to build tools and to the rebuilds of `asaman verify`.

@@ -1,4 +1,4 @@
-/// Lists all checks of a wheel, and has those that need the plan of a sync.
+/// Lists all checks of a wheel, and implements the checks that need the plan of a sync.
 ///
 /// Start at [WheelChecks].
 package org.asaman.sync.check;

@@ -30,7 +30,7 @@ public final class LockedBuilds {
 
   /// Describes a wheel whose patches may be incomplete.
   ///
-  /// @param unconfirmedFixes the advisories that must not be called fixed
+  /// @param unconfirmedFixes the advisories that the SBOM must not report as fixed
   public static SbomWheelEntry describe(
       PlannedWheel planned, Hash hash, Set<String> unconfirmedFixes) {
     Release release = planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease);

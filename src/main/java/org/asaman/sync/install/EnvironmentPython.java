@@ -22,7 +22,7 @@ import org.asaman.sync.read.SyncTarget;
 
 /// The Python that a sync installs into.
 ///
-/// @param replacesEnvironment whether the existing environment must be created again with it
+/// @param replacesEnvironment whether the existing environment must be recreated with `python`
 record EnvironmentPython(PythonInterpreter python, boolean replacesEnvironment) {
   /// Returns the environment's Python if the project's wheels fit it, and otherwise the Python to
   /// create the environment with.
@@ -89,7 +89,8 @@ record EnvironmentPython(PythonInterpreter python, boolean replacesEnvironment) 
             "to build for this Python too, run",
             "--python",
             Stream.concat(minors.stream(), Stream.of(minor)).toList());
-    // If the project asks for the environment's Python, the wheels are what is out of date.
+    // If the project requests the environment's Python, then the wheels are out of date, and the
+    // environment must stay.
     if (requested.contains(minor)) {
       throw AsamanException.badFile(environment.folder(), mismatch.withHints(addPython))
           .asIncompatibleMachine();

@@ -66,7 +66,7 @@ public final class InstallStep {
   /// The releases that this run has installed or reinstalled.
   private final Set<Release> added = new TreeSet<>();
 
-  /// The releases of the environment that this run has replaced, if any.
+  /// The releases that were in the old environment, if this run has recreated the environment.
   private final List<Release> deleted = new ArrayList<>();
 
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
@@ -278,8 +278,8 @@ public final class InstallStep {
     added.addAll(LocalPackages.installed(environment, folders));
   }
 
-  /// Lists the installed files. It records their times first, so that the next sync notices a file
-  /// that this list has missed.
+  /// Lists the installed files. It records the environment's timestamps first, so that the next
+  /// sync notices a file that appears during or after the listing.
   private VirtualEnvironment readEnvironment() {
     // The installed files are hard links into uv's cache, so deleting that changes their ctime.
     planner.resources().store().awaitAsyncDeletions();

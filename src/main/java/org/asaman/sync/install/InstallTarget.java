@@ -111,8 +111,8 @@ public record InstallTarget(
     return new InstallTarget(environment, python, choice.replacesEnvironment(), part, lines, local);
   }
 
-  /// Throws if the groups and extras to install conflict. A sync builds the wheels of all first, so
-  /// only a dry run can lack some.
+  /// Throws if the groups and extras to install conflict. A sync builds the wheels of all groups
+  /// and extras before it installs, so wheels can be missing here only in a dry run.
   public void requireNoConflict(SyncPlan plan) {
     List<Hint> firstSteps =
         plan.hasAllWheels()
@@ -123,7 +123,8 @@ public record InstallTarget(
         plan.project().input(), plan.request().build().packages().selection(), firstSteps);
   }
 
-  /// Selects one of the plan's wheels for each package to install. Throws if one does not fit.
+  /// Selects one of the plan's wheels for each package to install. Throws if a package has no
+  /// compatible wheel.
   public WheelsToInstall selectWheels(SyncPlan plan) {
     SyncProject project = plan.project();
     List<RequirementLine> built =

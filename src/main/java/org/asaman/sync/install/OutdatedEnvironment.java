@@ -25,8 +25,9 @@ import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// A virtual environment whose Python the project no longer uses.
 ///
-/// uv deletes any environment in that case. asaman deletes only one in the project that it has
-/// installed into, and only if a sync or the package manager can restore all its files.
+/// uv always deletes such an environment. asaman deletes it only if it is inside the project,
+/// asaman has installed into it before, and a sync or the package manager can restore all its
+/// files.
 ///
 /// @param input the project's lock or requirements file
 record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.ParsedFile input) {
@@ -47,7 +48,7 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
   private static final Pattern EDITABLE_FILE =
       Pattern.compile("(?i)pyvenv\\.cfg|(bin|Scripts)/(de)?activate(\\.\\w+|_this\\.py)?");
 
-  /// A file that is this much newer than the environment has been edited.
+  /// A file counts as edited if it is newer than the environment by more than this duration.
   private static final Duration CREATION_TIME = Duration.ofSeconds(2);
 
   /// Returns why asaman must not delete the environment, or empty if it may.
@@ -97,7 +98,8 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
         venv.releases().stream()
             .flatMap(release -> venv.listRecordedFiles(release).stream())
             .collect(Collectors.toSet());
-    // A copied interpreter may keep the time of its original, but a link has its own.
+    // Find out when the environment was created. A symbolic link to Python has that time, but a
+    // copy of Python may keep the modification time of its original.
     Path datedFile =
         Files.isSymbolicLink(environment.python())
             ? environment.python()
@@ -117,11 +119,11 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
         file, () -> Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS).toInstant());
   }
 
-  /// Deletes the environment. It is renamed first, so that a killed run leaves no half of it in the
-  /// way of the next.
+  /// Deletes the environment. It is renamed first, so that a killed run leaves no half-deleted
+  /// environment for the next run to find.
   void delete() {
     Path folder = environment.folder();
-    // The builds may have taken long enough for someone to add a file.
+    // Check again, because someone may have added a file while the builds ran.
     Optional<String> obstacle = findObstacle();
     if (obstacle.isPresent()) {
       throw AsamanException.badFile(

@@ -2,10 +2,10 @@
 ///
 /// Start at [InstallStep].
 ///
-/// The environment changes only after all wheels are there, although [WheelHasher] starts to read
-/// each wheel when it arrives. [InstallManifest] lists each file before it is installed, so that
-/// the next run can finish a killed one.
+/// The environment changes only after all wheels are built or downloaded, although [WheelHasher]
+/// starts to read each wheel when it arrives. [InstallManifest] lists each file before it is
+/// installed, so that the next run can finish an interrupted installation.
 ///
-/// [EnvironmentPython] chooses the Python to install into. If the existing environment has another,
-/// [OutdatedEnvironment] decides whether asaman may delete it.
+/// [EnvironmentPython] chooses the Python to install into. If the existing environment has another
+/// Python, [OutdatedEnvironment] decides whether asaman may delete it.
 package org.asaman.sync.install;

@@ -20,7 +20,7 @@ public sealed interface SyncChange {
   /// The files and folders that the user should commit.
   ///
   /// @param added the new files among them, which `git commit -a` would leave out. It is empty
-  ///   after a first sync, where all are new
+  ///   after a first sync, because then every file is new
   /// @param deleted the files that no longer exist
   record ToCommit(List<Path> paths, List<Path> added, List<Path> deleted, Optional<Ignored> ignored)
       implements SyncChange {}

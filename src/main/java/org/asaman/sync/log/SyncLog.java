@@ -14,7 +14,8 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Shows the messages of a sync, and collects what the launcher needs to repeat them.
+/// Shows the messages of a sync. It also collects them with the sync's inputs, so that the launcher
+/// can replay the output of a sync when nothing has changed.
 public final class SyncLog implements ProgressListener {
   private final RunInputs memory;
   private final ProgressListener console;
@@ -63,7 +64,7 @@ public final class SyncLog implements ProgressListener {
     return Set.copyOf(written);
   }
 
-  /// Returns a listener that prints messages without repeating them in the next run.
+  /// Returns a listener that prints messages, but does not record them for replay in the next run.
   public ProgressListener console() {
     return console;
   }
@@ -106,14 +107,14 @@ public final class SyncLog implements ProgressListener {
     console.onEvent(event);
   }
 
-  /// Returns the notes and warnings that the next run would show. A run that changed files passes
-  /// none on, as they may describe that change.
+  /// Returns the notes and warnings to replay in the next run. Returns none if this run changed
+  /// files, because its messages may describe that change.
   public List<ProgressEvent> messagesToRepeat() {
     return worked ? List.of() : List.copyOf(messages);
   }
 
-  /// Returns what this sync depended on, or empty if the next run must not repeat its output. If a
-  /// run changed files and warned, its warnings may no longer apply.
+  /// Returns the inputs of this sync, or empty if the next run must not replay its output. A run
+  /// that both changed files and warned is never replayed, as its warnings may no longer apply.
   public Optional<RunInputs.Snapshot> snapshotInputs() {
     if (worked && messages.stream().anyMatch(ProgressEvent.Warning.class::isInstance)) {
       return Optional.empty();

@@ -155,8 +155,8 @@ public record PlannedWheel(
     return entry().isPresent() ? config().patches() : List.of();
   }
 
-  /// Whether a patch lists advisories that the lock entry does not require it to fix. No earlier
-  /// sync or verification of the wheel vouches for those.
+  /// Whether a patch claims to fix advisories, but the lock entry does not yet require the wheel to
+  /// contain that patch. No earlier sync or verification of the wheel can then confirm the fixes.
   public boolean hasUncheckedFixes() {
     return patches().stream()
         .anyMatch(patch -> !patch.fixes().isEmpty() && !patch.isCheckedByLock());

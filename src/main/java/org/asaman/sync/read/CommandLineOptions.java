@@ -131,8 +131,9 @@ public record CommandLineOptions(
     };
   }
 
-  /// A table without `build-rules` stands for old rules. But a project that was never synced has no
-  /// wheels to keep, so it starts with the newest.
+  /// Returns the lock options of the sync table in the settings. A table without `build-rules`
+  /// normally means the old build rules. But a project that was never synced has no wheels to keep
+  /// valid, so it gets the newest rules.
   private BuildLockOptions tableKind() {
     BuildLockOptions kind = request.build().packages().syncSettings().orElseThrow().lockOptions();
     boolean statesRules =
@@ -217,8 +218,8 @@ public record CommandLineOptions(
             python -> warnOfOtherPython(PythonPreference.of(python), python.minor(), minors));
   }
 
-  /// Warns if a file such as a `Dockerfile` has moved to another Python than the settings. A
-  /// `.python-version` overrules such files.
+  /// Warns if a file such as a `Dockerfile` names a Python version that the settings lack. There is
+  /// no warning if a `.python-version` exists, because that file takes precedence.
   private void warnOfDeclaredPython(List<String> minors) {
     if (requestedByFiles().findAny().isEmpty()) {
       ProjectPythonFinder.findDeclaredPreference(request.input())

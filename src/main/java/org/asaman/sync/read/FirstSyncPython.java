@@ -33,8 +33,9 @@ record FirstSyncPython(PythonFinder pythons, Supplier<Optional<Path>> environmen
         .minor();
   }
 
-  /// Chooses the version of the project's environment or `.python-version`, or else that of a file
-  /// such as a `Dockerfile`, or else this machine's. `listener` learns where it comes from.
+  /// Chooses the version of the project's environment or `.python-version`. Falls back to the
+  /// version in a file such as a `Dockerfile`, and then to this machine's. Reports to `listener`
+  /// which file it used.
   String chooseHermetic(ProgressListener listener) {
     Optional<RequestedPythonVersion> requested = findRequested();
     if (requested.isPresent()) {
@@ -77,7 +78,8 @@ record FirstSyncPython(PythonFinder pythons, Supplier<Optional<Path>> environmen
     return requested;
   }
 
-  /// Returns a version that `preference` accepts, unless the sync would fail with it.
+  /// Returns a version that `preference` accepts. If the sync would fail with that version, warns
+  /// and returns this machine's version instead.
   private String follow(PythonPreference preference, ProgressListener listener) {
     List<String> minors = preference.hermeticMinors();
     if (minors.isEmpty()) {

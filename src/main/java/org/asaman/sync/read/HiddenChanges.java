@@ -23,8 +23,8 @@ import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.RequirementsFile;
 
-/// Finds the user's changes that are missing from the working tree while a git hook runs. A sync
-/// would then install an older lock file than the one that the user gets back.
+/// Finds the user's changes that are temporarily missing from the working tree while a git hook
+/// runs. A sync in that hook would install from an older lock file than the user has afterwards.
 ///
 /// pre-commit stashes all unstaged changes, and `--autostash` makes git do the same. A rebase
 /// starts by checking out a commit that lacks the user's own commits.
@@ -47,7 +47,7 @@ public record HiddenChanges(
         .anyMatch(line -> line.matches("(p|pick) .*"));
   }
 
-  /// Returns a lock, requirements or generated file of the project that has hidden changes.
+  /// Returns a lock, requirements or generated file of the project that has stashed changes.
   public Optional<Path> findLockFile() {
     List<String> names = Stream.concat(listStashedByPreCommit(), listStashedByGit()).toList();
     return names.isEmpty()
@@ -69,15 +69,17 @@ public record HiddenChanges(
         Stream.of(input, BuildLockFile.pathFor(input), layout.verifiedFile()), includes.stream());
   }
 
-  /// Returns the file's path in the repository. git quotes an unusual one, as it does in a diff.
+  /// Returns the file's path in the repository. git quotes a path with special characters here in
+  /// the same way as in a diff.
   private Optional<String> findGitName(Path file) {
     return git.runOptional(
         "ls-files", "--full-name", "--", ":(literal)" + PathCanonicalizer.of(file));
   }
 
-  /// pre-commit tells a hook nothing about its stash, which is a file `patchTIME-PID` in its cache.
+  /// Returns the files that pre-commit has stashed. pre-commit does not pass its stash to a hook,
+  /// so this looks for a file `patchTIME-PID` in its cache, with the PID of a parent process.
   private Stream<String> listStashedByPreCommit() {
-    // pre-commit uses the Linux location on every system.
+    // pre-commit uses the Linux cache directory on every operating system.
     Optional<Path> cache =
         Optional.ofNullable(environment.get("PRE_COMMIT_HOME"))
             .filter(folder -> !folder.isEmpty())
@@ -107,9 +109,11 @@ public record HiddenChanges(
     }
   }
 
-  /// pre-commit never deletes a stash, so this skips those of earlier processes with the same ID.
+  /// Returns the stashes that `process` wrote. pre-commit never deletes a stash, so this skips the
+  /// stashes of earlier processes with the same PID.
   private static Stream<Path> findStashes(Path cache, ProcessHandle process) {
-    // The system derives a start time from the time of its boot, which is rounded to seconds.
+    // Allow two seconds of error, because the system computes a process's start time from the boot
+    // time, which is rounded to seconds.
     Instant start = process.info().startInstant().orElse(Instant.EPOCH).minusSeconds(2);
     return ExceptionTranslator.tryRead(
             () -> DirectoryLister.globUntracked(cache, "patch*-" + process.pid()))

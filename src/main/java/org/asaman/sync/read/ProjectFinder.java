@@ -66,8 +66,8 @@ public final class ProjectFinder {
         Hint.of("if the project has no lock file, create one, for example with `uv lock`"));
   }
 
-  /// Returns the only file that a command without an argument can mean, and throws if there are
-  /// several. The files that the settings name come before those with a usual name.
+  /// Returns the file that a command uses when it has no argument, and throws if there are several
+  /// candidates. Files that the settings name take precedence over files with a standard name.
   private static Optional<Path> choose(List<Path> usual, List<ProjectLayout> known) {
     List<Path> tables =
         known.stream().filter(ProjectLayout::hasTable).map(ProjectLayout::input).toList();
@@ -80,8 +80,9 @@ public final class ProjectFinder {
     return files.stream().findFirst();
   }
 
-  /// Returns a note if a command took `chosen` only for its usual name, although the project has
-  /// other requirements files. Once the user has synced or locked just one, that is the choice.
+  /// Returns a note if a command picked `chosen` only because of its standard name, although the
+  /// project has other requirements files. There is no note if `chosen` is the only file that the
+  /// user has synced or locked.
   public static Optional<Message> describeChoice(Path chosen) {
     Path folder = ProjectDependencyFiles.projectFolderOf(chosen);
     List<Path> known = in(folder).stream().map(ProjectLayout::input).toList();

@@ -60,7 +60,8 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   public record Unstaged(Set<Path> files, Set<Path> untracked) {}
 
   /// Returns the unstaged changes by their absolute paths, or empty if git cannot tell, as outside
-  /// a repository. It hashes the files itself, because git would run the repository's filters.
+  /// a repository. This method hashes the files itself, because git would run the repository's
+  /// filter commands.
   ///
   /// @param paths the files and folders in which to look for new and deleted files
   /// @param suspects the files whose content to compare

@@ -172,8 +172,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     set("strip", wanted.repair().strip(), stated.repair().strip());
   }
 
-  /// Returns the new values of the settings that limit the pins, where the command line overrides
-  /// them. `verify wheels` checks the pins against these settings, so they must change too.
+  /// Returns the new values of `exclude-newer` and `toolchain`, where the command line overrides
+  /// the settings. `verify wheels` checks the locked versions against these settings, so the
+  /// settings must change too.
   private static Map<String, String> overriddenLimits(SyncRequest request) {
     ProjectConfig root = request.layout().rootSettings();
     BuildSettings wanted = request.build().settings();
@@ -181,7 +182,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     if (!request.layout().settings().file().equals(root.file())) {
       return limits;
     }
-    // A duration such as `7 days` does not parse here. It stays, as it makes no check fail.
+    // A duration such as `7 days` does not parse here. Leave that setting unchanged, because a
+    // duration never fails verification.
     root.option("--exclude-newer")
         .flatMap(text -> ExceptionTranslator.tryParse(() -> ExcludeNewerCutoff.parse(text)))
         .flatMap(stated -> wanted.cutoff().filter(cutoff -> !cutoff.equals(stated)))

@@ -52,8 +52,8 @@ public record SyncProject(
     return newLock.isEmpty() && (!outdated.isEmpty() || request.upgrade().isUpgrade());
   }
 
-  /// Whether the updated lock pins other files of a package's build tools than the committed one,
-  /// though their versions are the same.
+  /// Whether the updated lock pins the same versions of a package's build tools as the committed
+  /// lock, but different files.
   public boolean changesToolFiles(SyncTarget target, Release release) {
     return newLock.isPresent()
         && committedLock

@@ -137,8 +137,8 @@ public record SyncRequest(
     return sources.hasWheelhouse() && startsProject() && !layout.rootSettings().hasAutoBuildTag();
   }
 
-  /// Whether this sync saves `check-updates = true`. An existing project keeps its exit codes, so
-  /// only a first sync does.
+  /// Whether this sync saves `check-updates = true`. Only a first sync does, so that the exit codes
+  /// of an existing project do not change.
   boolean addsUpdateCheck() {
     return startsProject() && layout.rootSettings().verify().omitsUpdateCheck();
   }

@@ -34,7 +34,8 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
     }
   }
 
-  /// asaman's own `exclude-newer` needs no check, because [SettingsUpdate] saves a new date.
+  /// Warns if this sync overrides uv's `exclude-newer` with a later date. asaman's own
+  /// `exclude-newer` needs no check, because [SettingsUpdate] saves the new date.
   private void checkCutoff() {
     SyncRequest request = project.request();
     ProjectConfig settings = request.layout().settings();
@@ -69,7 +70,8 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
     }
   }
 
-  /// Finds settings such as `PIP_CONFIG_SETTINGS`, by reading the project's with no variable set.
+  /// Warns about build settings from outside the project, such as `PIP_CONFIG_SETTINGS`. It finds
+  /// them by reading the settings twice: with and without the environment variables.
   private void checkBuildSettings() {
     Set<String> here = readBuildSettings(project.files().environment());
     Set<String> elsewhere = readBuildSettings(Map.of());
@@ -96,7 +98,8 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// A sync saves no location, because it may have credentials or exist only on this machine.
+  /// Warns about options such as `--index-url` that the settings lack. A sync never saves these
+  /// URLs and paths, because they may contain credentials or exist only on this machine.
   private void checkLocations() {
     BuildRequest build = project.request().build();
     CommandLineIndexOptions index = build.index();

@@ -215,7 +215,8 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     return PackageManager.UV.isProjectLock(input);
   }
 
-  /// The value of a variable overrides `key` in the settings files.
+  /// Whether a boolean setting is on. The environment variable's value, if present, overrides `key`
+  /// in the settings files.
   private boolean isOn(Optional<String> variableValue, String key) {
     Stream<Boolean> inFiles =
         files.stream().filter(file -> file.has(key)).map(file -> file.isTrue(key));

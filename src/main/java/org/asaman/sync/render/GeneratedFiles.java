@@ -38,8 +38,9 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
   }
 
-  /// Throws unless the verified file lists exactly the wheels of this plan. An installer could take
-  /// any other hash in that file, which a description of the plan would then lack.
+  /// Throws unless the verified requirements file lists exactly the wheels of this plan. If the
+  /// file had another hash, an installer could use a wheel that a description of the plan, such as
+  /// an SBOM, omits.
   public static void requireCurrentVerifiedFile(SyncPlan plan) {
     String _ = render(plan).verified().requireSameMeaning("asaman sync", _ -> {});
   }

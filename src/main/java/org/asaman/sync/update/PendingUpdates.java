@@ -14,12 +14,12 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.UpdateCheckResult;
 
-/// The updates that a sync has let through because their code host did not answer. The next syncs
-/// on this machine check them again. This class also knows which updates a sync has stopped.
+/// The updates that a sync has installed unchecked, because their code host did not answer. Later
+/// syncs on this machine check them again. This class also records the stopped updates.
 record PendingUpdates(DiskCacheStore store, Path input) {
   /// Do not rename these fields: they are the JSON in the cache.
   ///
-  /// @param previous the release that it replaced
+  /// @param previous the release that the update replaced
   record Entry(String release, Optional<String> previous) {}
 
   record Entries(List<Entry> updates) {}
@@ -38,7 +38,7 @@ record PendingUpdates(DiskCacheStore store, Path input) {
                 entry -> entry.previous().map(Release::parse)));
   }
 
-  /// Whether a sync of this project has stopped at this release before.
+  /// Whether an earlier sync of this project has stopped the update to this release.
   boolean wasStopped(Release release) {
     return store.findText(stopKey(release)).isPresent();
   }
@@ -54,7 +54,7 @@ record PendingUpdates(DiskCacheStore store, Path input) {
   void replaceWith(Map<Release, UpdateCheckResult> results) {
     List<Entry> entries = new ArrayList<>();
     results.forEach((release, result) -> {
-      // A submodule may be out of reach for good.
+      // Do not retry if only a submodule failed, because it may be unreachable permanently.
       if (result.isIncomplete()
           && result.unchecked().orElseThrow().reason()
               == GitRepositoryCheckResult.ProblemReason.UNREACHABLE) {

@@ -35,7 +35,7 @@ public record ProjectUpdateCheck(
     SyncPlan plan,
     VerificationConfig settings,
     boolean mayBuild) {
-  /// Returns one result for each updated release, by its public version.
+  /// Returns one result for each updated release. The keys have no local version label.
   public Map<Release, UpdateCheckResult> run(UpdateBaseline baseline) throws InterruptedException {
     List<PlannedWheel> wheels = baseline.findUpdates(plan);
     if (wheels.isEmpty()) {
@@ -101,8 +101,8 @@ public record ProjectUpdateCheck(
     return openSessions.getLast();
   }
 
-  /// Returns the index's entry for the sdist, because only that has its attestation. A published
-  /// wheel stands in for an sdist that the release or the lock lacks.
+  /// Returns the index's entry for the sdist, because the lock's entry has no attestation. Returns
+  /// the published wheel instead if the release has no sdist, or the lock allows none.
   private static DistributionFile findSource(PlannedWheel planned, PackageIndexClient index) {
     DistributionFile locked = UpdateBaseline.lockedFile(planned);
     List<DistributionFile> files = index.listFiles(planned.lockedRelease());

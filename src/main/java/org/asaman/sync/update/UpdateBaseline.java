@@ -27,14 +27,15 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
-/// What a project has used so far. Any other release in its lock is an update.
+/// The releases that a project has used so far. Any other release in its lock is an update.
 ///
-/// @param releases by public version
-/// @param names the packages that it has had wheels of
+/// @param releases the releases, without local version labels
+/// @param names the packages that the project has had wheels of
 /// @param isKnown tests whether the project has already used the source of a planned wheel
 public record UpdateBaseline(
     List<Replaced> releases, Set<ProjectName> names, Predicate<PlannedWheel> isKnown) {
-  /// Returns what the last sync has listed. It was checked then, or came with a reviewed commit.
+  /// Returns the releases that the last sync wrote to the verified requirements file. Either that
+  /// sync checked them, or they came with a reviewed commit.
   static UpdateBaseline ofLastSync(SyncProject project) {
     VerifiedFileIndex listed = project.listed();
     if (listed.text().isEmpty()) {
@@ -62,7 +63,7 @@ public record UpdateBaseline(
                             planned.lockedRelease().withoutLocal(), List.of()))));
   }
 
-  /// A new project trusts each release that has been public for some time.
+  /// Returns the baseline of a new project, which trusts all releases older than two weeks.
   public static UpdateBaseline ofNewProject() {
     Instant now = Instant.now();
     return new UpdateBaseline(
@@ -86,10 +87,11 @@ public record UpdateBaseline(
                     Collectors.toList())));
   }
 
-  /// Returns what the application's lock allowed at a reviewed revision.
+  /// Returns the releases that the application's lock allowed at a reviewed revision.
   ///
-  /// @param listed the revision's verified file. It lacks what is locked only for other platforms
-  /// @param wheels the wheels that the revision lists, as far as they are at hand
+  /// @param listed the revision's verified requirements file. It lacks the packages that are locked
+  ///   only for other platforms
+  /// @param wheels the revision's wheels, as far as they are available locally
   public static UpdateBaseline ofReviewedLock(
       List<RequirementLine> lines, VerifiedFileIndex listed, List<Path> wheels) {
     List<Replaced> releases =
@@ -113,12 +115,13 @@ public record UpdateBaseline(
                         && lockedFile(planned).mayHaveAnyHash(old.hashes())));
   }
 
-  /// Returns the sdist of a wheel that is built, or else the published wheel.
+  /// Returns the locked sdist if asaman builds the wheel, and otherwise the published wheel.
   static DistributionFile lockedFile(PlannedWheel planned) {
     return planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist());
   }
 
-  /// Returns a copy that treats each key of `updates` as an update again, of its value.
+  /// Returns a copy in which each key of `updates` counts as an update again. The key's value is
+  /// the release that the update replaced.
   UpdateBaseline reverting(Map<Release, Optional<Release>> updates) {
     return new UpdateBaseline(
         Stream.concat(

@@ -33,7 +33,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
-/// The step of `asaman sync` that stops a suspicious update, while its wheel is only in the cache.
+/// The step of `asaman sync` that stops a suspicious update before its wheel leaves the cache.
 public record UpdateStep(WheelBuildService engine, SyncLog log) {
   /// Checks the updates of a plan that has all its wheels.
   ///
@@ -89,7 +89,8 @@ public record UpdateStep(WheelBuildService engine, SyncLog log) {
       VerificationPolicy policy,
       PendingUpdates pending,
       VerifiedFileIndex listed) {
-    // A host that is down must not undo an earlier stop.
+    // Judge an update strictly if an earlier sync has stopped it. Otherwise it would pass whenever
+    // its code host is down.
     VerificationPolicy strictPolicy =
         VerificationPolicy.of(
             Optional.empty(), policy.config().withFlagIf(BooleanVerificationSetting.STRICT, true));
@@ -112,7 +113,7 @@ public record UpdateStep(WheelBuildService engine, SyncLog log) {
     return stopped;
   }
 
-  /// Only the update is in question here, so the wheel itself counts as matching.
+  /// Returns a result in which the wheel matches its sdist, so that only the update check can fail.
   private static WheelVerificationResult toResult(WheelFile wheel) {
     return WheelVerificationResult.of(
         DistributionFileId.of(wheel.name(), wheel.digest().hash()),

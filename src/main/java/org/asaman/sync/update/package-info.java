@@ -1,5 +1,5 @@
-/// Finds the releases that a project is about to update, and has them checked.
+/// Finds the releases that a project is about to update, and checks them.
 ///
-/// [UpdateBaseline] says what counts as an update. [UpdateStep] is the step of a sync, and `verify
-/// wheels --since` shares its [ProjectUpdateCheck].
+/// [UpdateBaseline] defines what counts as an update. [ProjectUpdateCheck] runs the check, both for
+/// [UpdateStep] in a sync and for `verify wheels --since`.
 package org.asaman.sync.update;

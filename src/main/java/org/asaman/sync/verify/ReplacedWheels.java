@@ -15,14 +15,14 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 
-/// Finds the wheels that the project had at the revision of `--since`, and no longer has. They show
-/// what it really installed, which a new build of an old sdist need not.
+/// Finds the wheels that the project had at the `--since` revision, and no longer has. They show
+/// which files the project really installed, whereas a new build of the old sdist may differ.
 final class ReplacedWheels {
   private ReplacedWheels() {}
 
-  /// Returns those that git or the cache has.
+  /// Returns the replaced wheels that are still in git or in the cache.
   ///
-  /// @param listed the revision's verified file
+  /// @param listed the revision's verified requirements file, which has the hashes of its wheels
   static List<Path> extract(
       LockFileBaseline.FileSnapshot copy,
       VerifiedFileIndex listed,

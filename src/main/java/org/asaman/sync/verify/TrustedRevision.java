@@ -45,7 +45,8 @@ import org.asaman.sync.verifiedfile.WheelNote;
 /// A merge base does not count: it may be a commit of a pull request that was never verified.
 ///
 /// @param lock asaman's lock at that revision; empty if all wheels must be rebuilt
-/// @param updateBaseline what the application's lock allowed, even if all wheels must be rebuilt
+/// @param updateBaseline the releases that the application's lock allowed at that revision. It is
+///   set even if `lock` is empty
 record TrustedRevision(
     SyncProject project,
     Optional<MultiTargetBuildLock> lock,

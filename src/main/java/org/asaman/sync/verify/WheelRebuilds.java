@@ -174,7 +174,8 @@ final class WheelRebuilds implements BuildPurpose {
         store.put(wheel.record().toBytes()));
   }
 
-  /// Shows a release that fails anyway as `rebuilt`, because `same` would read as a second verdict.
+  /// Returns a listener that labels a release `rebuilt` instead of `same` if the release fails for
+  /// another reason. `same` would seem to contradict that failure.
   private ProgressListener listenerFor(Release release) {
     return failsAnyway.test(release)
         ? ProvisionalProgress.withSuccessLabel("rebuilt", planner.listener())

@@ -117,7 +117,8 @@ final class WheelVerifier {
     return plan;
   }
 
-  /// Whether the report will have an error for this release, or for an unlisted wheel of it.
+  /// Whether the report will have an error for this release even if its rebuild matches, for
+  /// example because the verified requirements file lacks one of its wheels.
   private boolean failsWhateverItsRebuild(Release release) {
     return errors.has(release)
         || project.wheelsOf(release).stream().anyMatch(wheel -> !project.listed().has(wheel))
@@ -205,7 +206,8 @@ final class WheelVerifier {
 
   private Optional<WheelsFromAsamanSync.LocallyBuiltWheel> own(PlannedWheel planned) {
     SyncRequest request = project.request();
-    // No accepted finding covers this. Only the patch's own entry in the settings can allow it.
+    // The user cannot waive an incomplete patch with `--accept`. Only the patch's own entry in the
+    // settings can allow it.
     if (rebuilds.problem(planned.lockedRelease().name()).orElse(null)
         instanceof Problem.IncompletePatch patch) {
       errors.add(planned.lockedRelease(), patch.message());

@@ -36,8 +36,8 @@ import org.asaman.sync.plan.SyncPlan;
 /// wheels that `--since` skips too, as a release can be withdrawn at any time.
 ///
 /// A quarantined project fails. A yanked or deleted release causes a warning, because pip and uv
-/// accept a yanked version that is pinned. Nobody reviews the pins of the build lock, though, so
-/// [VerificationPolicy#rejectsYankedBuildDependency] decides on those.
+/// accept a yanked version that is pinned. But nobody reviews the pins of the build lock, so a
+/// yanked build dependency may fail: see [VerificationPolicy#rejectsYankedBuildDependency].
 final class WithdrawnReleaseCheck {
   private final SyncPlan plan;
   private final Path lockFile;
@@ -135,11 +135,13 @@ final class WithdrawnReleaseCheck {
     }
   }
 
-  /// Loads the pages of a release into `index`. Returns false if a request fails, or if the release
-  /// comes from `--find-links`, as a project of the same name on the index may be unrelated.
+  /// Loads the index pages of a release into `index`. Returns false if a request fails. It also
+  /// returns false if the release comes from `--find-links`, because a project with the same name
+  /// on the index may be unrelated.
   private boolean fetchPages(
       Release release, PackageIndexClient fullIndex, PackageIndexClient index) {
-    // The wheel directory may be in `--find-links`, but it only has copies of published wheels.
+    // `--find-links` may name the project's own wheel directory. Ignore the files there, because
+    // they do not replace the release on the index.
     OutputAsInputGuard output = new OutputAsInputGuard(plan.request().output(), List.of());
     try {
       if (indexUnreachable.get()
@@ -179,7 +181,7 @@ final class WithdrawnReleaseCheck {
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
     List<DistributionFile> releaseFiles =
         projectFiles.stream().filter(file -> file.belongsTo(release)).toList();
-    // A build reports its own dependencies if the index lacks them.
+    // Do not warn about a missing build dependency here, because the build reports it.
     if (pin.builtEntry().isEmpty() && releaseFiles.isEmpty() && !projectFiles.isEmpty()) {
       listener.warn(
           Message.of(
@@ -193,7 +195,8 @@ final class WithdrawnReleaseCheck {
         .ifPresent(yanked -> report(pin, yanked));
   }
 
-  /// Compares no names of sdists, because the build lock can give an sdist any name.
+  /// Compares the files by type and hash, but not by name, because the build lock can give an sdist
+  /// any name.
   private static boolean isSameFile(DistributionFile locked, DistributionFile listed) {
     return locked.isWheel() == listed.isWheel() && listed.mayHaveAnyHash(locked.hashes());
   }
@@ -231,7 +234,8 @@ final class WithdrawnReleaseCheck {
   }
 
   /// Returns true if the package's source or the user's own files ask for exactly this version. The
-  /// `dynamic-requires` of the build lock do not count, because an edit can add to them.
+  /// `dynamic-requires` of the build lock do not count, because anyone who edits that lock can add
+  /// to them.
   private boolean isRequiredExactly(Pin pin, LockedPackage entry) {
     Release release = pin.release();
     Map<String, String> markers = pin.planned().target().markers();

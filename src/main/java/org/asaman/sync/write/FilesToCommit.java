@@ -55,8 +55,8 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
     if (request.locked() || changed.isEmpty()) {
       return Optional.empty();
     }
-    // git also knows what belongs to this change, but came from a failed sync or the package
-    // manager.
+    // Also ask git about related files that this sync did not write. A failed sync or the package
+    // manager may have changed them, and they belong in the same commit.
     List<Path> related =
         Stream.of(
                 List.of(
@@ -83,7 +83,7 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
                 Optional.empty()));
   }
 
-  /// Returns the application's lock if git lacks this version of it, as after hashes were added.
+  /// Returns the application's lock file if it has unstaged changes, such as newly added hashes.
   private List<Path> findUnstagedInput() {
     List<Path> input = List.of(plan.request().input());
     return git()
@@ -104,7 +104,8 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
                 ignored));
   }
 
-  /// Returns those of git's absolute paths that are among `paths` or inside one, spelled like them.
+  /// Returns the `absolutePaths` that equal one of `paths` or are inside one. Each result starts
+  /// with that entry of `paths`, so it is relative if the entry is.
   private static List<Path> select(List<Path> paths, Set<Path> absolutePaths) {
     List<Path> selected = new ArrayList<>();
     for (Path path : paths) {
@@ -133,8 +134,8 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
         .toList();
   }
 
-  /// A project may keep all its wheels out of git. Only if it has committed some is an ignored one
-  /// a mistake.
+  /// Returns the new wheels that git ignores, but only if the project has committed other wheels.
+  /// Otherwise the project may be keeping all its wheels out of git on purpose.
   private Optional<SyncChange.Ignored> findIgnoredUpdates(List<Path> wheels) {
     List<Path> oldWheels = plan.project().allWheels().stream().map(WheelFile::file).toList();
     return findIgnored(wheels)

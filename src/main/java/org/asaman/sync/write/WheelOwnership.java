@@ -93,7 +93,7 @@ public final class WheelOwnership {
             || (!changed && otherVerifiedFile(old).isEmpty()));
   }
 
-  /// Whether `old` comes neither from asaman nor from the package's index.
+  /// Whether `old` is a wheel that asaman did not write and that the index did not publish.
   boolean isForeign(WheelFile old, PlannedWheel planned) {
     boolean published =
         old.record().isEmpty()

@@ -109,8 +109,8 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
         ownership.outdated(plan).stream().map(WheelFile::file).toList());
   }
 
-  /// Throws if somebody else's file has the name of a missing wheel. Before a build, only the
-  /// verified file knows that name.
+  /// Throws if a file that asaman did not write has the name of a wheel that is still missing.
+  /// Before the build, that name is known only from the verified requirements file.
   public static void requireFreeNames(SyncPlan plan, WheelBuildService engine) {
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
     AsamanException.throwIfAny(
@@ -130,8 +130,9 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             .toList());
   }
 
-  /// Whether the verified file lists other bytes under this file's name. A wheel that matches its
-  /// build record is left to the real sync, as the listed hash may be the wrong one.
+  /// Whether the verified requirements file lists another hash for this file's name. Returns false
+  /// for a wheel that matches its build record: the listed hash may be the wrong one, so only a
+  /// real sync can decide.
   private static boolean isInTheWay(WheelFile old, List<WheelhouseClient.WheelRequest> listed) {
     return old.record().isEmpty()
         && listed.stream()

@@ -15,20 +15,21 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.result.VerificationFinding;
 
 /// The generated files of a release that Python cannot load, such as JavaScript bundles and type
-/// stubs. They differ in every release, so new ones in the same place are only a note.
+/// stubs. They differ in every release, so an update that has new ones in the same directory gets
+/// only a note.
 ///
-/// @param installed all files of that release
-/// @param paths those of them that are such files, and not in its commit
+/// @param installed all files of the release
+/// @param paths the paths of the generated files, which the release's commit lacks
 record GeneratedAssets(FileTree installed, Set<String> paths) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
 
-  /// Matches type stubs, and the two files that describe a package of them.
+  /// Matches `.pyi` stubs, and the `py.typed` and `METADATA.toml` of a stub-only package.
   private static final Pattern STUB_PATTERN =
       Pattern.compile("(?s).*\\.pyi|[^/]+-stubs/(.*/)?(py\\.typed|METADATA\\.toml)");
 
-  /// A template engine may run the Python code between such marks.
+  /// Matches the start of a template tag, whose content a template engine may run as Python code.
   private static final Pattern TEMPLATE_PATTERN = Pattern.compile("\\{[{%]|<%|\\$\\{");
 
   /// @param differences how the release's wheel differs from its commit
@@ -48,6 +49,8 @@ record GeneratedAssets(FileTree installed, Set<String> paths) {
             .collect(Collectors.toSet()));
   }
 
+  /// Returns true if the file is a type stub or a web asset that Python does not run.
+  ///
   /// @param path the file's installed path
   static boolean isAsset(FileTree files, String path) {
     if (FileKind.mayRunAtPythonStartup(path)
@@ -66,8 +69,9 @@ record GeneratedAssets(FileTree installed, Set<String> paths) {
     return STUB_PATTERN.matcher(path).matches();
   }
 
-  /// Whether the release had generated files of this kind in the same directory. A new directory,
-  /// such as one named after a hash, counts as part of the nearest old one.
+  /// Whether the release had generated files of the same kind (stubs or web assets) in the
+  /// directory of `path`. A new directory, such as one named after a hash, counts as part of its
+  /// nearest ancestor that the release had.
   boolean coversPlaceOf(String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);
     String place =

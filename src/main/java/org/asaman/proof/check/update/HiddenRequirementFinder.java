@@ -27,13 +27,15 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Finds the packages that only a release's published metadata has added to a project. A lock is
-/// resolved from that metadata, which may differ from that of the wheel that gets installed.
+/// Finds the packages that entered a project's lock only because a release's published metadata
+/// requires them. A resolver reads that metadata, which may differ from the `METADATA` file of the
+/// wheel that gets installed.
 public final class HiddenRequirementFinder {
   public static final HiddenRequirementFinder NONE =
       new HiddenRequirementFinder(Set.of(), List.of(), List.of());
 
-  /// A resolver may have read the requirements from any wheel, but most wheels share theirs.
+  /// A resolver may have read the requirements from any wheel of a release. This limit is enough,
+  /// because most wheels of a release have the same requirements.
   private static final int MAX_READ_WHEELS = 50;
 
   private final List<Release> keptReleases;
@@ -42,8 +44,8 @@ public final class HiddenRequirementFinder {
   private final Supplier<Set<String>> unrequiredNames;
 
   /// @param addedPackages the packages that the project did not have in any version
-  /// @param wheels the wheels that it is about to install
-  /// @param keptReleases the releases among them that are not updates
+  /// @param wheels the wheels that the project is about to install
+  /// @param keptReleases the releases of those wheels that the project already used
   public HiddenRequirementFinder(
       Set<ProjectName> addedPackages, List<Path> wheels, List<Release> keptReleases) {
     this.keptReleases = keptReleases;
@@ -93,7 +95,8 @@ public final class HiddenRequirementFinder {
                   "requires " + other + " in its published metadata, but not in its wheel"))
           .forEach(findings::add);
     }
-    // A wheel may also be added to a release that the project already uses.
+    // The requirement may also come from a wheel that was uploaded later, to a release that the
+    // project already uses.
     if (unrequiredNames.get().contains(name)) {
       ParallelTasks.mapIo(
               keptReleases,
@@ -126,7 +129,7 @@ public final class HiddenRequirementFinder {
         new RiskyWheelCapabilities.Ability(ReasonCode.DEPENDENCY.with(other), description));
   }
 
-  /// Whether the files of a release came on several days, or include several pure wheels.
+  /// Whether a release's files have different upload days, or include several pure wheels.
   private static boolean mayHaveGainedWheel(List<DistributionFile> files) {
     return files.stream()
                 .flatMap(file -> file.uploadTime().stream())
@@ -141,8 +144,9 @@ public final class HiddenRequirementFinder {
     return file.filename().endsWith("-any.whl");
   }
 
-  /// Without a separate metadata file, the whole wheel must be downloaded. So of those with machine
-  /// code, only the newest is read.
+  /// Returns the wheels whose metadata to read. If the index has no separate metadata file for a
+  /// wheel, the whole wheel must be downloaded. So of the platform wheels without such a file, this
+  /// returns only the newest.
   private static Stream<DistributionFile> listWheels(
       Release release, PublishedDistributionFetcher fetcher) {
     Set<Object> seenKeys = new HashSet<>();

@@ -18,7 +18,7 @@ import org.asaman.formats.wheel.WheelName;
 /// @param replaced empty if the package is new to the project
 /// @param patchedFiles supplies the SHA-256 of each source file that the user's own patches and
 ///   extra sources change, by path
-/// @param hiddenRequirements knows the packages that the project gains along with this update
+/// @param hiddenRequirements finds the new packages that only published metadata requires
 public record PackageUpdate(
     WheelName name,
     Path wheel,
@@ -27,22 +27,24 @@ public record PackageUpdate(
     Optional<Replaced> replaced,
     Supplier<Map<String, String>> patchedFiles,
     HiddenRequirementFinder hiddenRequirements) {
-  /// An attack is usually found and removed within this time. So a first sync checks only younger
-  /// releases, and such a release does not vouch for its successor.
+  /// A malicious release is usually found and removed within this time. So a first sync checks only
+  /// releases that are younger than this, and a release that young is not trusted as the baseline
+  /// for an update.
   static final Duration REVIEW_PERIOD = Duration.ofDays(14);
 
   /// What is known about how the wheel relates to its sdist.
   public enum WheelOrigin {
-    /// asaman has built it from the sdist.
+    /// asaman built the wheel from the sdist.
     BUILT,
-    /// It comes from the index, and may have anything.
+    /// The wheel comes from the index, so it may contain files that the sdist lacks.
     PUBLISHED
   }
 
   /// The release that the project has used so far.
   ///
-  /// @param hashes its allowed sdists and published wheels; empty to allow any
-  /// @param wheels the project's copies of its wheels
+  /// @param hashes the hashes of the sdists and published wheels that the project allowed; empty to
+  ///   allow any
+  /// @param wheels the project's own copies of the release's wheels
   public record Replaced(Release release, List<Hash> hashes, List<Path> wheels) {}
 
   /// Whether the file was uploaded within the last two weeks.

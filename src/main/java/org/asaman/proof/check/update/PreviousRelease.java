@@ -28,8 +28,8 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// The release that an update is compared with. Most updates match their commit, so each part is
-/// fetched or built only when a decision needs it. This class is not thread-safe.
+/// The release that an update is compared with. Most updates match their commit, so this release's
+/// sdist, wheel and commit are loaded only on demand. This class is not thread-safe.
 final class PreviousRelease implements AutoCloseable {
   private final PackageUpdate update;
   private final UpdateCheck.Resources resources;
@@ -47,8 +47,9 @@ final class PreviousRelease implements AutoCloseable {
     this.replaced = update.replaced().or(this::findOnIndex);
   }
 
-  /// An attacker may upload several releases in a row, or add a file to an old one. So this skips
-  /// the files from shortly before the update. For a young project, it returns the first release.
+  /// Picks an earlier release from the index. An attacker may upload several releases in a row, or
+  /// add a file to an old one, so this skips the files uploaded shortly before the update. If that
+  /// leaves no file, it returns the package's first release.
   private Optional<Replaced> findOnIndex() {
     Release release = update.release();
     Optional<Instant> cutoff =
@@ -125,7 +126,8 @@ final class PreviousRelease implements AutoCloseable {
     return findSdist().or(this::findPublishedWheel);
   }
 
-  /// Compares the release with its own commit. Returns empty if the index no longer has it.
+  /// Compares the previous release with its own commit. Returns empty if there is no such release
+  /// on the index.
   Optional<CommitComparison> compareWithCommit() {
     return comparison.get();
   }
@@ -187,7 +189,8 @@ final class PreviousRelease implements AutoCloseable {
     if (replaced.isEmpty() || ownWheel.isPresent()) {
       return ownWheel.map(file -> open(WheelName.of(file).fileName(), file));
     }
-    // A published wheel may have files that the project's own build never installed.
+    // If asaman built the update, build the previous release too. Its published wheel may have
+    // files that the project's own build never installed.
     Optional<PublishedWheelRebuilder.RebuiltWheel> built =
         update.origin() == PackageUpdate.WheelOrigin.BUILT
             ? build(replaced.get().release())

@@ -9,9 +9,9 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Decides which problems with the repository of an update are new, and so stop it.
+/// Decides which problems with an update's repository are new. Only new problems stop the update.
 record RepositoryChanges(CommitComparison current, PreviousRelease previous) {
-  /// @param hasUncommittedFiles whether the update installs something that no commit explains
+  /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (current.differences().isEmpty()) {
       return findEvasion().stream().toList();
@@ -21,17 +21,18 @@ record RepositoryChanges(CommitComparison current, PreviousRelease previous) {
             switch (problem.reason()) {
               case OTHER_REPOSITORY ->
                   previous.compareWithCommit().filter(this::hasSameRepository).isEmpty();
-              // The closest commit will do, if it has the version and all that gets installed.
+              // Accept the closest commit if it has the same version and every installed file.
               case NO_COMMIT -> (hasUncommittedFiles || hasOtherVersion()) && !hadProblem(problem);
               case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
-              // The others say nothing about the content of the release.
+              // The other reasons say nothing about the content of the release.
               default -> false;
             })
         .toList();
   }
 
-  /// Judges a release that was compared with no commit. An attacker could bring that about, for
-  /// example by naming another repository or by deleting the previous release.
+  /// Returns the problem that stops an update which could not be compared with any commit. An
+  /// attacker could evade the comparison on purpose, for example by naming another repository or by
+  /// deleting the previous release.
   private Optional<RepositoryProblem> findEvasion() {
     RepositoryProblem problem = current.result().problems().getLast();
     if (problem.repositoryNotFound() && isNamedBySettings()) {
@@ -66,7 +67,8 @@ record RepositoryChanges(CommitComparison current, PreviousRelease previous) {
     if (current.differences().isPresent() || unanswered.isPresent()) {
       return unanswered;
     }
-    // Only the previous release's host can tell whether the repository has changed.
+    // If the previous release's code host did not answer, report that first, because it leaves open
+    // whether the repository has changed.
     return previous.compareWithCommit().stream()
         .flatMap(old -> old.result().problems().stream())
         .filter(RepositoryProblem::isUnanswered)

@@ -21,8 +21,8 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Finds what the wheel of an update installs or compiles that is neither in its commit nor in the
-/// previous release.
+/// Finds the files that an update installs or compiles, but that are neither in its commit nor in
+/// the previous release.
 final class UncommittedFileFinder {
   private final PackageUpdate update;
   private final SdistOrWheelWithGitBlobIds wheel;
@@ -49,7 +49,8 @@ final class UncommittedFileFinder {
     this.compilerInputs = new CompilerInputFinder(wheelFiles, previous);
   }
 
-  /// Returns the findings. Those about generated assets are notes.
+  /// Returns a finding for each uncommitted file. The finding for a generated asset, such as a
+  /// JavaScript bundle, is only a note.
   List<VerificationFinding> find(CommitComparison comparison) throws InterruptedException {
     if (comparison.differences().isEmpty()) {
       return List.of();
@@ -77,7 +78,8 @@ final class UncommittedFileFinder {
     }
   }
 
-  /// Builds the commit's sdist and then its wheel, as long as something is left to explain.
+  /// Builds an sdist and then a wheel from the commit, to see if the build generates the differing
+  /// files. Each build runs only if some files are still unexplained.
   private List<VerificationFinding> findWithBuilds(
       CommitComparison comparison,
       SdistOrWheelWithGitBlobIds source,
@@ -92,7 +94,7 @@ final class UncommittedFileFinder {
               .orElse(sourceDifferences);
       findings = select(source, sourceDifferences, wheelDifferences);
     }
-    // `only-binary` is there to spare the user a compiler.
+    // Do not compile a published wheel's source: users choose `only-binary` to avoid compiling.
     boolean mayBuildWheel =
         update.origin() == WheelOrigin.BUILT || compilerInputs.machineCode().isEmpty();
     if (mayBuildWheel
@@ -135,7 +137,8 @@ final class UncommittedFileFinder {
     List<VerificationFinding> sourceFindings = findInSource(sourceDifferences);
     Set<String> changedSources =
         sourceFindings.stream().map(VerificationFinding::path).collect(Collectors.toSet());
-    // A copy is reported under its path in the sdist, so that decisions about `--repository` apply.
+    // Report an installed copy of an sdist file under its path in the sdist, so that the findings
+    // that the user accepted for `--repository` apply to it.
     Map<List<String>, VerificationFinding> findingsByCopy = new HashMap<>();
     sourceFindings.stream()
         .filter(finding -> source.files().hasFile(finding.path()))
@@ -169,7 +172,7 @@ final class UncommittedFileFinder {
   }
 
   /// Returns the paths at which a build may install a source file, each with its hash. For
-  /// `src/demo/a.py`, these are that path and `demo/a.py`.
+  /// `src/demo/a.py`, these are `src/demo/a.py` and `demo/a.py`.
   private static Stream<List<String>> identifyCopies(String path, String hash) {
     String pathInPackage = path.substring(path.indexOf('/') + 1);
     return Stream.of(path, pathInPackage).map(copy -> List.of(copy, hash));
@@ -208,7 +211,7 @@ final class UncommittedFileFinder {
             .isPresent();
   }
 
-  /// Whether a file of the previous release has become this one by getting the new version number.
+  /// Whether the file differs from the previous release's file only in the version number.
   private boolean differsOnlyInVersion(FileTree old, String path) {
     return old.readBytes(path)
         .filter(_ -> old.fingerprint(path).isText() && installed.hasFile(path))
@@ -233,7 +236,8 @@ final class UncommittedFileFinder {
     return List.copyOf(declarations.values());
   }
 
-  /// If a script computes the requirements, the comparison says only that they differ.
+  /// Adds the names of the new requirements or entry points to a finding. If a build script
+  /// computes them, the comparison with the commit reports only that they differ.
   private VerificationFinding nameNewDeclarations(VerificationFinding finding) {
     String path = installedPath(finding);
     return finding.type() == FindingType.NOT_CHECKED && WheelDeclarations.isIn(path)
@@ -245,7 +249,8 @@ final class UncommittedFileFinder {
         : finding;
   }
 
-  /// Whether the user's patch explains the file. It does not if the sdist has changed it too.
+  /// Whether the user's patch produced the file. Returns false if the sdist's version of the file
+  /// also differs from the commit.
   private boolean isPatched(VerificationFinding finding, Set<String> changedSources) {
     String path = installedPath(finding);
     String suffix = "/" + (path.startsWith(".") ? ArchiveMemberPaths.fileName(path) : path);

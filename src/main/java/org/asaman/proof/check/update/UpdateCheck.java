@@ -20,7 +20,7 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Decides what stops an update, for `asaman sync` and for `asaman verify --since`.
+/// Decides which findings stop a package update, for `asaman sync` and for `asaman verify --since`.
 ///
 /// Many honest releases differ from their commit, so a difference counts only if it reaches the
 /// wheel and the previous release did not have it.
@@ -29,9 +29,10 @@ public final class UpdateCheck {
 
   private final Resources resources;
 
-  /// What the parts of the check share.
+  /// The services and settings that all parts of the check share.
   ///
-  /// @param repositories throws a [MachineSetupException] if git cannot run here
+  /// @param repositories supplies the repository check, or throws a [MachineSetupException] if git
+  ///   cannot run here
   /// @param builders supplies a builder for each Python; none if this run does not build
   public record Resources(
       PublishedDistributionFetcher fetcher,
@@ -47,7 +48,7 @@ public final class UpdateCheck {
     this.resources = resources;
   }
 
-  /// Returns one result for each release, by its public version.
+  /// Returns one result for each release. The keys have no local version label, such as `+cpu`.
   public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
       throws InterruptedException {
     Iterator<UpdateCheckResult> results =
@@ -92,8 +93,8 @@ public final class UpdateCheck {
     }
   }
 
-  /// Returns the new files that run when Python starts. Only their content counts, as setuptools
-  /// puts the version into the names of some.
+  /// Returns the new files that run when Python starts. Files are compared by content and not by
+  /// name, because setuptools puts the version into the names of some `.pth` files.
   private static List<VerificationFinding> findStartupFiles(
       PackageUpdate update, FileTree wheel, PreviousRelease previous) {
     return SuspiciousFileExcerptLoader.attachExcerptsFromArchive(

@@ -21,15 +21,15 @@ final class WheelDeclarations {
 
   private WheelDeclarations() {}
 
-  /// @param path an installed path
+  /// Returns true if the file at this installed path declares requirements or entry points.
   static boolean isIn(String path) {
     return path.equals(METADATA) || path.equals(ENTRY_POINTS);
   }
 
-  /// Returns what one of the two files declares. A requirement counts without its versions, as the
-  /// locked version is checked in its own right.
+  /// Returns what `METADATA` or `entry_points.txt` declares. A requirement's version specifier is
+  /// ignored, because the locked version of the required package gets its own check.
   ///
-  /// @return the text of each declaration, by what identifies it
+  /// @return the text of each declaration, under a key that is stable across releases
   static Map<Object, String> read(FileTree installed, String path) {
     Optional<byte[]> content = installed.readMetadataFile(path);
     Map<Object, String> declarations = new LinkedHashMap<>();

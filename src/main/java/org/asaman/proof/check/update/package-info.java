@@ -1,8 +1,8 @@
 /// Compares a new release of a package with the one that it replaces.
 ///
-/// [UpdateCheck] decides what stops an update. It asks [UncommittedFileFinder] what the wheel has
-/// that the commit lacks, [RepositoryChanges] what is new about the repository, and
-/// [HiddenRequirementFinder] what the published metadata has added to the lock.
+/// [UpdateCheck] decides whether to stop an update. [UncommittedFileFinder] finds the wheel's files
+/// that the commit lacks, [RepositoryChanges] finds new problems with the repository, and
+/// [HiddenRequirementFinder] finds locked packages that only published metadata requires.
 ///
-/// [RiskyPackageUpdateDetector] lists what else a published wheel can newly do, for a reviewer.
+/// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for review.
 package org.asaman.proof.check.update;

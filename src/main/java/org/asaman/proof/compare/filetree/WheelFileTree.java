@@ -89,7 +89,7 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
     return InstalledLayout.of(paths(), release).distInfoDirectory();
   }
 
-  /// Returns a view of the wheel's files at the paths of [InstalledLayout].
+  /// Returns a view of the wheel's files under the paths at which they are installed.
   public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
     return new FileTreeWithRenamedPaths(this, InstalledLayout.of(paths(), release).place(paths()));
   }

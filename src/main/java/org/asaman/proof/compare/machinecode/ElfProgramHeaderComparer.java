@@ -56,7 +56,8 @@ final class ElfProgramHeaderComparer {
         countExecutableSegments(publishedImage) == countExecutableSegments(rebuiltImage),
         LINKING,
         "executable segments");
-    // The first segment has the loader's tables but no data, so no data comparison covers it.
+    // Check separately whether the first segment is writable. It holds the loader's tables but no
+    // data, so the comparison of data does not cover it.
     require(
         publishedImage.isMapped(0, 1, ElfMemoryImage.WRITE)
             == rebuiltImage.isMapped(0, 1, ElfMemoryImage.WRITE),

@@ -68,8 +68,9 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             : VerificationStrictness.DEFAULT;
   }
 
-  /// Returns true if a build lock must not pin a yanked build dependency that no reviewed file asks
-  /// for. By default such a pin passes, as it may have been yanked after it was locked.
+  /// Returns true if a yanked build dependency in the build lock fails verification, provided that
+  /// neither the package nor the user pins that version. By default it passes, as it may have been
+  /// yanked after it was locked.
   ///
   /// @param isNewPin true if the revision that `--since` names lacks the pin
   public boolean rejectsYankedBuildDependency(boolean isNewPin) {
@@ -121,7 +122,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
                     result, release.orElseThrow(), check, check.isTransientFailure()));
     boolean isRepositoryVerified =
         repositoryDecision.filter(decision -> decision.remainingResult().isVerified()).isPresent();
-    // Both decisions are about the repository, so a report shows the first that fails.
+    // The repository check and the update check share one place in the report, so keep the first of
+    // their decisions that fails.
     List<VerificationPolicyDecision<GitRepositoryCheckResult>> decisions =
         Stream.concat(
                 repositoryDecision.stream(),
@@ -293,10 +295,11 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             || wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE));
   }
 
-  /// Decides whether the user has waived all that stops an update. Returns empty if nothing does.
+  /// Decides whether the user has waived every finding that stops an update. Returns empty if the
+  /// update has no such finding.
   private Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> evaluateUpdate(
       WheelVerificationResult wheel, Release release) {
-    // A file that the user has accepted in a published wheel needs no second decision.
+    // If the user has accepted a file in a published wheel, accept it for the update too.
     List<AcceptedFinding> acceptedFindings = new ArrayList<>(config.acceptedFindings());
     config.acceptedFindings().stream()
         .filter(entry ->

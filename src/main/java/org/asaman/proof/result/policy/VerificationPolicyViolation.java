@@ -205,7 +205,8 @@ public record VerificationPolicyViolation(
         Optional.empty());
   }
 
-  /// Returns each subject under which the user may have accepted this violation.
+  /// Returns each form in which the user may have accepted this violation: its current subject, and
+  /// the subject with the hash that older asaman versions computed.
   Stream<AcceptedFinding.Subject> acceptableSubjects() {
     return Stream.concat(
         Stream.of(subject),

@@ -39,7 +39,7 @@ public record WheelVerificationVerdict(
         : wheelDecision;
   }
 
-  /// Returns the entry of the `allow` setting that lets this wheel pass with the given result.
+  /// Returns a hint with the `allow` entry that would let this wheel pass with the result `label`.
   public Hint suggestAllowEntry(VerificationResultLabel label, PackageSettingsFile settingsFile) {
     Map<String, String> entry =
         Map.of(

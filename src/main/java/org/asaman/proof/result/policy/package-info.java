@@ -18,10 +18,10 @@
 ///
 /// - A rebuild is as good as the `require` setting asks, and the quorum is met. The result may come
 ///   from the cache or from trusted builders.
-/// - A quick check traces every file, with `--quick` or for a wheel of another platform. That ranks
-///   as `repacked`, or as `compiled` if the wheel has machine code. The rank must meet `require`,
-///   and needs no quorum.
-/// - The wheel has no sdist, and its commit explains it, except for accepted findings and allowed
+/// - A quick check traces every file to the sdist, with `--quick` or for a wheel of another
+///   platform. That ranks as `repacked`, or as `compiled` if the wheel has machine code. The rank
+///   must meet `require`, and needs no quorum.
+/// - The wheel has no sdist, and it matches its commit, except for accepted findings and allowed
 ///   paths. It ranks like a traced wheel, and needs the quorum.
 /// - There is no wheel to compare, because the release has none for this Python, or because
 ///   `no-binary` excludes its wheels and it has an sdist. In a virtual environment this fails.
@@ -35,8 +35,8 @@
 ///   inputs than the user's, a generated file that does not fit the plan, or an unknown result that
 ///   builders dispute. An entry without a hash covers only published wheels.
 /// - Every violation is accepted, by its hashes or by a pattern (`evaluateWheelComparison`,
-///   `mayBeAccepted`). A missing sdist and a dependency from git are accepted without a hash. What
-///   no `allow` entry may cover cannot be accepted either, nor can the `UNACCEPTABLE_CAUSES` or a
+///   `mayBeAccepted`). A missing sdist and a dependency from git are accepted without a hash. The
+///   user cannot accept a failure that `allow` never covers, one of the `UNACCEPTABLE_CAUSES`, or a
 ///   result that only lacks its quorum.
 ///
 /// Some options add conditions:
@@ -60,12 +60,12 @@
 ///   (`UnpublishedSdistFinder`).
 /// - If the settings of a synced project take a published wheel, the quick check tolerates its
 ///   machine code and other compiler output (`NativeCodeVerificationExemption`).
-/// - If they take a wheel whose hash is locked and whose sdist does not build, its quick check
-///   replaces the failed rebuild, unless `require`, `--strict`, `--machine-code` or trusted
-///   builders ask for more (`DownloadedWheelRebuildPolicy`).
+/// - If such a wheel's hash is locked and its sdist does not build, the quick check replaces the
+///   failed rebuild, unless `require`, `--strict`, `--machine-code` or trusted builders ask for
+///   more (`DownloadedWheelRebuildPolicy`).
 /// - An existing rebuild result may replace a quick check
-///   (`WheelVerificationPipeline.applyExistingRebuildResult`). One from the local cache can only
-///   make the wheel pass.
+///   (`WheelVerificationPipeline.applyExistingRebuildResult`). A result from the local cache does
+///   so only if it makes the wheel pass.
 /// - With `--repository`, a wheel whose sdist fails to build may be rebuilt from its commit
 ///   (`WheelVerificationPipeline.retryBuildFromCommit`).
 /// - With `--wheels DIR`, `match` means only that the installed files equal the user's own wheel
