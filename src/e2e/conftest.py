@@ -50,7 +50,7 @@ def pytest_terminal_summary(terminalreporter, config):
 
 def remove_folder_if_cleanup_is_enabled(folder):
     if "E2E_CLEAN" in os.environ:
-        subprocess.run(["sh", "-c", 'chmod -Rf u+w "$0"; rm -rf --one-file-system "$0"', folder])
+        subprocess.run(["sh", "-c", 'rm -rf --one-file-system "$0" 2> /dev/null || { chmod -Rf u+w "$0"; rm -rf --one-file-system "$0"; }', folder])
 
 
 @pytest.hookimpl(wrapper=True)

@@ -36,7 +36,7 @@ class SystemPathsTest {
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
               Map.entry("frontend.InstalledCondaPackages", "paths in a root file system"),
               Map.entry("frontend.SystemPackageAdvisor", "paths inside the sandbox"),
-              Map.entry("output.OptionalProgramFinder", "paths in a root file system"),
+              Map.entry("check.OptionalProgramFinder", "paths in a root file system"),
               Map.entry("toolchain.RootfsInfoReader", "paths in a root file system"),
               Map.entry(
                   "platform.DistroPackageLookup", "tells distributions apart, if it is there"),

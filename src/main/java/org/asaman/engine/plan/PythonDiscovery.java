@@ -145,7 +145,7 @@ record PythonDiscovery(
                 .flatMap(
                     folder -> listMatching(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
             // Skip Python 3.7 and older. They are unsupported, and each run would probe them again.
-            listMatching(pyenv.resolve("versions"), "3.{[89],[1-9][0-9]}*", "bin/python3"),
+            listMatching(pyenv.resolve("versions"), "3.{[!0-7],[0-7][0-9]}*", "bin/python3"),
             listMatching(
                 folderFromEnv("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
                 "cpython-3.*",

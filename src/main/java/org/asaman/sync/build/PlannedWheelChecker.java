@@ -11,6 +11,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
@@ -63,7 +64,7 @@ public final class PlannedWheelChecker {
             if (!planned.isMissing()) {
               check
                   .check(planned)
-                  .map(problem -> reject(planned, problem))
+                  .map(problem -> reject(planned, stage, problem))
                   .ifPresent(failures::add);
             }
           }
@@ -79,9 +80,12 @@ public final class PlannedWheelChecker {
     return failures;
   }
 
-  private PackageBuildOutcome.Failed reject(PlannedWheel planned, Problem problem) {
-    PackageBuildOutcome.Failed failure =
-        PackageBuildOutcome.Failed.rejected(planned.lockedRelease(), problem);
+  private PackageBuildOutcome.Failed reject(
+      PlannedWheel planned, WheelCheckStage<?, ?> stage, Problem problem) {
+    // The errors about a shared wheel name its own version, which may have a label such as `+cpu`.
+    Release release =
+        stage.equals(SHARED) ? planned.chosenWheel().release() : planned.lockedRelease();
+    PackageBuildOutcome.Failed failure = PackageBuildOutcome.Failed.rejected(release, problem);
     results = results.with(planned.target().key(), List.of(failure), engine.store());
     return failure;
   }
