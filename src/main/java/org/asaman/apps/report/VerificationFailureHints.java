@@ -58,7 +58,8 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
   }
 
   /// Suggests a command that rebuilds a wheel which failed the quick comparison with its sdist.
-  /// Returns no hints if a rebuild cannot help or cannot run here.
+  /// Returns no hints if a rebuild cannot help, or if a run without `--quick` could not build it
+  /// here.
   static List<Hint> suggestRebuild(WheelsWithSameFindings group, VerificationReport report) {
     if (!rebuildMayHelp(group)) {
       return List.of();

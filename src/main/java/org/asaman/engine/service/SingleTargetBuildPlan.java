@@ -44,8 +44,8 @@ public record SingleTargetBuildPlan(
   ///   test
   public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
 
-  /// Reports which changes of its patches are missing from each wheel. The wheels usually come from
-  /// the cache.
+  /// Checks that each wheel contains the changes that its package's patches make, and passes the
+  /// result to `results`. The wheels are usually cached, so this rarely builds them.
   public record ToPatchCheck(BiConsumer<BuiltWheel, PatchCheckResult> results)
       implements Destination {}
 

@@ -26,7 +26,7 @@ import org.asaman.sync.read.UvSettings;
 /// The environment to install into and the packages to install, resolved before any build starts.
 ///
 /// @param lines the requirements left after `--no-dev` and `--package` are applied
-/// @param replacesEnvironment whether the existing environment has another Python than `python`
+/// @param replacesEnvironment whether the existing environment's Python is gone or is not `python`
 public record InstallTarget(
     ProjectEnvironment environment,
     PythonInterpreter python,
@@ -111,9 +111,9 @@ public record InstallTarget(
     return new InstallTarget(environment, python, choice.replacesEnvironment(), part, lines, local);
   }
 
-  /// Throws if the groups and extras to install conflict. A sync builds the wheels of all groups
-  /// and extras before it installs, so wheels can be missing here only in a dry run.
+  /// Throws if the groups and extras to install conflict.
   public void requireNoConflict(SyncPlan plan) {
+    // Only a dry run can lack wheels here, because a real sync has built them all.
     List<Hint> firstSteps =
         plan.hasAllWheels()
             ? List.of()

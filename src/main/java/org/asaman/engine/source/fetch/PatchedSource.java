@@ -77,8 +77,8 @@ public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, Li
     return steps.isEmpty() ? unpatched : steps.getLast().after();
   }
 
-  /// Returns one report for each patch. If a patch's change to a file was skipped, the report has
-  /// that file's final digest, because a later commit or patch may have changed the file.
+  /// Returns one report for each patch. A report lists the files whose changes were skipped, with
+  /// their digests after all patches. An earlier digest could be outdated by a later change.
   public List<PatchReport> reports() {
     return steps.stream().map(step -> step.report().withContentsOf(tree())).toList();
   }
