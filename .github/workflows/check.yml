@@ -18,8 +18,11 @@ jobs:
         with:
           persist-credentials: false
       - id: list
+        shell: bash
+        # `./check ci` names CI's own tests, so the part `ci` is selected by its files.
         run: |
-          { printf '.ci/run %s\n' 1 2 3; ./check --list | awk '$2 ~ /all/ { print "check", $1 }'; } > commands
+          printf '.ci/run %s\n' 1 2 3 > commands
+          ./check --list | awk '$2 ~ /all/ { print "check", ($1 == "ci" ? "heavy -k test_ci" : $1) }' >> commands
           echo "commands=$(jq -Rnc '[inputs] | unique' commands)" >> "$GITHUB_OUTPUT"
 
   test:
@@ -47,7 +50,9 @@ jobs:
       # Tests also run as other users, who cannot enter the runner's home.
       - run: sudo cp -R . /opt/asaman
       # The runner has no pyenv, so that one test may skip.
-      - run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" CI="$STRICT" "/opt/asaman/${COMMAND% *}" "${COMMAND#* }"
+      - run: |
+          read -ra words <<< "$COMMAND"
+          sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" CI="$STRICT" "/opt/asaman/${words[0]}" "${words[@]:1}"
         env:
           COMMAND: ${{ matrix.command }}
           STRICT: ${{ matrix.command != 'check pythons' }}

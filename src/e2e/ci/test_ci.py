@@ -10,7 +10,7 @@ from ci.runners import Action, install_ci_tool, read_example_ci_config, with_ci_
 from harness import CHECKOUT
 from harness.packages import example_pins
 
-pytestmark = pytest.mark.faketime
+pytestmark = [pytest.mark.faketime, pytest.mark.empty_cache]
 IDNA_PIN = example_pins("idna")
 
 

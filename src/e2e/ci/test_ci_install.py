@@ -78,7 +78,6 @@ def test_gitlab_examples_pin_the_uv_of_this_checkout(file):
     assert version == PINNED_UV_VERSION and digest in (CHECKOUT / "tools/pins/uv.txt").read_text()
 
 
-@pytest.mark.rotating
 def test_action_fails_on_unknown_mode_input_or_on_windows(github_action):
     github_action.install('"mode" must be', code=2, mode="verfy")
     github_action.env["RUNNER_OS"] = "Windows"

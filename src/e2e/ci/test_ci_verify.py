@@ -9,6 +9,7 @@ from ci.runners import Action, install_ci_tool, read_example_ci_config, with_ci_
 from harness import CHECKOUT
 from harness.packages import example_pins
 
+pytestmark = pytest.mark.empty_cache
 REQUIREMENT_WITHOUT_SOURCE = "private @ git+https://code.example/team/private\n"
 
 

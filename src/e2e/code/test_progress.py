@@ -13,7 +13,6 @@ PASSING = """
 import pathlib, pytest, subprocess, sys
 from harness.project import wait_for
 
-@pytest.mark.rotating
 def test_slow(subtests):
     print("noise")
     subprocess.run([sys.executable, "-c", "import time\\nwhile time.process_time() < 1.1: pass"])
@@ -28,11 +27,9 @@ import os
 from harness import maven
 from harness.project import Project
 
-@pytest.mark.rotating
 def test_setup(missing_fixture):
     pass
 
-@pytest.mark.rotating
 def test_java(subtests):
     maven.run_tests(Project(os.getcwd(), os.environ), subtests, "target")
 """

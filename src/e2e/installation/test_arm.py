@@ -13,7 +13,7 @@ from installation.emulation import (
     extract_debian_packages,
 )
 
-pytestmark = [pytest.mark.mmdebstrap, pytest.mark.x86_64, pytest.mark.heavy]
+pytestmark = [pytest.mark.mmdebstrap, pytest.mark.x86_64, pytest.mark.heavy, pytest.mark.empty_cache]
 
 ASAMAN = ["python3", "installed/bin/asaman"]
 

@@ -19,7 +19,7 @@ from installation.emulation import (
 )
 from installation.installations import EXAMPLE_REQUIREMENTS, EXAMPLE_WHEEL_HASHES
 
-pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
+pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy, pytest.mark.empty_cache]
 
 # Wine runs in a Debian container, which needs these files from the host. Wine reads its trusted certificates from ca-certificates.crt.
 HOST_FILES = ("/etc/passwd", "/etc/hosts", "/etc/resolv.conf", "/etc/ssl/certs/ca-certificates.crt")

@@ -177,7 +177,6 @@ def test_serve_database_can_be_backed_up_while_server_runs(workspace, server_url
     assert query_sqlite_database(workspace / "copy/asaman.db", "select * from wheel")
 
 
-@pytest.mark.rotating
 def test_serve_counts_package_listed_twice_in_requirements_as_one_wheel(project, copied_server_data):
     port = free_port()
     project.write(

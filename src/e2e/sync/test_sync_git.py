@@ -137,7 +137,6 @@ def test_git_hook_skips_sync_with_warning_when_locked_python_is_missing(shared, 
     clone.run("asaman sync --locked", "no matching interpreter", code=2)
 
 
-@pytest.mark.rotating
 def test_sync_warns_that_isolated_mode_of_uv_bypasses_built_wheels(synced_git_project):
     isolated = synced_git_project.at(UV_ISOLATED="1")
     isolated.run("asaman sync", "warning: `uv run` will not use your wheels")

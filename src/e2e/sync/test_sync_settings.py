@@ -136,7 +136,6 @@ def test_sync_with_locked_option_detects_outdated_script_lock_file_or_pylock_tom
     asaman("sync tool.py.lock --locked --no-install", "does not satisfy what tool.py requires of web", "uv lock --script tool.py", code=1)
 
 
-@pytest.mark.rotating
 def test_sync_warns_when_building_yanked_package_version(uv_project, index, asaman):
     index.publish(make_fake_wheel_and_sdist("broken", "1", ""))
     lock_dependencies(uv_project, "uv", ["broken==1"])

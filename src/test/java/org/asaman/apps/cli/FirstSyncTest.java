@@ -148,7 +148,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void fixesBuildsUnaskedOnlyUntilASyncHasFinished() throws IOException {
     fixture.publishWheel("six", "1.0");
     String needy = publishRelease("needy", "import six");
