@@ -1,7 +1,6 @@
 package org.asaman.sync.check;
 
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import org.asaman.sync.read.WheelFile;
 final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
   private final PlannedWheelChecker checker;
   private final SyncPlan plan;
+  private final Map<PythonBuildTarget, List<Release>> releasesByTarget = new HashMap<>();
   private final Map<PythonBuildTarget, List<Release>> updatesByTarget = new HashMap<>();
 
   KeptWheelCheck(PlannedWheelChecker checker) {
@@ -73,39 +73,37 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
   /// Returns the wheel's build requirements that its target now locks at another version.
   private Set<ProjectName> findUpdatedTools(PlannedWheel planned) {
     WheelFile wheel = planned.chosenWheel();
-    List<Release> untestedReleases = findUntestedReleases(planned);
-    if (untestedReleases.isEmpty()) {
+    // A new wheel was tested with all packages of the target that built it, but with no others.
+    if (wheel.isNewlyBuilt() && planned.action() != PlannedWheel.Action.SHARE) {
       return Set.of();
     }
-    return plan.original(planned).entry().orElseThrow().buildRequirements().stream()
+    List<Release> candidates =
+        wheel.isNewlyBuilt() ? findReleases(planned.target()) : findUpdates(planned.target());
+    if (candidates.isEmpty()) {
+      return Set.of();
+    }
+    PlannedWheel original = plan.original(planned);
+    return original.entry().orElseThrow().buildRequirements().stream()
         .filter(tool -> !wheel.name().isForAnyPlatform() || !PackagingTools.contains(tool.name()))
-        .filter(tool ->
-            untestedReleases.stream()
-                .anyMatch(release -> release.name().equals(tool.name()) && !release.equals(tool)))
+        .flatMap(tool ->
+            candidates.stream()
+                .filter(release -> release.name().equals(tool.name()) && !release.equals(tool)))
+        .filter(release ->
+            !wheel.isNewlyBuilt() || !original.target().lock().releases().contains(release))
         .map(Release::name)
         .collect(Collectors.toSet());
   }
 
-  /// Returns the target's releases that the wheel has not been imported with.
-  private List<Release> findUntestedReleases(PlannedWheel planned) {
-    if (!planned.chosenWheel().isNewlyBuilt()) {
-      return findUpdates(planned.target());
-    }
-    if (planned.action() != PlannedWheel.Action.SHARE) {
-      return List.of();
-    }
-    // A new wheel was tested with all packages of the target that built it, but with no others.
-    Collection<Release> testedReleases = plan.original(planned).target().lock().releases();
-    return plan.finished(planned.target()).keySet().stream()
-        .filter(release -> !testedReleases.contains(release))
-        .toList();
+  private List<Release> findReleases(SyncTarget target) {
+    return releasesByTarget.computeIfAbsent(
+        target.key(), _ -> List.copyOf(plan.finished(target).keySet()));
   }
 
   private List<Release> findUpdates(SyncTarget target) {
     return updatesByTarget.computeIfAbsent(
         target.key(),
         _ ->
-            plan.finished(target).keySet().stream()
+            findReleases(target).stream()
                 .filter(release -> isNew(release, plan.project(), target))
                 .toList());
   }
