@@ -24,6 +24,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
+import org.asaman.proof.check.update.UpdateBuild;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
@@ -218,7 +219,7 @@ final class PublishedWheelVerificationRunner {
                     old.map(dependency ->
                         new PackageUpdate.Replaced(
                             dependency.release(), dependency.hashes(), List.of())),
-                    Map::of,
+                    UpdateBuild.NONE,
                     HiddenRequirementFinder.NONE))
             .ifPresent(updates::add);
       }

@@ -1,6 +1,5 @@
 package org.asaman.sync.update;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,21 +11,17 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.source.fetch.PatchedSource;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.service.UpdateCheckRunner;
-import org.asaman.sync.build.SdistPrefetcher;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
-import org.asaman.sync.read.WheelFile;
 
 /// Checks the updates among the wheels of a plan, for `asaman sync` and `asaman verify wheels`.
 public record ProjectUpdateCheck(
@@ -43,22 +38,8 @@ public record ProjectUpdateCheck(
     }
     SyncProject project = plan.project();
     PackageIndexClient index = project.indexesOfBuilds(planner).sdistIndex();
-    List<PlannedWheel> present =
-        plan.wheels().stream()
-            .filter(planned -> planned.wheel().filter(WheelFile::exists).isPresent())
-            .toList();
     HiddenRequirementFinder hiddenRequirements =
-        new HiddenRequirementFinder(
-            baseline.findAddedPackages(plan),
-            present.stream().map(planned -> planned.chosenWheel().file()).distinct().toList(),
-            present.stream()
-                .filter(planned ->
-                    !baseline.names().isEmpty()
-                        && baseline.isKnown().test(planned)
-                        && planned.line().target() instanceof RequirementTarget.Named)
-                .map(PlannedWheel::lockedRelease)
-                .distinct()
-                .toList());
+        AddedPackages.createFinder(this, baseline.names(), baseline.isKnown());
     Set<Digest> seenWheels = new HashSet<>();
     List<PackageUpdate> updates =
         wheels.stream()
@@ -70,7 +51,7 @@ public record ProjectUpdateCheck(
                     planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
                     findSource(planned, index),
                     baseline.findReplaced(planned.lockedRelease()),
-                    new Lazy<>(() -> findPatchedFiles(planned, index)),
+                    new PlannedUpdateBuild(this, planned, index),
                     hiddenRequirements))
             .toList();
     // Most updates need no build, so look for a Python only when one does.
@@ -115,18 +96,5 @@ public record ProjectUpdateCheck(
                     file.filename().equals(locked.filename()) && file.hasAnyHash(locked.hashes()))
                 .findFirst())
         .orElse(locked);
-  }
-
-  private Map<String, String> findPatchedFiles(PlannedWheel planned, PackageIndexClient index) {
-    if (planned.entry().isEmpty() || !planned.config().changesSource()) {
-      return Map.of();
-    }
-    SdistPrefetcher sources = new SdistPrefetcher(engine.store(), index);
-    PatchedSource patched = sources.fetcher(planned).readPatched(sources.fetch(planned));
-    Map<String, String> hashes = new HashMap<>();
-    for (String path : patched.tree().changesFrom(patched.sdist().tree())) {
-      patched.tree().findFile(path).ifPresent(content -> hashes.put(path, content.hash()));
-    }
-    return hashes;
   }
 }

@@ -150,12 +150,4 @@ public record UpdateBaseline(
     return LockFileChangeDetector.selectReplaced(
         releases.stream(), Replaced::release, release.withoutLocal());
   }
-
-  /// Returns the packages of a plan that the project did not have in any version.
-  Set<ProjectName> findAddedPackages(SyncPlan plan) {
-    return plan.wheels().stream()
-        .map(planned -> planned.lockedRelease().name())
-        .filter(name -> !names.contains(name))
-        .collect(Collectors.toSet());
-  }
 }

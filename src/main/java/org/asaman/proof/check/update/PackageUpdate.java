@@ -4,9 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -16,8 +14,6 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// @param source the release's sdist, or its wheel if it has no sdist
 /// @param replaced empty if the package is new to the project
-/// @param patchedFiles supplies the SHA-256 of each source file that the user's own patches and
-///   extra sources change, by path
 /// @param hiddenRequirements finds the new packages that only published metadata requires
 public record PackageUpdate(
     WheelName name,
@@ -25,7 +21,7 @@ public record PackageUpdate(
     WheelOrigin origin,
     DistributionFile source,
     Optional<Replaced> replaced,
-    Supplier<Map<String, String>> patchedFiles,
+    UpdateBuild build,
     HiddenRequirementFinder hiddenRequirements) {
   /// A malicious release is usually found and removed within this time. So a first sync checks only
   /// releases that are younger than this, and a release that young is not trusted as the baseline

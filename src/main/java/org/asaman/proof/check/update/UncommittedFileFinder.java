@@ -147,7 +147,7 @@ final class UncommittedFileFinder {
                     identifyCopies(finding.path(), hashOf(source.files(), finding.path())),
                     identifyCopies(
                         finding.path(),
-                        update.patchedFiles().get().getOrDefault(finding.path(), "")))
+                        update.build().patchedFiles().getOrDefault(finding.path(), "")))
                 .forEach(copy -> findingsByCopy.put(copy, finding)));
     Set<List<String>> committedFiles =
         sourceDifferences.explainedPaths().stream()
@@ -254,7 +254,7 @@ final class UncommittedFileFinder {
   private boolean isPatched(VerificationFinding finding, Set<String> changedSources) {
     String path = installedPath(finding);
     String suffix = "/" + (path.startsWith(".") ? ArchiveMemberPaths.fileName(path) : path);
-    return update.patchedFiles().get().entrySet().stream()
+    return update.build().patchedFiles().entrySet().stream()
             .filter(file -> file.getValue().equals(wheelFiles.fingerprint(finding.path()).sha256()))
             .anyMatch(file -> !changedSources.contains(file.getKey()))
         && changedSources.stream().noneMatch(source -> ("/" + source).endsWith(suffix));

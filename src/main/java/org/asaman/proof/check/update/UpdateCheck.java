@@ -106,8 +106,8 @@ public final class UpdateCheck {
                             .containsValue(entry.getValue())))
             .filter(entry ->
                 !update
+                    .build()
                     .patchedFiles()
-                    .get()
                     .containsValue(wheel.fingerprint(entry.getKey()).sha256()))
             .map(entry ->
                 RiskyPackageUpdateDetector.createFinding(
