@@ -72,12 +72,14 @@ public record Sync(
     }
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
+    UpdateStep updates = new UpdateStep(engine, log);
     plan =
-        new SyncBuilder(engine, log, command, new UpdateStep(engine, log)::run)
+        new SyncBuilder(engine, log, command, updates::run)
             .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
     // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);
-    new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
+    new WriteStep(engine, log)
+        .run(plan, GeneratedFiles.render(plan, updates.releaseNotes()).verified());
     Optional<EnvironmentReport> environment = Optional.empty();
     if (target.isPresent()) {
       BuildPlanner planner = engine.newPlanner(plan.project().files(), log);

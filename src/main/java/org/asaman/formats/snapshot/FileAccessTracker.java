@@ -68,6 +68,12 @@ public final class FileAccessTracker {
     });
   }
 
+  /// Calls `action` without recording its reads, as for temporary files that the next run lacks.
+  public static <T, X extends Throwable> T runUntracked(ScopedValue.CallableOp<T, X> action)
+      throws X {
+    return ScopedValue.where(CURRENT, new FileAccessTracker()).call(action);
+  }
+
   private static @Nullable FileAccessTracker current() {
     return CURRENT.isBound() ? CURRENT.get() : INHERITED.get();
   }

@@ -40,7 +40,6 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
-import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -234,20 +233,8 @@ public final class BaselineLockFileReader {
       ProjectConfig baselineConfig,
       ProjectConfig currentConfig,
       LockFileBaseline.FileSnapshot snapshot) {
-    Path file =
-        Path.of(
-            currentConfig.file().isEmpty()
-                ? snapshot.toWorkingTreePaths(
-                    baselineConfig.file().isEmpty()
-                        ? AcceptedFindingsFile.pathFor(snapshot.file()).toString()
-                        : baselineConfig.file())
-                : currentConfig.file());
     ProjectSettingsComparer comparer =
-        new ProjectSettingsComparer(
-            baselineConfig,
-            currentConfig,
-            PortablePath.relativize(Path.of("").toAbsolutePath(), file.toAbsolutePath()),
-            snapshot::toWorkingTreePaths);
+        ProjectSettingsComparer.of(baselineConfig, currentConfig, snapshot);
     loosenedSettings.addAll(comparer.loosenedSettings());
     return comparer;
   }

@@ -175,6 +175,12 @@ public record LockFileBaseline(String reference, Map<String, String> environment
     }
     requireUnambiguousReference(revision.git());
     listener.note("comparing with commit " + revision.commit() + " (`--since " + reference + "`)");
+    return extract(revision, input, scratchDirectory);
+  }
+
+  /// Extracts the lock file `input` and the settings files above it into `scratchDirectory`.
+  public static FileSnapshot extract(LocalGitRevision revision, Path input, Path scratchDirectory)
+      throws IOException {
     // An empty pyproject.toml stops the upward search for uv's settings. Otherwise the search could
     // reach the current project, if the cache directory is inside it.
     Files.createFile(scratchDirectory.resolve("pyproject.toml"));

@@ -22,6 +22,7 @@ import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.LoosenedVerificationSetting;
@@ -30,7 +31,7 @@ import org.asaman.proof.result.WheelMatchLevel;
 
 /// Compares a project's current settings with its settings at the `--since` revision. Finds the
 /// settings that became less strict, and the packages that must be verified again.
-final class ProjectSettingsComparer {
+public final class ProjectSettingsComparer {
   private static final Pattern FILE_SELECTION_OPTION =
       Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
 
@@ -70,6 +71,53 @@ final class ProjectSettingsComparer {
     currentConfig.options().stream()
         .filter(option -> !baselineOptions.contains(option))
         .forEach(option -> recordLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+  }
+
+  /// Compares the settings that were read from `snapshot` with those of the working tree.
+  public static ProjectSettingsComparer of(
+      ProjectConfig baselineConfig,
+      ProjectConfig currentConfig,
+      LockFileBaseline.FileSnapshot snapshot) {
+    Path file =
+        Path.of(
+            currentConfig.file().isEmpty()
+                ? snapshot.toWorkingTreePaths(
+                    baselineConfig.file().isEmpty()
+                        ? AcceptedFindingsFile.pathFor(snapshot.file()).toString()
+                        : baselineConfig.file())
+                : currentConfig.file());
+    return new ProjectSettingsComparer(
+        baselineConfig,
+        currentConfig,
+        PortablePath.relativize(Path.of("").toAbsolutePath(), file.toAbsolutePath()),
+        snapshot::toWorkingTreePaths);
+  }
+
+  /// Returns the loosened settings, including those that only a sync of this lock file reads.
+  public List<LoosenedVerificationSetting> loosenedSettingsOfSync(
+      Path baselineInput, Path currentInput) {
+    List<String> baselineOptions =
+        listSyncOptions(baselineConfig, baselineInput).map(toWorkingTreePaths).toList();
+    listSyncOptions(currentConfig, currentInput)
+        .filter(option -> !baselineOptions.contains(option))
+        .forEach(option -> recordLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+    return loosenedSettings();
+  }
+
+  private static Stream<String> listSyncOptions(ProjectConfig config, Path input) {
+    List<String> options = new ArrayList<>();
+    config.onlyBinary().forEach(name -> options.add("--only-binary=" + name));
+    config.allowBinary().forEach(name -> options.add("--allow-binary=" + name));
+    config
+        .findSyncConfig(input)
+        .ifPresent(table -> {
+          table.onlyBinary().forEach(value -> options.add("--only-binary=" + value));
+          options.addAll(table.options());
+          if (!table.hermetic()) {
+            options.add("hermetic = false");
+          }
+        });
+    return options.stream().sorted();
   }
 
   List<LoosenedVerificationSetting> loosenedSettings() {

@@ -170,11 +170,10 @@ public record GitRepositoryCheckResult(
       return message().oneLine();
     }
 
-    /// Whether a host gave no answer, so that a later run may succeed.
+    /// Whether the repository's host gave no answer, so that a later run may succeed.
     @JsonIgnore
     public boolean isUnanswered() {
-      return reason == ProblemReason.SUBMODULE
-          || (reason == ProblemReason.UNREACHABLE && !repositoryNotFound);
+      return reason == ProblemReason.UNREACHABLE && !repositoryNotFound;
     }
   }
 

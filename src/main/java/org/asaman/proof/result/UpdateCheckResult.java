@@ -10,11 +10,13 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 ///
 /// @param previous the replaced release's version; empty if the package has no earlier one
 /// @param changes the files and repository problems that stop the update, and the notes
-/// @param unchecked why the release was not compared with a commit, or only in part
+/// @param unchecked why the release was not compared with a commit of a trusted repository
+/// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
 public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
-    Optional<RepositoryProblem> unchecked) {
+    Optional<RepositoryProblem> unchecked,
+    boolean sourceDiffers) {
   /// Whether a code host did not answer, so that a later run may be able to check more.
   public boolean isIncomplete() {
     return unchecked.filter(RepositoryProblem::isUnanswered).isPresent();
@@ -26,6 +28,7 @@ public record UpdateCheckResult(
     GitRepositoryCheckResult result =
         changes.withProblems(
             Stream.concat(changes.problems().stream(), unchecked.filter(_ -> needsHost).stream())
+                .distinct()
                 .toList());
     return Optional.of(result)
         .filter(_ -> !result.problems().isEmpty() || !result.blockingFindings().isEmpty());
@@ -38,7 +41,8 @@ public record UpdateCheckResult(
         changes
             .withProblems(union(changes.problems(), other.changes.problems()))
             .withFindings(union(changes.findings(), other.changes.findings())),
-        unchecked.or(other::unchecked));
+        other.isIncomplete() ? other.unchecked : unchecked.or(other::unchecked),
+        sourceDiffers || other.sourceDiffers);
   }
 
   private static <T> List<T> union(List<T> first, List<T> second) {

@@ -22,6 +22,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
+import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
 import org.asaman.proof.check.update.UpdateBuild;
@@ -201,14 +202,22 @@ final class PublishedWheelVerificationRunner {
     return options.policy().checksUpdates() && targets.changeDetector().isPresent();
   }
 
-  /// Returns the published wheels that the lock file did not allow at the `--since` revision. A
-  /// wheel that cannot be downloaded is left out, as it fails verification anyway.
+  /// Returns the published wheels that the lock file did not allow at the `--since` revision, or
+  /// whose sdist it did not allow. A wheel that cannot be downloaded is left out, as it fails
+  /// verification anyway.
   private List<PackageUpdate> listUpdates(List<ReleaseVerificationPlan> plans) {
     List<PackageUpdate> updates = new ArrayList<>();
     for (WheelToVerify target : plans.stream().flatMap(plan -> plan.wheels().stream()).toList()) {
       Optional<DependencyToVerify> old = findBaselineDependency(target.release());
       if (target instanceof WheelToVerify.Published wheel
-          && old.filter(dependency -> dependency.allows(wheel.release(), wheel.sha256()))
+          && old.filter(dependency ->
+                  dependency.allows(wheel.release(), wheel.sha256())
+                      && wheel.source().stream()
+                          .filter(sdist ->
+                              plans.stream()
+                                  .anyMatch(
+                                      plan -> plan.dependency().allows(wheel.release(), sdist)))
+                          .allMatch(sdist -> dependency.allows(wheel.release(), sdist)))
               .isEmpty()) {
         ExceptionTranslator.tryGet(() ->
                 new PackageUpdate(
@@ -216,9 +225,10 @@ final class PublishedWheelVerificationRunner {
                     fetcher.store().verifiedPath(fetcher.download(wheel)),
                     PackageUpdate.WheelOrigin.PUBLISHED,
                     fetcher.findSdistOrWheel(wheel),
-                    old.map(dependency ->
-                        new PackageUpdate.Replaced(
-                            dependency.release(), dependency.hashes(), List.of())),
+                    PackageHistory.withoutRecord(
+                        old.map(dependency ->
+                            PackageHistory.Replaced.ofLock(
+                                dependency.release(), dependency.hashes()))),
                     UpdateBuild.NONE,
                     HiddenRequirementFinder.NONE))
             .ifPresent(updates::add);

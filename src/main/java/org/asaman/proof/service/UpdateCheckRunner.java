@@ -48,7 +48,8 @@ public record UpdateCheckRunner(
                         listener,
                         GitRetryPolicy.FAIL_FAST)),
                 builders,
-                config))
+                config,
+                verifyConfig.repository()))
         .run(updates);
   }
 }

@@ -49,6 +49,11 @@ public record PlannedWheel(
     return action == Action.DOWNLOAD || action == Action.BUILD;
   }
 
+  /// Whether the requirement names a release on an index, and not a URL, a path or a git commit.
+  public boolean isFromIndex() {
+    return line.target() instanceof RequirementTarget.Named;
+  }
+
   /// Returns the package's entry in asaman's lock, if it is built from source.
   public Optional<LockedPackage> entry() {
     return target.status().map(status -> status.entries().get(line));

@@ -39,14 +39,16 @@ public record SyncTarget(
   /// Returns a digest of a wheel's hash together with the pins that it was built with. Verified
   /// files store this digest, so the formula must never change.
   public String seal(Release release, Hash wheel, SyncRequest request) {
-    WheelRepairSettings repair = request.repair();
-    List<?> parts =
-        List.of(
-            wheel,
-            lock().canonicalPinsText(release),
-            request.build().settings().epoch(),
-            repair.platform().orElse(""),
-            repair.strip());
+    return seal(
+        lock().canonicalPinsText(release),
+        wheel,
+        request.build().settings().epoch(),
+        request.repair());
+  }
+
+  /// Like [#seal(Release, Hash, SyncRequest)], for the pins and options of an earlier sync.
+  public static String seal(String pins, Hash wheel, long epoch, WheelRepairSettings repair) {
+    List<?> parts = List.of(wheel, pins, epoch, repair.platform().orElse(""), repair.strip());
     return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
   }
 

@@ -20,6 +20,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.ReleaseNoteFormat;
 import org.asaman.sync.verifiedfile.VerifiedNotes;
 import org.asaman.sync.verifiedfile.WheelNote;
 
@@ -30,14 +32,16 @@ import org.asaman.sync.verifiedfile.WheelNote;
 /// @param inputs the digests in the `# inputs:` comments, by package name
 /// @param notes the `# wheel:` comments, with each built wheel's file name and size
 /// @param assumedSeals in-memory substitutes for those comments, for files that lack them
+/// @param releaseNotes the record of the update check, by name and public version
 public record VerifiedFileIndex(
     String text,
     Map<Release, Set<Hash>> hashes,
     Map<String, List<String>> inputs,
     Map<Release, List<WheelNote>> notes,
-    Set<String> assumedSeals) {
+    Set<String> assumedSeals,
+    Map<Release, ReleaseNote> releaseNotes) {
   public static final VerifiedFileIndex NONE =
-      new VerifiedFileIndex("", Map.of(), Map.of(), Map.of(), Set.of());
+      new VerifiedFileIndex("", Map.of(), Map.of(), Map.of(), Set.of(), Map.of());
   private static final Hint HINT =
       Hint.of("restore it from version control, or delete it so that a sync records new hashes");
 
@@ -64,7 +68,8 @@ public record VerifiedFileIndex(
               .collect(
                   Collectors.groupingBy(
                       note -> WheelName.parse(note.fileName()).release().withoutLocal())),
-          Set.of());
+          Set.of(),
+          ReleaseNoteFormat.parse(text));
     } catch (AsamanException e) {
       throw AsamanException.badFile(
           file,
@@ -74,7 +79,7 @@ public record VerifiedFileIndex(
   }
 
   VerifiedFileIndex withAssumedSeals(Set<String> seals) {
-    return new VerifiedFileIndex(text, hashes, inputs, notes, seals);
+    return new VerifiedFileIndex(text, hashes, inputs, notes, seals, releaseNotes);
   }
 
   public Set<Hash> hashesOf(Release release) {

@@ -22,6 +22,7 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.ReleaseNote;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
 import org.asaman.sync.verifiedfile.VerifiedNotes;
@@ -32,10 +33,26 @@ import org.asaman.sync.verifiedfile.WheelNote;
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
 public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
-  /// Renders the files of a plan that has a wheel for each requirement.
+  /// Renders the files of a plan that has a wheel for each requirement. The record of the update
+  /// check stays as the project has it.
   public static GeneratedFiles render(SyncPlan plan) {
+    Map<Release, ReleaseNote> notes = new HashMap<>(plan.project().listed().releaseNotes());
+    // Nothing confirms a note for a dependency from git, a URL or a path, so it must have none.
+    notes
+        .keySet()
+        .retainAll(
+            plan.wheels().stream()
+                .filter(PlannedWheel::isFromIndex)
+                .map(planned -> planned.lockedRelease().withoutLocal())
+                .collect(Collectors.toSet()));
+    return render(plan, notes);
+  }
+
+  /// Renders the files with a new record of the update check.
+  public static GeneratedFiles render(SyncPlan plan, Map<Release, ReleaseNote> releaseNotes) {
     return new GeneratedFiles(
-        verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
+        verified(plan, releaseNotes, OutputFormat.REQUIREMENTS),
+        () -> verified(plan, releaseNotes, OutputFormat.PYLOCK));
   }
 
   /// Throws unless the verified requirements file lists exactly the wheels of this plan. If the
@@ -65,16 +82,21 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     return new GeneratedFile(file, Optional.empty(), text, () -> text);
   }
 
-  private static GeneratedFile verified(SyncPlan plan, OutputFormat format) {
+  private static GeneratedFile verified(
+      SyncPlan plan, Map<Release, ReleaseNote> releaseNotes, OutputFormat format) {
     return new GeneratedFile(
         format.beside(plan.request().input()),
         Optional.of(format),
-        text(plan, format, true),
-        () -> text(plan, format, false));
+        text(plan, releaseNotes, format, true),
+        () -> text(plan, releaseNotes, format, false));
   }
 
   /// @param withMarkers false to list all wheels of a package on one line, as older versions did
-  private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
+  private static String text(
+      SyncPlan plan,
+      Map<Release, ReleaseNote> releaseNotes,
+      OutputFormat format,
+      boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
     AvailableWheelInventory all =
@@ -94,7 +116,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     GroupAndExtraSelection selection = plan.request().build().packages().selection();
     VerifiedFile merged =
         VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
-    return format.text(merged.withNotes(notes(plan)), file);
+    return format.text(merged.withNotes(notes(plan), releaseNotes), file);
   }
 
   /// Whether this hash is listed under the marker of this Python and platform. Each gets only its

@@ -3,10 +3,14 @@ package org.asaman.sync.update;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.VerificationPythonFinder;
@@ -15,6 +19,7 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
+import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
 import org.asaman.proof.result.UpdateCheckResult;
@@ -22,6 +27,7 @@ import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.verifiedfile.ReleaseNote;
 
 /// Checks the updates among the wheels of a plan, for `asaman sync` and `asaman verify wheels`.
 public record ProjectUpdateCheck(
@@ -29,17 +35,65 @@ public record ProjectUpdateCheck(
     BuildPlanner planner,
     SyncPlan plan,
     VerificationConfig settings,
-    boolean mayBuild) {
-  /// Returns one result for each updated release. The keys have no local version label.
-  public Map<Release, UpdateCheckResult> run(UpdateBaseline baseline) throws InterruptedException {
-    List<PlannedWheel> wheels = baseline.findUpdates(plan);
+    boolean mayBuild,
+    IndexFileFinder files) {
+  public ProjectUpdateCheck(
+      WheelBuildService engine,
+      BuildPlanner planner,
+      SyncPlan plan,
+      VerificationConfig settings,
+      boolean mayBuild) {
+    this(engine, planner, plan, settings, mayBuild, new IndexFileFinder(plan.project(), planner));
+  }
+
+  /// Checks again the releases that the working tree's record calls pending.
+  public Map<Release, UpdateCheckResult> runPending() throws InterruptedException {
+    Map<Release, ReleaseNote> notes = plan.project().listed().releaseNotes();
+    Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(plan);
+    releases
+        .keySet()
+        .removeIf(release ->
+            Optional.ofNullable(notes.get(release)).filter(ReleaseNote::isPending).isEmpty());
+    return releases.isEmpty()
+        ? Map.of()
+        : run(releases, UpdateBaseline.ofWorkingTree(plan, engine.store()), _ -> true);
+  }
+
+  /// Returns a note for each of these releases that a first sync trusts without a check.
+  Map<Release, ReleaseNote> findTrusted(
+      Map<Release, List<PlannedWheel>> releases, UpdateBaseline baseline)
+      throws InterruptedException {
+    return ParallelTasks.mapIo(
+            releases.values().stream()
+                .filter(wheels -> wheels.stream().allMatch(baseline::isFirstSync))
+                .toList(),
+            wheels ->
+                Optional.of(wheels)
+                    .filter(_ -> wheels.stream().allMatch(files::isOld))
+                    .map(new ReleaseNoteFactory(this, baseline)::ofFirstSync))
+        .stream()
+        .flatMap(Optional::stream)
+        .collect(Collectors.toMap(ReleaseNote::release, note -> note));
+  }
+
+  /// Returns one result for each release. The keys have no local version label.
+  ///
+  /// @param isRecorded tests whether the verified file gets a note with the release's result
+  Map<Release, UpdateCheckResult> run(
+      Map<Release, List<PlannedWheel>> releases,
+      UpdateBaseline baseline,
+      Predicate<Release> isRecorded)
+      throws InterruptedException {
+    List<PlannedWheel> wheels = releases.values().stream().flatMap(List::stream).toList();
     if (wheels.isEmpty()) {
       return Map.of();
     }
     SyncProject project = plan.project();
-    PackageIndexClient index = project.indexesOfBuilds(planner).sdistIndex();
+    PackageIndexClient index = files.index();
+    Function<Release, PackageHistory> histories =
+        release -> baseline.describe(release, isRecorded.test(release));
     HiddenRequirementFinder hiddenRequirements =
-        AddedPackages.createFinder(this, baseline.names(), baseline.isKnown());
+        AddedPackages.createFinder(this, baseline.names(), baseline::isKnown);
     Set<Digest> seenWheels = new HashSet<>();
     List<PackageUpdate> updates =
         wheels.stream()
@@ -49,8 +103,8 @@ public record ProjectUpdateCheck(
                     planned.chosenWheel().name(),
                     planned.chosenWheel().file(),
                     planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
-                    findSource(planned, index),
-                    baseline.findReplaced(planned.lockedRelease()),
+                    files.findSource(planned),
+                    histories.apply(planned.lockedRelease().withoutLocal()),
                     new PlannedUpdateBuild(this, planned, index),
                     hiddenRequirements))
             .toList();
@@ -80,21 +134,5 @@ public record ProjectUpdateCheck(
             VerificationPythonFinder.Scope.TARGET,
             _ -> {}));
     return openSessions.getLast();
-  }
-
-  /// Returns the index's entry for the sdist, because the lock's entry has no attestation. Returns
-  /// the published wheel instead if the release has no sdist, or the lock allows none.
-  private static DistributionFile findSource(PlannedWheel planned, PackageIndexClient index) {
-    DistributionFile locked = UpdateBaseline.lockedFile(planned);
-    List<DistributionFile> files = index.listFiles(planned.lockedRelease());
-    return files.stream()
-        .filter(file -> locked.isWheel() && !file.isWheel() && file.isPermittedBy(planned.line()))
-        .findFirst()
-        .or(() ->
-            files.stream()
-                .filter(file ->
-                    file.filename().equals(locked.filename()) && file.hasAnyHash(locked.hashes()))
-                .findFirst())
-        .orElse(locked);
   }
 }

@@ -1,24 +1,24 @@
 package org.asaman.sync.update;
 
-import java.nio.file.Path;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.update.PackageUpdate;
-import org.asaman.proof.check.update.PackageUpdate.Replaced;
+import org.asaman.proof.check.update.PackageHistory;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.plan.PlannedWheel;
@@ -26,93 +26,181 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verifiedfile.ListedRelease;
+import org.asaman.sync.verifiedfile.ReleaseNote;
 
-/// The releases that a project has used so far. Any other release in its lock is an update.
+/// The releases that a project has used so far. A planned wheel of any other release is an update.
 ///
-/// @param releases the releases, without local version labels
-/// @param names the packages that the project has had wheels of
-/// @param isKnown tests whether the project has already used the source of a planned wheel
-public record UpdateBaseline(
-    List<Replaced> releases, Set<ProjectName> names, Predicate<PlannedWheel> isKnown) {
-  /// Returns the releases that the last sync wrote to the verified requirements file. Either that
-  /// sync checked them, or they came with a reviewed commit.
-  static UpdateBaseline ofLastSync(SyncProject project) {
-    VerifiedFileIndex listed = project.listed();
-    if (listed.text().isEmpty()) {
-      return ofNewProject();
+/// Only a verified file can make a release known, because a sync writes that file after the check.
+public final class UpdateBaseline {
+  private final ReleaseHistory history;
+  private final List<ListedRelease> listed;
+
+  /// The listed releases by package. A pending release has given way to the one before it.
+  private final Map<ProjectName, List<ListedRelease>> settled;
+
+  /// Tests whether a wheel comes with its lock file's first sync, which trusts old releases.
+  private final Predicate<PlannedWheel> isFirstSync;
+
+  /// The releases that the application's lock pinned before the first sync.
+  private final List<Replaced> pinned;
+
+  private UpdateBaseline(
+      ReleaseHistory history,
+      List<ListedRelease> listed,
+      Predicate<PlannedWheel> isFirstSync,
+      List<Replaced> pinned) {
+    this.history = history;
+    this.listed = listed;
+    this.settled =
+        listed.stream()
+            .flatMap(
+                old -> old.note().isPending() ? old.note().previous().stream() : Stream.of(old))
+            .collect(Collectors.groupingBy(old -> old.release().name()));
+    this.isFirstSync = isFirstSync;
+    this.pinned = pinned;
+  }
+
+  /// Returns the releases in the working tree's verified file. Git supplies what that file has
+  /// lost.
+  public static UpdateBaseline ofWorkingTree(SyncPlan plan, DiskCacheStore store) {
+    SyncProject project = plan.project();
+    VerifiedFileIndex index = project.listed();
+    Supplier<Optional<SyncRevision>> head = new Lazy<>(() -> SyncRevision.ofHead(project, store));
+    if (index.text().isEmpty()) {
+      Predicate<PlannedWheel> keepsPin = planned -> !replacesPin(planned, project);
+      return head.get()
+          .map(revision -> ofRevision(revision, project, store, keepsPin, List.of()))
+          .orElseGet(() ->
+              new UpdateBaseline(
+                  new ReleaseHistory(project, store, List::of), List.of(), keepsPin, List.of()));
     }
-    Map<Release, List<Hash>> sdistHashes = lockedSdistHashes(project);
-    return new UpdateBaseline(
-        listed.hashes().keySet().stream()
-            .map(release ->
-                new Replaced(
-                    release,
-                    sdistHashes.getOrDefault(release, List.of()),
-                    project.wheelsOf(release).stream()
-                        .filter(listed::has)
-                        .map(WheelFile::file)
-                        .toList()))
-            .toList(),
-        listedNames(listed),
+    ReleaseHistory history = new ReleaseHistory(project, store, () -> head.get().stream().toList());
+    List<ListedRelease> releases =
+        new ArrayList<>(ReleaseHistory.list(index, release -> findSdists(release, plan, history)));
+    Supplier<List<ListedRelease>> committed =
+        new Lazy<>(() ->
+            history.listCommitted(revision -> !revision.listed().text().equals(index.text())));
+    for (Release release : groupByRelease(plan).keySet()) {
+      if (!index.releaseNotes().containsKey(release)) {
+        restore(
+            release,
+            releases,
+            committed.get().stream()
+                .filter(old -> old.release().name().equals(release.name()))
+                .toList());
+      }
+    }
+    return new UpdateBaseline(history, releases, _ -> false, List.of());
+  }
+
+  /// Takes a package's releases from git if the verified file has lost its lines, or only its
+  /// notes.
+  private static void restore(
+      Release planned, List<ListedRelease> releases, List<ListedRelease> committed) {
+    if (committed.stream().anyMatch(old -> old.note().isRecorded())) {
+      releases.removeIf(old ->
+          old.release().name().equals(planned.name())
+              && !old.note().isRecorded()
+              && !committed.contains(old));
+    }
+    boolean isLost =
+        releases.stream().noneMatch(old -> old.release().name().equals(planned.name()));
+    committed.stream()
+        .filter(old -> isLost || (old.release().equals(planned) && old.note().isRecorded()))
+        .forEach(releases::add);
+  }
+
+  /// A wheel with the listed digest of inputs has the listed sdist, even if the build lock is gone.
+  private static Set<Hash> findSdists(Release release, SyncPlan plan, ReleaseHistory history) {
+    VerifiedFileIndex index = plan.project().listed();
+    Set<Hash> sdists =
+        plan.wheels().stream()
+            .filter(planned ->
+                planned.line().project().equals(Optional.of(release.name()))
+                    && planned.lockedRelease().withoutLocal().equals(release))
+            .filter(planned ->
+                planned
+                    .wheel()
+                    .flatMap(WheelFile::inputs)
+                    .filter(index.inputsOf(release)::contains)
+                    .isPresent())
+            .flatMap(planned -> planned.entry().flatMap(entry -> entry.sdist().sha256()).stream())
+            .map(Hash::sha256)
+            .collect(Collectors.toSet());
+    return sdists.isEmpty()
+        ? history.findSdists(release, index, plan.project()::committedLock)
+        : sdists;
+  }
+
+  /// Whether the build lock on disk pins only other files for this wheel's package.
+  private static boolean replacesPin(PlannedWheel planned, SyncProject project) {
+    List<DistributionFile> files =
+        project.committedLock().stream()
+            .flatMap(targets -> targets.locks().stream())
+            .flatMap(lock ->
+                planned.published().isPresent()
+                    ? lock.publishedWheels().stream()
+                    : lock.requestedPackages().stream().flatMap(entry -> entry.source().stream()))
+            .filter(file -> file.version(planned.lockedRelease().name()).isPresent())
+            .toList();
+    return !files.isEmpty()
+        && files.stream().noneMatch(file -> file.hasAnyHash(lockedFile(planned).hashes()));
+  }
+
+  /// Returns the releases of the revision that `--since` names. Nothing in the working tree counts.
+  public static UpdateBaseline ofRevision(
+      SyncRevision base, SyncProject project, DiskCacheStore store) {
+    List<Replaced> pinned =
+        base.lines().stream()
+            .flatMap(line -> DependencyToVerify.of(line).stream())
+            .map(old -> Replaced.ofLock(old.release().withoutLocal(), old.hashes()))
+            .toList();
+    return ofRevision(
+        base,
+        project,
+        store,
         planned ->
-            listed.has(planned.chosenWheel())
-                || (listed.has(planned.lockedRelease())
-                    && !Collections.disjoint(
-                        lockedFile(planned).hashes(),
-                        sdistHashes.getOrDefault(
-                            planned.lockedRelease().withoutLocal(), List.of()))));
+            !base.hasInput()
+                || pinned.stream()
+                    .anyMatch(old ->
+                        old.release().equals(planned.lockedRelease().withoutLocal())
+                            && lockedFile(planned).mayHaveAnyHash(old.sdistHashes())),
+        pinned);
   }
 
-  /// Returns the baseline of a new project, which trusts all releases older than two weeks.
-  public static UpdateBaseline ofNewProject() {
-    Instant now = Instant.now();
+  /// A lock file that was never synced takes over the releases of the project's other lock files.
+  /// If it replaces one of them, as after a rename, it gets no first sync.
+  private static UpdateBaseline ofRevision(
+      SyncRevision revision,
+      SyncProject project,
+      DiskCacheStore store,
+      Predicate<PlannedWheel> keepsPin,
+      List<Replaced> pinned) {
+    Optional<SyncRevision> lastSynced = revision.findLastSynced(store);
+    List<SyncRevision> revisions = lastSynced.map(List::of).orElseGet(revision::siblings);
+    ReleaseHistory history = new ReleaseHistory(project, store, () -> revisions);
+    boolean isNew =
+        lastSynced.isEmpty() && revisions.stream().allMatch(SyncRevision::isStillSynced);
     return new UpdateBaseline(
-        List.of(), Set.of(), planned -> !PackageUpdate.isRecent(lockedFile(planned), now));
+        history,
+        history.listCommitted(_ -> true),
+        isNew ? keepsPin : _ -> false,
+        isNew ? pinned : List.of());
   }
 
-  private static Set<ProjectName> listedNames(VerifiedFileIndex listed) {
-    return listed.hashes().keySet().stream().map(Release::name).collect(Collectors.toSet());
-  }
-
-  /// Returns the hashes of the sdists in the committed build lock, by public version.
-  private static Map<Release, List<Hash>> lockedSdistHashes(SyncProject project) {
-    return project.committedLock().stream()
-        .flatMap(lock -> lock.locks().stream())
-        .flatMap(lock -> lock.requestedPackages().stream())
+  /// Returns the wheels that come from an index, by name and public version.
+  static Map<Release, List<PlannedWheel>> groupByRelease(SyncPlan plan) {
+    return plan.wheels().stream()
+        .filter(planned ->
+            planned.action() != PlannedWheel.Action.SHARE
+                && planned.isFromIndex()
+                && planned.wheel().filter(WheelFile::exists).isPresent())
         .collect(
             Collectors.groupingBy(
-                entry -> entry.release().withoutLocal(),
-                Collectors.flatMapping(
-                    entry -> entry.source().stream().flatMap(sdist -> sdist.hashes().stream()),
-                    Collectors.toList())));
-  }
-
-  /// Returns the releases that the application's lock allowed at a reviewed revision.
-  ///
-  /// @param listed the revision's verified requirements file. It lacks the packages that are locked
-  ///   only for other platforms
-  /// @param wheels the revision's wheels, as far as they are available locally
-  public static UpdateBaseline ofReviewedLock(
-      List<RequirementLine> lines, VerifiedFileIndex listed, List<Path> wheels) {
-    List<Replaced> releases =
-        lines.stream()
-            .flatMap(line -> DependencyToVerify.of(line).stream())
-            .map(old ->
-                new Replaced(
-                    old.release().withoutLocal(),
-                    old.hashes(),
-                    wheels.stream()
-                        .filter(wheel -> WheelName.of(wheel).release().isBuildOf(old.release()))
-                        .toList()))
-            .toList();
-    return new UpdateBaseline(
-        releases,
-        listedNames(listed),
-        planned ->
-            releases.stream()
-                .anyMatch(old ->
-                    old.release().equals(planned.lockedRelease().withoutLocal())
-                        && lockedFile(planned).mayHaveAnyHash(old.hashes())));
+                planned -> planned.lockedRelease().withoutLocal(),
+                TreeMap::new,
+                Collectors.toList()));
   }
 
   /// Returns the locked sdist if asaman builds the wheel, and otherwise the published wheel.
@@ -120,34 +208,79 @@ public record UpdateBaseline(
     return planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist());
   }
 
-  /// Returns a copy in which each key of `updates` counts as an update again. The key's value is
-  /// the release that the update replaced.
-  UpdateBaseline reverting(Map<Release, Optional<Release>> updates) {
-    return new UpdateBaseline(
-        Stream.concat(
-                releases.stream().filter(old -> !updates.containsKey(old.release())),
-                updates.values().stream()
-                    .flatMap(Optional::stream)
-                    .map(old -> new Replaced(old, List.of(), List.of())))
-            .toList(),
-        names,
-        planned ->
-            isKnown.test(planned) && !updates.containsKey(planned.lockedRelease().withoutLocal()));
+  /// Returns the note that covers a wheel, or empty if the wheel is an update.
+  Optional<ReleaseNote> findNote(PlannedWheel planned) {
+    Release release = planned.lockedRelease().withoutLocal();
+    return settled.getOrDefault(release.name(), List.of()).stream()
+        .filter(old -> old.release().equals(release) && covers(old, planned))
+        .map(ListedRelease::note)
+        .findFirst();
   }
 
-  /// Returns the wheels of a plan that are updates.
-  List<PlannedWheel> findUpdates(SyncPlan plan) {
-    return plan.wheels().stream()
-        .filter(planned ->
-            planned.action() != PlannedWheel.Action.SHARE
-                && planned.line().target() instanceof RequirementTarget.Named
-                && planned.wheel().filter(WheelFile::exists).isPresent()
-                && !isKnown.test(planned))
-        .toList();
+  private static boolean covers(ListedRelease old, PlannedWheel planned) {
+    boolean isListed = old.wheels().contains(planned.chosenWheel().hash());
+    return planned.published().isPresent()
+        ? isListed
+        : !Collections.disjoint(lockedFile(planned).hashes(), old.note().sdists())
+            && (isListed || old.note().scope() == ReleaseNote.Scope.SDIST);
   }
 
-  Optional<Replaced> findReplaced(Release release) {
+  boolean isKnown(PlannedWheel planned) {
+    return findNote(planned).isPresent();
+  }
+
+  /// Whether the wheel is known, and the working tree has the same note for it.
+  public boolean isUnchanged(PlannedWheel planned) {
+    Optional<ReleaseNote> current =
+        Optional.ofNullable(
+            history.project().listed().releaseNotes().get(planned.lockedRelease().withoutLocal()));
+    return !planned.isFromIndex()
+        || (isKnown(planned) && findNote(planned).filter(ReleaseNote::isRecorded).equals(current));
+  }
+
+  /// Whether the wheel's package comes into the project with a first sync.
+  boolean isFirstSync(PlannedWheel planned) {
+    return notesOf(planned.lockedRelease().name()).findAny().isEmpty() && isFirstSync.test(planned);
+  }
+
+  private Stream<ReleaseNote> notesOf(ProjectName name) {
+    return listed.stream()
+        .map(ListedRelease::note)
+        .filter(note -> note.release().name().equals(name));
+  }
+
+  /// Whether the project has had no wheel yet.
+  boolean isEmpty() {
+    return listed.isEmpty();
+  }
+
+  /// Returns the packages that the project has had wheels of, apart from pending new ones.
+  Set<ProjectName> names() {
+    return settled.keySet();
+  }
+
+  /// Returns the release that an update replaces.
+  Optional<ListedRelease> findPrevious(Release release) {
     return LockFileChangeDetector.selectReplaced(
-        releases.stream(), Replaced::release, release.withoutLocal());
+        settled.getOrDefault(release.name(), List.of()).stream(), ListedRelease::release, release);
+  }
+
+  /// Returns the repository of a new package whose check is pending.
+  Optional<String> findPendingRepository(ProjectName name) {
+    return notesOf(name)
+        .filter(_ -> !settled.containsKey(name))
+        .flatMap(note -> note.repository().stream())
+        .findFirst();
+  }
+
+  /// @param isRecorded whether the verified file gets a note with the result of the check
+  PackageHistory describe(Release release, boolean isRecorded) {
+    return new PackageHistory(
+        findPrevious(release)
+            .map(history::describe)
+            .or(() ->
+                LockFileChangeDetector.selectReplaced(pinned.stream(), Replaced::release, release)),
+        findPendingRepository(release.name()),
+        isRecorded);
   }
 }

@@ -1,9 +1,12 @@
 package org.asaman.sync.update;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -16,6 +19,7 @@ import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateSummary;
@@ -29,57 +33,124 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectGit;
+import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verifiedfile.ReleaseNote;
 
 /// The step of `asaman sync` that stops a suspicious update before its wheel leaves the cache.
-public record UpdateStep(WheelBuildService engine, SyncLog log) {
+public final class UpdateStep {
+  private final WheelBuildService engine;
+  private final SyncLog log;
+  private final Map<Release, ReleaseNote> releaseNotes = new HashMap<>();
+
+  public UpdateStep(WheelBuildService engine, SyncLog log) {
+    this.engine = engine;
+    this.log = log;
+  }
+
+  /// Returns the record that the last [#run] has made for the verified file.
+  public Map<Release, ReleaseNote> releaseNotes() {
+    return Map.copyOf(releaseNotes);
+  }
+
   /// Checks the updates of a plan that has all its wheels.
   ///
   /// @throws StoppedUpdateException if the user must review an update
   public void run(SyncPlan plan) throws InterruptedException {
     SyncRequest request = plan.request();
+    VerifiedFileIndex listed = plan.project().listed();
+    releaseNotes.clear();
     if (request.locked()) {
-      return;
-    }
-    PendingUpdates pending = new PendingUpdates(engine.store(), request.input());
-    UpdateBaseline baseline = UpdateBaseline.ofLastSync(plan.project()).reverting(pending.read());
-    List<PlannedWheel> wheels = baseline.findUpdates(plan);
-    if (wheels.isEmpty()) {
+      releaseNotes.putAll(listed.releaseNotes());
       return;
     }
     // Read the settings again, as a first sync has just written `check-updates`.
     Path settingsPath = ProjectDependencyFiles.settingsLookupPath(request.input());
     VerificationConfig settings = UnixFileOwnership.readConfigBeside(settingsPath).verify();
-    if (!settings.isEnabled(BooleanVerificationSetting.CHECK_UPDATES)) {
-      if (settings.omitsUpdateCheck() && !baseline.releases().isEmpty()) {
-        suggestCheckOnce(request);
-      }
+    boolean isEnabled = settings.isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
+    Map<Release, List<PlannedWheel>> updates = UpdateBaseline.groupByRelease(plan);
+    if (settings.omitsUpdateCheck()
+        && !listed.hashes().isEmpty()
+        && !listed.hashes().keySet().containsAll(updates.keySet())) {
+      suggestCheckOnce(request);
+    }
+    if (!isEnabled && listed.releaseNotes().isEmpty()) {
       return;
     }
-    if (request.build().bundle().isPresent()) {
-      log.skippedOffline(OnlineCheck.REPOSITORIES);
+    UpdateBaseline baseline = UpdateBaseline.ofWorkingTree(plan, engine.store());
+    updates
+        .values()
+        .forEach(wheels ->
+            baseline
+                .findNote(wheels.getFirst())
+                .filter(ReleaseNote::isRecorded)
+                .ifPresent(this::addNote));
+    updates.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isKnown));
+    if (updates.isEmpty()) {
       return;
     }
-    VerificationPolicy policy =
-        VerificationPolicy.of(
-            Optional.empty(), UnixFileOwnership.readVerifyConfig(settingsPath).verify());
-    Map<Release, UpdateCheckResult> results =
+    ProjectUpdateCheck check =
         new ProjectUpdateCheck(
-                engine,
-                engine.newPlanner(plan.project().files(), log),
-                plan,
-                settings,
-                request.sources().mayBuild())
-            .run(baseline);
+            engine,
+            engine.newPlanner(plan.project().files(), log),
+            plan,
+            settings,
+            request.sources().mayBuild());
+    if (isEnabled && request.build().bundle().isEmpty()) {
+      check(
+          updates,
+          baseline,
+          check,
+          VerificationPolicy.of(
+              Optional.empty(), UnixFileOwnership.readVerifyConfig(settingsPath).verify()));
+      return;
+    }
+    updates
+        .values()
+        .removeIf(wheels ->
+            wheels.stream()
+                .allMatch(planned ->
+                    baseline.isFirstSync(planned)
+                        && !PackageUpdate.isRecent(
+                            UpdateBaseline.lockedFile(planned), Instant.now())));
+    updates.values().stream()
+        .map(new ReleaseNoteFactory(check, baseline)::ofSkipped)
+        .forEach(this::addNote);
+    if (isEnabled && !updates.isEmpty()) {
+      log.skippedOffline(OnlineCheck.REPOSITORIES);
+    }
+  }
+
+  private void addNote(ReleaseNote note) {
+    releaseNotes.put(note.release(), note);
+  }
+
+  private void check(
+      Map<Release, List<PlannedWheel>> updates,
+      UpdateBaseline baseline,
+      ProjectUpdateCheck check,
+      VerificationPolicy policy)
+      throws InterruptedException {
+    Map<Release, ReleaseNote> trusted = check.findTrusted(updates, baseline);
+    releaseNotes.putAll(trusted);
+    updates.keySet().removeAll(trusted.keySet());
+    Map<Release, UpdateCheckResult> results = check.run(updates, baseline, _ -> true);
     List<WheelVerificationVerdict> stopped =
-        findStopped(wheels, results, policy, pending, plan.project().listed());
+        findStopped(
+            updates.values().stream().flatMap(List::stream).toList(),
+            results,
+            policy,
+            check.plan().project());
     if (!stopped.isEmpty()) {
       throw new StoppedUpdateException(
           policy, new VerificationRunResult(stopped, VerificationScope.NONE));
     }
-    pending.replaceWith(results);
+    ReleaseNoteFactory notes = new ReleaseNoteFactory(check, baseline);
+    updates.forEach((release, wheels) ->
+        addNote(notes.ofResult(wheels, Objects.requireNonNull(results.get(release)))));
     report(results);
   }
 
@@ -87,8 +158,9 @@ public record UpdateStep(WheelBuildService engine, SyncLog log) {
       List<PlannedWheel> wheels,
       Map<Release, UpdateCheckResult> results,
       VerificationPolicy policy,
-      PendingUpdates pending,
-      VerifiedFileIndex listed) {
+      SyncProject project) {
+    StoppedUpdates earlierStops =
+        new StoppedUpdates(new ProjectGit(project.request().root(), engine.environment()));
     // Judge an update strictly if an earlier sync has stopped it. Otherwise it would pass whenever
     // its code host is down.
     VerificationPolicy strictPolicy =
@@ -98,12 +170,12 @@ public record UpdateStep(WheelBuildService engine, SyncLog log) {
     for (PlannedWheel planned : wheels) {
       Release release = planned.lockedRelease().withoutLocal();
       WheelVerificationVerdict verdict =
-          (pending.wasStopped(release) ? strictPolicy : policy)
+          (earlierStops.contains(release) ? strictPolicy : policy)
               .evaluate(toResult(planned.chosenWheel()).withUpdateFrom(results));
       if (verdict.fails()) {
         stopped.add(verdict);
-        pending.markStopped(release);
-        if (listed.has(planned.chosenWheel())) {
+        earlierStops.add(release);
+        if (project.listed().has(planned.chosenWheel())) {
           log.warn(
               release.displayName()
                   + ": an earlier sync has already installed this release, unchecked");

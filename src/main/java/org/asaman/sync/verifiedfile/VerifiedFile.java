@@ -31,11 +31,13 @@ import org.asaman.proof.input.AvailableWheelInventory;
 ///
 /// @param notes the data of the `# wheel:` comments, by file name; empty for `asaman-generate`,
 ///   which writes none
+/// @param releaseNotes the record of the update check, by name and public version
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
     GroupAndExtraSelection selection,
-    Optional<Map<String, WheelNote>> notes) {
+    Optional<Map<String, WheelNote>> notes,
+    Map<Release, ReleaseNote> releaseNotes) {
   private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync";
 
   static final Comparator<Line> ORDER =
@@ -129,7 +131,7 @@ public record VerifiedFile(
               line.published(),
               line.exact()));
     }
-    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty());
+    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), Map.of());
   }
 
   /// Returns a copy for a folder or index that also has these releases. For `==2`, pip would pick
@@ -149,12 +151,13 @@ public record VerifiedFile(
               line.published(),
               exact));
     }
-    return new VerifiedFile(options, pinned, selection, notes);
+    return new VerifiedFile(options, pinned, selection, notes, releaseNotes);
   }
 
-  /// Returns the file as a sync writes it, with these `# wheel:` comments by file name.
-  public VerifiedFile withNotes(Map<String, WheelNote> newNotes) {
-    return new VerifiedFile(options, lines, selection, Optional.of(newNotes));
+  /// Returns the file as a sync writes it, with the comments on its wheels and releases.
+  public VerifiedFile withNotes(
+      Map<String, WheelNote> newNotes, Map<Release, ReleaseNote> newReleaseNotes) {
+    return new VerifiedFile(options, lines, selection, Optional.of(newNotes), newReleaseNotes);
   }
 
   public List<Release> published() {
@@ -185,8 +188,21 @@ public record VerifiedFile(
         + options.stream().map(option -> option + "\n").collect(Collectors.joining())
         + lines.stream()
             .map(line ->
-                line.toText() + notes.map(known -> VerifiedNotes.of(line, known)).orElse(""))
+                line.toText()
+                    + notes.map(known -> VerifiedNotes.of(line, known)).orElse("")
+                    + formatReleaseNote(line))
             .collect(Collectors.joining(notes.isPresent() ? "\n" : ""));
+  }
+
+  /// Renders a release's note below the first of its requirements.
+  private String formatReleaseNote(Line line) {
+    Release release = line.release().withoutLocal();
+    SortedSet<Line> earlier = lines.headSet(line);
+    return Stream.ofNullable(releaseNotes.get(release))
+        .filter(_ -> earlier.isEmpty() || !earlier.last().release().withoutLocal().equals(release))
+        .flatMap(note -> ReleaseNoteFormat.format(note).stream())
+        .map(comment -> "    " + comment + "\n")
+        .collect(Collectors.joining());
   }
 
   /// Renders a `pylock.toml` (PEP 751) that lists only local wheel files, and no sdists or URLs.

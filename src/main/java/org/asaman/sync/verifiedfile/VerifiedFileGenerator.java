@@ -78,7 +78,7 @@ public record VerifiedFileGenerator(
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
     return new VerifiedFile(
-        options, lines, GroupAndExtraSelection.BUILD_DEFAULTS, Optional.empty());
+        options, lines, GroupAndExtraSelection.BUILD_DEFAULTS, Optional.empty(), Map.of());
   }
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore

@@ -23,6 +23,7 @@ import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.SyncOutputValidationResult;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
@@ -42,6 +43,8 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.update.ProjectUpdateCheck;
+import org.asaman.sync.update.ReleaseNoteVerifier;
+import org.asaman.sync.verifiedfile.ReleaseNote;
 import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 
 /// `asaman verify wheels`: a sync into an empty folder, and a comparison with the project's files.
@@ -57,6 +60,7 @@ public final class ProjectVerifier {
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
   private final List<WheelsFromAsamanSync> wheels = new ArrayList<>();
   private final Set<VerificationScope.SkippedItem> unchanged = new LinkedHashSet<>();
+  private final Set<LoosenedVerificationSetting> loosenedSettings = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
   private final Map<Release, UpdateCheckResult> updates = new TreeMap<>();
 
@@ -87,7 +91,9 @@ public final class ProjectVerifier {
                     .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
                     .toList()));
     BuildPlanner planner = engine.newPlanner(project.files(), listener);
-    TrustedRevision trusted = TrustedRevision.read(since, project, engine.store(), listener);
+    TrustedRevision trusted =
+        TrustedRevision.read(since, project, options.policy(), engine.store(), listener);
+    loosenedSettings.addAll(trusted.loosenedSettings());
     new WithdrawnReleaseCheck(committed, trusted, options.policy(), errors, listener)
         .run(project.indexesOfBuilds(planner));
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
@@ -111,16 +117,23 @@ public final class ProjectVerifier {
 
   private void checkUpdates(SyncPlan plan, TrustedRevision trusted, BuildPlanner planner)
       throws InterruptedException {
-    if (since.isEmpty() || !options.policy().checksUpdates()) {
+    boolean hasPending =
+        plan.project().listed().releaseNotes().values().stream().anyMatch(ReleaseNote::isPending);
+    if (!options.policy().checksUpdates() || (since.isEmpty() && !hasPending)) {
       return;
     }
     if (plan.request().build().bundle().isPresent()) {
       listener.skippedOffline(OnlineCheck.REPOSITORIES);
       return;
     }
-    new ProjectUpdateCheck(engine, planner, plan, options.policy().config(), options.mayBuild())
-        .run(trusted.updateBaseline())
-        .forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
+    ProjectUpdateCheck check =
+        new ProjectUpdateCheck(
+            engine, planner, plan, options.policy().config(), options.mayBuild());
+    Map<Release, UpdateCheckResult> results =
+        trusted.updateBaseline().isPresent()
+            ? new ReleaseNoteVerifier(check, trusted.updateBaseline().get(), errors::add).run()
+            : check.runPending();
+    results.forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
   }
 
   /// What was found in the wheel folders.
@@ -189,7 +202,8 @@ public final class ProjectVerifier {
     return new VerificationScope(targets, List.copyOf(unchanged), List.of(), empty)
         .withLoosenedSettingsAndQuickMode(
             since.map(baseline ->
-                new LoosenedVerificationSettingsReport(baseline.reference(), List.of())),
+                new LoosenedVerificationSettingsReport(
+                    baseline.reference(), List.copyOf(loosenedSettings))),
             false);
   }
 }

@@ -2,40 +2,33 @@ package org.asaman.sync.verify;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.request.BuildSettings;
-import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.proof.input.ProjectSettingsComparer;
+import org.asaman.proof.result.LoosenedVerificationSetting;
+import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.update.SyncRevision;
 import org.asaman.sync.update.UpdateBaseline;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.WheelNote;
@@ -45,129 +38,96 @@ import org.asaman.sync.verifiedfile.WheelNote;
 /// A merge base does not count: it may be a commit of a pull request that was never verified.
 ///
 /// @param lock asaman's lock at that revision; empty if all wheels must be rebuilt
-/// @param updateBaseline the releases that the application's lock allowed at that revision. It is
-///   set even if `lock` is empty
+/// @param updateBaseline the releases that the project had at that revision; empty unless this run
+///   checks the updates since then
+/// @param loosenedSettings the settings and accepted findings that a reviewer must see
 record TrustedRevision(
     SyncProject project,
     Optional<MultiTargetBuildLock> lock,
     VerifiedFileIndex listed,
     List<RequirementLine> lines,
-    UpdateBaseline updateBaseline) {
+    Optional<UpdateBaseline> updateBaseline,
+    List<LoosenedVerificationSetting> loosenedSettings) {
   static TrustedRevision read(
       Optional<LockFileBaseline> since,
       SyncProject project,
+      VerificationPolicy policy,
       DiskCacheStore store,
       ProgressListener listener) {
     if (since.isEmpty()) {
-      return withoutWheels(project, UpdateBaseline.ofNewProject());
+      return new TrustedRevision(
+          project,
+          Optional.empty(),
+          VerifiedFileIndex.NONE,
+          List.of(),
+          Optional.empty(),
+          List.of());
     }
-    Path input = project.request().input();
-    try (ScratchFolder scratch = store.createScratchFolder("since")) {
-      LockFileBaseline.FileSnapshot copy =
-          since
-              .get()
-              .extractAtRevision(
-                  PathCanonicalizer.resolveParent(input),
-                  scratch.path().toAbsolutePath(),
-                  listener);
-      throwUsageIf(
-          copy.revision().isEmpty(),
-          "`--since` needs a git revision to verify your wheels, but '"
-              + since.get()
-              + "' is a file",
-          Hint.of("pass a branch, tag or commit, as in `--since origin/main`"));
-      copy.revision()
-          .orElseThrow()
-          .extractFiles(
-              List.of(
-                  BuildLockFile.pathFor(copy.file()),
-                  OutputFormat.REQUIREMENTS.beside(copy.file())),
-              copy.root());
-      List<RequirementLine> lines = readLines(copy, project);
-      VerifiedFileIndex listed =
-          ExceptionTranslator.tryGet(() ->
-                  VerifiedFileIndex.read(
-                      OutputFormat.REQUIREMENTS.beside(copy.file()), copy.file()))
-              .orElse(VerifiedFileIndex.NONE);
-      // If the old lock is unreadable, every package counts as an update.
-      UpdateBaseline baseline =
-          Files.exists(copy.file())
-              ? UpdateBaseline.ofReviewedLock(
-                  lines, listed, ReplacedWheels.extract(copy, listed, project, store))
-              : UpdateBaseline.ofNewProject();
-      return read(copy, project, lines, baseline).orElse(withoutWheels(project, baseline));
-    } catch (IOException e) {
-      throw AsamanException.unreadable(input, e);
-    }
-  }
-
-  private static TrustedRevision withoutWheels(SyncProject project, UpdateBaseline baseline) {
-    return new TrustedRevision(
-        project, Optional.empty(), VerifiedFileIndex.NONE, List.of(), baseline);
-  }
-
-  private static List<RequirementLine> readLines(
-      LockFileBaseline.FileSnapshot copy, SyncProject project) {
-    DependencyFileReader reader =
-        new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
-    return ExceptionTranslator.tryGet(
-            () -> {
-              copy.extractIncludedFiles(reader);
-              return reader.parse(copy.file(), project.request().root()).entriesForBuild();
-            })
-        .orElse(List.of());
-  }
-
-  /// Returns empty if the revision is unreadable, or if a setting that affects all wheels changed.
-  private static Optional<TrustedRevision> read(
-      LockFileBaseline.FileSnapshot copy,
-      SyncProject project,
-      List<RequirementLine> lines,
-      UpdateBaseline baseline) {
     SyncRequest request = project.request();
-    Path input = copy.file();
-    Path verified = OutputFormat.REQUIREMENTS.beside(input);
-    try {
-      ProjectConfig before =
-          copy.readSettingsBeside(ProjectRootFinder.settingsFolder(input).resolve("pyproject.toml"))
-              .forInput(input);
-      ProjectConfig now =
-          UnixFileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
-              .forInput(request.input());
-      BuildSettings options = request.build().settings();
-      if (!request.layout().storesChoicesLike(input, before)
-          || !options.withConfig(before).equals(options.withConfig(now))
-          || !before.hasSameVerifyPolicy(now)) {
-        return Optional.empty();
-      }
-      MultiTargetBuildLock lock =
-          BuildLockReader.read(
-              "",
-              TomlTableReader.readText(
-                  BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES),
-              request.lockFile().toAbsolutePath().resolveSibling(""));
-      return BuildLockOptions.of(lock).targets().equals(request.kind().targets())
-          ? Optional.of(
-              new TrustedRevision(
-                  project,
-                  Optional.of(lock),
-                  VerifiedFileIndex.read(verified, input),
-                  lines,
-                  baseline))
-          : Optional.empty();
-    } catch (AsamanException _) {
-      return Optional.empty();
-    }
+    LockFileBaseline.FileSnapshot copy =
+        ExceptionTranslator.read(
+            request.input(),
+            () ->
+                since
+                    .get()
+                    .extractAtRevision(
+                        PathCanonicalizer.resolveParent(request.input()),
+                        store.createTempFolder("since").toRealPath(),
+                        listener));
+    throwUsageIf(
+        copy.revision().isEmpty(),
+        "`--since` needs a git revision to verify your wheels, but '" + since.get() + "' is a file",
+        Hint.of("pass a branch, tag or commit, as in `--since origin/main`"));
+    SyncRevision base = new SyncRevision(copy, request);
+    Optional<ProjectConfig> before = base.readSettings();
+    ProjectConfig now =
+        UnixFileOwnership.readVerifyConfig(
+            PathCanonicalizer.resolveParent(
+                Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file())));
+    Optional<MultiTargetBuildLock> lock =
+        before
+            .filter(settings ->
+                ExceptionTranslator.tryGet(() ->
+                        keepsWheels(
+                            copy.file(),
+                            settings.forInput(copy.file()),
+                            now.forInput(request.input()),
+                            request))
+                    .orElse(false))
+            .flatMap(_ -> base.lock())
+            .filter(
+                targets -> BuildLockOptions.of(targets).targets().equals(request.kind().targets()));
+    return new TrustedRevision(
+        project,
+        lock,
+        lock.isPresent() ? base.listed() : VerifiedFileIndex.NONE,
+        base.lines(),
+        Optional.of(base)
+            .filter(_ -> policy.checksUpdates())
+            .map(_ -> UpdateBaseline.ofRevision(base, project, store)),
+        ProjectSettingsComparer.of(before.orElse(ProjectConfig.NONE), now, copy)
+            .loosenedSettingsOfSync(copy.file(), request.input()));
   }
 
-  /// Whether this wheel, its requirement and its pinned build tools are unchanged since `--since`.
+  /// Returns false if a setting that affects all wheels has changed.
+  private static boolean keepsWheels(
+      Path oldInput, ProjectConfig before, ProjectConfig now, SyncRequest request) {
+    BuildSettings options = request.build().settings();
+    return request.layout().storesChoicesLike(oldInput, before)
+        && options.withConfig(before).equals(options.withConfig(now))
+        && before.hasSameVerifyPolicy(now);
+  }
+
+  /// Whether this wheel, its requirement, its pins and the record of its update check are unchanged
+  /// since `--since`.
   boolean has(PlannedWheel planned) {
     BuildLock current = planned.target().lock();
     Optional<BuildLock> old = lock.flatMap(targets -> targets.find(current.target()));
     if (old.isEmpty()
         || planned.action() != PlannedWheel.Action.KEEP
         || planned.usesOwnTool()
-        || planned.hasUncheckedFixes()) {
+        || planned.hasUncheckedFixes()
+        || updateBaseline.filter(baseline -> !baseline.isUnchanged(planned)).isPresent()) {
       return false;
     }
     WheelFile wheel = planned.chosenWheel();

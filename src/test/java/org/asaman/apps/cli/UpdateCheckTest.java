@@ -238,10 +238,18 @@ final class UpdateCheckTest {
       project.release("1.1", NONE, NONE);
       project.syncAndCommit();
 
-      // Once the previous release is deleted, nothing shows that it named none either.
+      // Without the record, nothing shows that a deleted release named none either.
+      String verified = project.read(HostedProjectFixture.VERIFIED);
+      project.edit(
+          HostedProjectFixture.VERIFIED,
+          verified,
+          verified.replaceFirst(" *# unchecked: .*\n", ""));
+      GitTestCommands.commitAll(project.app);
       FakeIndex _ = project.commands.index.remove("demo");
       project.release("1.2", NONE, Map.of(MODULE, MARKER));
       assertExitCode(1, project.sync(), STOPPED, "the release names no repository");
+      project.commands.writeFile("app/" + HostedProjectFixture.VERIFIED, verified);
+      assertExitCode(0, project.sync(), "1 unchecked");
     }
   }
 

@@ -86,6 +86,11 @@ public final class CachedGitClone implements AutoCloseable {
     return client.listRefs();
   }
 
+  /// Whether the repository's server redirects it to `other`, as it does after a rename.
+  public boolean leadsTo(GitRemote other) {
+    return client.leadsTo(other);
+  }
+
   /// Fetches the recent commits of the given branches or tags. Older ancestors are fetched on
   /// demand.
   public void fetchHistory(Collection<Ref> refs) {

@@ -34,6 +34,11 @@ public record GitRemote(String url, boolean fromUser) {
         : redactedUrl;
   }
 
+  /// Whether both URLs name the same repository, without following redirects.
+  public boolean isSameAs(GitRemote other) {
+    return canonicalUrl().equals(other.canonicalUrl());
+  }
+
   /// Returns the URL without credentials.
   @Override
   public String toString() {

@@ -21,6 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -99,6 +100,20 @@ final class GitRemoteClient implements AutoCloseable {
                     .flatMap(httpSession -> httpSession.listRefs(git.timeout()))
                     .orElseGet(() -> git.runAllowingFailure(remote, "", command))),
         isUserClone);
+  }
+
+  /// Whether the repository's server redirects it to `other`, or this machine maps both to one
+  /// place. This never contacts `other`, whose owner could redirect it anywhere.
+  boolean leadsTo(GitRemote other) {
+    String target = normalizeLocation(applyInsteadOf(other.url()));
+    GitRefs _ = listRefs();
+    return normalizeLocation(effectiveUrl()).equals(target);
+  }
+
+  private static String normalizeLocation(String url) {
+    return url.matches("(file://)?/.*")
+        ? PathCanonicalizer.of(Path.of(url.replaceFirst("^file://", ""))).toString()
+        : GitRemote.fromPackage(url).canonicalUrl();
   }
 
   /// Returns an HTTP session with the git server, reusing the open session if possible. Returns

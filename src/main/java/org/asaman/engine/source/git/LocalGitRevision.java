@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -126,6 +127,34 @@ public record LocalGitRevision(GitRunner git, String commit) {
       }
     }
     return path;
+  }
+
+  /// Returns the latest commits, up to this one, that added or removed a matching line in a file. A
+  /// merge counts as one change of the branch that it was merged into.
+  ///
+  /// @param file the path relative to the repository root
+  /// @param pattern a POSIX regular expression
+  public List<LocalGitRevision> findLastChanges(Path file, String pattern, int maxCount) {
+    return ExceptionTranslator.tryGet(() ->
+            git.run(
+                "log",
+                "-" + maxCount,
+                "--first-parent",
+                "-m",
+                "--root",
+                "--text",
+                "--no-patch",
+                "--no-textconv",
+                "--no-show-signature",
+                "--format=%H",
+                "-G" + pattern,
+                commit,
+                "--",
+                ":(literal)" + file.toString().replace(file.getFileSystem().getSeparator(), "/")))
+        .stream()
+        .flatMap(String::lines)
+        .map(id -> new LocalGitRevision(git, id))
+        .toList();
   }
 
   private static AsamanException unknownRevisionError(GitRunner git, String revision) {

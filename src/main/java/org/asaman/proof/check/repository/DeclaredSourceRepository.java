@@ -19,9 +19,9 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 ///
 /// @param declaredBy where the repository's URL was found, such as in the package metadata
 /// @param attestedCommit the commit that the release's attestation names, if any
-record DeclaredSourceRepository(
+public record DeclaredSourceRepository(
     GitRemote remote, RepositoryUrlSource declaredBy, Optional<String> attestedCommit) {
-  DeclaredSourceRepository(GitRemote remote, RepositoryUrlSource declaredBy) {
+  public DeclaredSourceRepository(GitRemote remote, RepositoryUrlSource declaredBy) {
     this(remote, declaredBy, Optional.empty());
   }
 

@@ -25,6 +25,7 @@ import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -63,10 +64,12 @@ public final class GitRepositoryCheck {
         throws InterruptedException;
   }
 
+  /// @param checksHistory whether to report a moved tag, and earlier releases with another
+  ///   repository
   private record CheckRequest(
       Release release,
       Optional<Instant> uploadTime,
-      Optional<DistributionFile> replacedFile,
+      boolean checksHistory,
       SdistOrWheelWithGitBlobIds files,
       FileComparison comparison) {}
 
@@ -116,13 +119,13 @@ public final class GitRepositoryCheck {
   ///
   /// @param file the index entry of the release's sdist, or of a wheel if there is no sdist
   /// @param archive the downloaded copy of `file`
-  /// @param replacedFile an sdist or wheel of the release that the project is updating from. If
-  ///   present, both releases must name the same repository
+  /// @param chosenRepositories the repositories to try; empty to take them from the settings or the
+  ///   release, and to compare them with those of earlier releases
   public GitRepositoryCheckResult check(
       Release release,
       DistributionFile file,
       Path archive,
-      Optional<DistributionFile> replacedFile,
+      Optional<List<DeclaredSourceRepository>> chosenRepositories,
       FileComparison comparison)
       throws InterruptedException {
     SdistOrWheelWithGitBlobIds files;
@@ -133,8 +136,12 @@ public final class GitRepositoryCheck {
           ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
     try (files) {
-      return check(
-          new CheckRequest(release, file.uploadTime(), replacedFile, files, comparison), file);
+      CheckRequest request =
+          new CheckRequest(
+              release, file.uploadTime(), chosenRepositories.isEmpty(), files, comparison);
+      return chosenRepositories.isEmpty()
+          ? check(request, file)
+          : checkInOrder(chosenRepositories.get(), request, _ -> {});
     }
   }
 
@@ -161,6 +168,31 @@ public final class GitRepositoryCheck {
       result = result.withAddedRemark("the attestation was not used: " + reason);
     }
     return result;
+  }
+
+  /// Whether the host of `remote` redirects it to `target`. A missing repository leads nowhere.
+  ///
+  /// @throws AsamanException if the host does not answer
+  public boolean leadsTo(GitRemote remote, GitRemote target) {
+    try (CachedGitClone gitClone = cloneCache.open(remote)) {
+      return gitClone.leadsTo(target);
+    } catch (AsamanException e) {
+      if (remote.isNotFoundError(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// Whether the host lists the repository's branches now.
+  public boolean isReachable(GitRemote remote) {
+    return ExceptionTranslator.tryGet(
+            () -> {
+              try (CachedGitClone gitClone = cloneCache.open(remote)) {
+                return gitClone.fetchRefs();
+              }
+            })
+        .isPresent();
   }
 
   /// Warns about the publisher attestations that could not be used to find a repository, such as
@@ -209,17 +241,24 @@ public final class GitRepositoryCheck {
         .ifPresent(url ->
             onAttestationIgnored.accept(
                 GitRemote.withoutCredentials(url) + " is not on a known code host"));
-    List<DeclaredSourceRepository> claims =
-        DeclaredSourceRepository.findDeclaredRepositories(
-            attestation, files.parseMetadata(), cloneCache.allowedHosts());
-    if (claims.isEmpty()) {
-      Optional<String> sourceUrl =
-          DeclaredSourceRepository.findSourceUrl(files.parseMetadata())
-              .map(GitRemote::withoutCredentials);
-      return sourceUrl.isPresent()
-          ? GitRepositoryCheckResult.ofEarlyFailure(ProblemReason.HOST_NOT_ALLOWED, sourceUrl.get())
-          : checkRepositoryOfEarlierRelease(request);
+    RepositoryClaims claims =
+        RepositoryClaims.read(attestation, files.parseMetadata(), cloneCache.allowedHosts());
+    if (claims.disallowedUrl().isPresent()) {
+      return GitRepositoryCheckResult.ofEarlyFailure(
+          ProblemReason.HOST_NOT_ALLOWED, claims.disallowedUrl().get());
     }
+    return claims.isEmpty()
+        ? checkRepositoryOfEarlierRelease(request)
+        : checkInOrder(claims.repositories(), request, onAttestationIgnored);
+  }
+
+  /// Checks the first repository. Uses the second only if the first is attested, and lacks the
+  /// project.
+  private GitRepositoryCheckResult checkInOrder(
+      List<DeclaredSourceRepository> claims,
+      CheckRequest request,
+      Consumer<String> onAttestationIgnored)
+      throws InterruptedException {
     ClaimCheckResult firstResult = checkRepository(claims.getFirst(), request);
     if (claims.size() == 1 || firstResult.result().isVerified()) {
       return firstResult.result();
@@ -270,6 +309,7 @@ public final class GitRepositoryCheck {
       Optional<CandidateCommit> taggedCommit = commitFinder.findTaggedCommit();
       new MovedGitTagDetector(cloneCache.store(), claim.remote(), request.release())
           .check(refs, taggedCommit)
+          .filter(_ -> request.checksHistory())
           .ifPresent(problems::add);
       // The attested commit may not match: a CI workflow can build a different commit from the one
       // that triggered it.
@@ -306,20 +346,15 @@ public final class GitRepositoryCheck {
         problems.addAll(0, bestMatch.get().fileComparison().obstacles());
         notes.addAll(bestMatch.get().fileComparison().notes());
       }
-      if (claim.declaredBy() == RepositoryUrlSource.ATTESTATION
-          || claim.declaredBy() == RepositoryUrlSource.METADATA) {
+      if (request.checksHistory()
+          && (claim.declaredBy() == RepositoryUrlSource.ATTESTATION
+              || claim.declaredBy() == RepositoryUrlSource.METADATA)) {
         Optional<GitRefs.Ref> branch =
             bestMatch
                 .flatMap(comparedCommit -> comparedCommit.candidate().branch())
                 .or(() -> refs.branches().stream().findFirst());
         new RepositoryUrlChangeDetector(index, cloneCache)
-            .check(
-                request.release(),
-                request.uploadTime(),
-                request.replacedFile(),
-                claim.remote(),
-                branch,
-                notes::add)
+            .check(request.release(), request.uploadTime(), claim.remote(), branch, notes::add)
             .ifPresent(problems::addFirst);
       }
     } catch (AsamanException e) {

@@ -2,25 +2,37 @@ package org.asaman.proof.check.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// Reads from an index which Git repository a release names. It contacts no code host.
 public record ReleaseRepositoryFinder(
     PackageIndexClient index, DiskCacheStore store, GitHostAllowlist allowedHosts) {
   private static final int MAX_METADATA_BYTES = 8 << 20;
+  private static final int MAX_SEARCHED_RELEASES = 10;
 
   /// The largest file that [#find] downloads only to read its metadata.
   private static final long MAX_DOWNLOAD_BYTES = 32L << 20;
@@ -74,40 +86,61 @@ public record ReleaseRepositoryFinder(
             .map(claim -> new Repository(claim.remote().url(), claim.attestedCommit())));
   }
 
+  /// Returns the repositories that a file's own attestation and metadata name. A malformed file
+  /// names none.
+  public RepositoryClaims readClaims(ProjectName project, DistributionFile file) {
+    try {
+      return RepositoryClaims.read(
+          index.fetchAttestation(file, _ -> {}), loadUrlFields(project, file), allowedHosts);
+    } catch (AsamanException e) {
+      if (e.problem() instanceof Problem.BadArchive || e.problem() instanceof Problem.BadWheel) {
+        return RepositoryClaims.NONE;
+      }
+      throw e;
+    }
+  }
+
+  /// Returns the repository that a local wheel's metadata names.
+  public RepositoryClaims readClaims(ProjectName project, SdistOrWheelWithGitBlobIds wheel) {
+    return RepositoryClaims.read(
+        Optional.empty(),
+        PackageMetadataHeaders.parse(extractUrlFields(project, wheel.readMetadataBytes())),
+        allowedHosts);
+  }
+
   /// Returns a distribution's `Project-URL`, `Home-page` and `Download-URL` metadata fields. The
   /// result is cached.
   PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
     Optional<Digest> cacheKey =
-        file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
+        file.sha256()
+            .map(hash -> Digest.ofUtf8("links of a release 4 " + hash + allowedHosts.extraHosts()));
     return PackageMetadataHeaders.parse(
         cacheKey
             .flatMap(store::findValue)
             .orElseGet(() -> {
-              byte[] content = fetchMetadata(project, file);
-              PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
-              // If the fields name no repository, treat a repository link in the description as the
-              // home page.
-              String homePageFromDescription =
-                  DeclaredSourceRepository.findInDescription(
-                          new String(content, UTF_8), project, allowedHosts)
-                      .filter(_ ->
-                          DeclaredSourceRepository.findDeclaredRepositories(
-                                      Optional.empty(), headers, allowedHosts)
-                                  .isEmpty()
-                              && DeclaredSourceRepository.findSourceUrl(headers).isEmpty())
-                      .map(url -> "Home-page: " + url + "\n")
-                      .orElse("");
-              byte[] fields =
-                  Stream.of("Project-URL", "Home-page", "Download-URL")
-                      .flatMap(field ->
-                          headers.values(field).stream()
-                              .filter(value -> !value.contains("\n"))
-                              .map(value -> field + ": " + value + "\n"))
-                      .collect(Collectors.joining("", "", homePageFromDescription))
-                      .getBytes(UTF_8);
+              byte[] fields = extractUrlFields(project, fetchMetadata(project, file));
               cacheKey.ifPresent(digest -> store.putValue(digest, fields));
               return fields;
             }));
+  }
+
+  private byte[] extractUrlFields(ProjectName project, byte[] metadata) {
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(metadata);
+    // If the fields name no repository, treat a repository link in the description as the home
+    // page.
+    String homePageFromDescription =
+        DeclaredSourceRepository.findInDescription(
+                new String(metadata, UTF_8), project, allowedHosts)
+            .filter(_ -> RepositoryClaims.read(Optional.empty(), headers, allowedHosts).isEmpty())
+            .map(url -> "Home-page: " + url + "\n")
+            .orElse("");
+    return Stream.of("Project-URL", "Home-page", "Download-URL")
+        .flatMap(field ->
+            headers.values(field).stream()
+                .filter(value -> !value.contains("\n"))
+                .map(value -> field + ": " + value + "\n"))
+        .collect(Collectors.joining("", "", homePageFromDescription))
+        .getBytes(UTF_8);
   }
 
   /// Returns a wheel's `METADATA` or an sdist's `PKG-INFO`.
@@ -123,5 +156,53 @@ public record ReleaseRepositoryFinder(
             return files.readMetadataBytes();
           }
         });
+  }
+
+  /// Returns the repository of the newest earlier release that names one.
+  ///
+  /// @param cutoff only files that were uploaded before this time count
+  public RepositoryClaims findInEarlierReleases(Release release, Instant cutoff) {
+    return RepositoryClaims.of(
+        listOneFilePerEarlierRelease(release, Optional.of(cutoff)).stream()
+            .filter(file -> file.uploadTime().isPresent())
+            .limit(MAX_SEARCHED_RELEASES)
+            .map(file ->
+                RepositoryClaims.read(
+                    Optional.empty(), loadUrlFields(release.name(), file), allowedHosts))
+            .filter(claims -> !claims.isEmpty())
+            .limit(1)
+            .flatMap(claims -> claims.remotes().stream())
+            .map(
+                remote -> new DeclaredSourceRepository(remote, RepositoryUrlSource.EARLIER_RELEASE))
+            .toList());
+  }
+
+  /// Returns one sdist or wheel from which to read the metadata of each earlier release, newest
+  /// first.
+  List<DistributionFile> listOneFilePerEarlierRelease(
+      Release release, Optional<Instant> uploadTime) {
+    // Prefer files from a release's first upload day, because later additions are less trustworthy.
+    // Then prefer the cheapest download.
+    Comparator<DistributionFile> preferenceOrder =
+        Comparator.comparing((DistributionFile file) ->
+                file.uploadTime().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.DAYS))
+            .thenComparing(file -> file.metadataHash().isEmpty())
+            .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
+    SortedMap<Version, DistributionFile> filesByVersion = new TreeMap<>();
+    for (DistributionFile file :
+        index.findProject(release.name()).map(IndexProjectPage::files).orElse(List.of())) {
+      file.version(release.name())
+          .filter(version -> !version.equals(release.version()))
+          .filter(version ->
+              uploadTime
+                  .flatMap(time -> file.uploadTime().map(time::isAfter))
+                  .orElseGet(() -> version.compareTo(release.version()) < 0))
+          .ifPresent(version ->
+              filesByVersion.merge(version, file, BinaryOperator.minBy(preferenceOrder)));
+    }
+    return filesByVersion.values().stream()
+        .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
+        .toList()
+        .reversed();
   }
 }

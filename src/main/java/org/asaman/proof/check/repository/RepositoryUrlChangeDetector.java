@@ -2,19 +2,13 @@ package org.asaman.proof.check.repository;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
@@ -23,10 +17,8 @@ import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
@@ -35,29 +27,23 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache cloneCache) {
   private static final Duration TRUSTED_RELEASE_AGE = Duration.ofDays(30);
   private static final int UNDATED_LOOKBACK_RELEASES = 5;
-  private static final int MAX_SEARCHED_RELEASES = 10;
 
   /// Checks that earlier releases declare the same Git repository as `release`, and returns a
   /// problem if they do not.
   ///
-  /// @param replacedFile a file of the release that the project is updating from. It is checked in
-  ///   addition to the other earlier releases
   /// @param branch the branch that contains the release's commit
   /// @param notes receives notes for the report, such as "the repository was renamed or mirrored"
   Optional<RepositoryProblem> check(
       Release release,
       Optional<Instant> uploadTime,
-      Optional<DistributionFile> replacedFile,
       GitRemote declaredRemote,
       Optional<Ref> branch,
       Consumer<String> notes) {
     Set<String> equivalentUrls = new HashSet<>(Set.of(declaredRemote.canonicalUrl()));
-    List<DistributionFile> referenceFiles =
-        Stream.concat(replacedFile.stream(), selectReferenceReleases(release, uploadTime).stream())
-            .toList();
+    List<DistributionFile> referenceFiles = selectReferenceReleases(release, uploadTime);
     Optional<RepositoryProblem> unconfirmedProblem = Optional.empty();
     for (DistributionFile file : referenceFiles) {
-      PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
+      PackageMetadataHeaders urlFields = finder().loadUrlFields(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
       List<GitRemote> earlierRemotes =
           DeclaredSourceRepository.findDeclaredRepositories(
@@ -142,55 +128,12 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       Release release, Optional<Instant> uploadTime) {
     // Skip releases from shortly before this one, which an attacker with the same stolen account
     // could have published.
-    Instant trustCutoff =
-        uploadTime.map(time -> time.minus(TRUSTED_RELEASE_AGE)).orElse(Instant.MIN);
-    for (DistributionFile file :
-        listOneFilePerEarlierRelease(release, uploadTime).stream()
-            .filter(candidate -> candidate.uploadTime().filter(trustCutoff::isAfter).isPresent())
-            .limit(MAX_SEARCHED_RELEASES)
-            .toList()) {
-      PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
-      List<DeclaredSourceRepository> claims =
-          DeclaredSourceRepository.findDeclaredRepositories(
-              Optional.empty(), urlFields, cloneCache.allowedHosts());
-      if (!claims.isEmpty() || DeclaredSourceRepository.findSourceUrl(urlFields).isPresent()) {
-        return claims.stream()
-            .findFirst()
-            .map(claim ->
-                new DeclaredSourceRepository(
-                    claim.remote(), GitRepositoryCheckResult.RepositoryUrlSource.EARLIER_RELEASE));
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// Returns one sdist or wheel from which to read the metadata of each earlier release, newest
-  /// first.
-  private List<DistributionFile> listOneFilePerEarlierRelease(
-      Release release, Optional<Instant> uploadTime) {
-    // Prefer files from a release's first upload day, because later additions are less trustworthy.
-    // Then prefer the cheapest download.
-    Comparator<DistributionFile> preferenceOrder =
-        Comparator.comparing((DistributionFile file) ->
-                file.uploadTime().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.DAYS))
-            .thenComparing(file -> file.metadataHash().isEmpty())
-            .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
-    SortedMap<Version, DistributionFile> filesByVersion = new TreeMap<>();
-    for (DistributionFile file :
-        index.findProject(release.name()).map(IndexProjectPage::files).orElse(List.of())) {
-      file.version(release.name())
-          .filter(version -> !version.equals(release.version()))
-          .filter(version ->
-              uploadTime
-                  .flatMap(time -> file.uploadTime().map(time::isAfter))
-                  .orElseGet(() -> version.compareTo(release.version()) < 0))
-          .ifPresent(version ->
-              filesByVersion.merge(version, file, BinaryOperator.minBy(preferenceOrder)));
-    }
-    return filesByVersion.values().stream()
-        .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
-        .toList()
-        .reversed();
+    return uploadTime.flatMap(time ->
+        finder()
+            .findInEarlierReleases(release, time.minus(TRUSTED_RELEASE_AGE))
+            .repositories()
+            .stream()
+            .findFirst());
   }
 
   private List<DistributionFile> selectReferenceReleases(
@@ -198,7 +141,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     // An attacker may publish several releases in a row, so select both the previous release and a
     // much older one. For a young project that is the first release. Without upload times, go back
     // a fixed number of releases.
-    List<DistributionFile> files = listOneFilePerEarlierRelease(release, uploadTime);
+    List<DistributionFile> files = finder().listOneFilePerEarlierRelease(release, uploadTime);
     if (files.isEmpty()) {
       return files;
     }
@@ -217,8 +160,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
         .toList();
   }
 
-  private PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
-    return new ReleaseRepositoryFinder(index, cloneCache.store(), cloneCache.allowedHosts())
-        .loadUrlFields(project, file);
+  private ReleaseRepositoryFinder finder() {
+    return new ReleaseRepositoryFinder(index, cloneCache.store(), cloneCache.allowedHosts());
   }
 }

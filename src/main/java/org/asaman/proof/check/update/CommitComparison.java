@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitCommitTree;
-import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.MachineSetupException;
@@ -18,20 +17,24 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
+import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// The comparison of one sdist or wheel with the git commit of its release. Creating it runs no
 /// build. [#compare] can reopen the commit later, to compare other files or to build it.
 ///
+/// @param candidates the repositories to try
 /// @param byCommit the result for each commit that was tried, keyed by commit ID and directory
 record CommitComparison(
     Supplier<GitRepositoryCheck> repositories,
     Release release,
     DistributionFile file,
     Path archive,
+    RepositoryClaims candidates,
     GitRepositoryCheckResult result,
     Map<List<String>, ComparisonResult> byCommit) {
   static CommitComparison of(
@@ -39,7 +42,7 @@ record CommitComparison(
       PublishedDistributionFetcher fetcher,
       Release release,
       DistributionFile file,
-      Optional<DistributionFile> replacedFile)
+      RepositoryClaims candidates)
       throws InterruptedException {
     Digest digest = fetcher.findOrDownload(release.name(), file);
     Path archive = fetcher.store().verifiedPath(digest);
@@ -47,19 +50,25 @@ record CommitComparison(
     GitRepositoryCheckResult result;
     try {
       result =
-          repositories
-              .get()
-              .check(
-                  release,
-                  file,
-                  archive,
-                  replacedFile,
-                  (_, files, commit, directory) -> {
-                    ComparisonResult comparison =
-                        compareWithoutBuild(release, files, commit, directory);
-                    byCommit.put(List.of(commit.commit(), directory), comparison);
-                    return comparison;
-                  });
+          candidates.repositories().isEmpty()
+              ? GitRepositoryCheckResult.ofEarlyFailure(
+                  candidates.isEmpty()
+                      ? ProblemReason.NO_REPOSITORY
+                      : ProblemReason.HOST_NOT_ALLOWED,
+                  candidates.disallowedUrl().orElse(""))
+              : repositories
+                  .get()
+                  .check(
+                      release,
+                      file,
+                      archive,
+                      Optional.of(candidates.repositories()),
+                      (_, files, commit, directory) -> {
+                        ComparisonResult comparison =
+                            compareWithoutBuild(release, files, commit, directory);
+                        byCommit.put(List.of(commit.commit(), directory), comparison);
+                        return comparison;
+                      });
     } catch (MachineSetupException e) {
       result =
           GitRepositoryCheckResult.ofEarlyFailure(
@@ -70,6 +79,7 @@ record CommitComparison(
         release,
         file,
         archive,
+        candidates,
         result.withComparedFile(
             new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
         byCommit);
@@ -93,8 +103,17 @@ record CommitComparison(
         .flatMap(source -> source.commit().map(id -> List.of(id, source.subdirectory())));
   }
 
-  Optional<GitRemote> remote() {
-    return result.source().map(source -> GitRemote.fromPackage(source.repositoryUrl()));
+  /// Returns the error of a host that did not answer. A release can cause errors that look the
+  /// same, so an error counts only if it came before any comparison, and the host still does not
+  /// answer.
+  Optional<RepositoryProblem> findOutage() {
+    return result.problems().stream()
+        .filter(RepositoryProblem::isUnanswered)
+        .findFirst()
+        .filter(_ ->
+            byCommit.isEmpty()
+                && (result.source().isEmpty()
+                    || !repositories.get().isReachable(candidates.remotes().getFirst())));
   }
 
   boolean has(ProblemReason reason) {
@@ -118,7 +137,7 @@ record CommitComparison(
                 release,
                 file,
                 archive,
-                Optional.empty(),
+                Optional.of(candidates.repositories()),
                 (_, files, commit, directory) -> {
                   List<String> key = List.of(commit.commit(), directory);
                   if (value.get() == null && commitKey().equals(Optional.of(key))) {

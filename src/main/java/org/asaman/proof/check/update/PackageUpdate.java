@@ -3,24 +3,20 @@ package org.asaman.proof.check.update;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 
 /// A wheel that a project is about to install in place of an earlier one, or for the first time.
 ///
 /// @param source the release's sdist, or its wheel if it has no sdist
-/// @param replaced empty if the package is new to the project
 /// @param hiddenRequirements finds the new packages that only published metadata requires
 public record PackageUpdate(
     WheelName name,
     Path wheel,
     WheelOrigin origin,
     DistributionFile source,
-    Optional<Replaced> replaced,
+    PackageHistory history,
     UpdateBuild build,
     HiddenRequirementFinder hiddenRequirements) {
   /// A malicious release is usually found and removed within this time. So a first sync checks only
@@ -35,13 +31,6 @@ public record PackageUpdate(
     /// The wheel comes from the index, so it may contain files that the sdist lacks.
     PUBLISHED
   }
-
-  /// The release that the project has used so far.
-  ///
-  /// @param hashes the hashes of the sdists and published wheels that the project allowed; empty to
-  ///   allow any
-  /// @param wheels the project's own copies of the release's wheels
-  public record Replaced(Release release, List<Hash> hashes, List<Path> wheels) {}
 
   /// Whether the file was uploaded within the last two weeks.
   public static boolean isRecent(DistributionFile file, Instant now) {

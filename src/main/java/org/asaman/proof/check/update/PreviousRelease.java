@@ -16,17 +16,24 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
-import org.asaman.proof.check.update.PackageUpdate.Replaced;
+import org.asaman.proof.check.repository.DeclaredSourceRepository;
+import org.asaman.proof.check.repository.RepositoryClaims;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
+import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// The release that an update is compared with. Most updates match their commit, so this release's
 /// sdist, wheel and commit are loaded only on demand. This class is not thread-safe.
@@ -39,12 +46,15 @@ final class PreviousRelease implements AutoCloseable {
   private final Supplier<Optional<SdistOrWheelWithGitBlobIds>> wheel =
       Lazy.ofInterruptible(this::loadWheel);
   private final Supplier<Optional<GeneratedAssets>> assets = Lazy.ofInterruptible(this::loadAssets);
+  private final Supplier<Optional<RepositoryClaims>> repositories =
+      new Lazy<>(this::loadRepositories);
+  private final Supplier<RepositoryClaims> sourceClaims = new Lazy<>(this::loadSourceClaims);
   private final List<SdistOrWheelWithGitBlobIds> openFiles = new ArrayList<>();
 
   PreviousRelease(PackageUpdate update, UpdateCheck.Resources resources) {
     this.update = update;
     this.resources = resources;
-    this.replaced = update.replaced().or(this::findOnIndex);
+    this.replaced = update.history().replaced().or(this::findOnIndex);
   }
 
   /// Picks an earlier release from the index. An attacker may upload several releases in a row, or
@@ -79,39 +89,72 @@ final class PreviousRelease implements AutoCloseable {
                 .min(Comparator.comparing(file -> file.uploadTime().orElseThrow())))
         .map(file -> new Release(release.name(), versionOf.apply(file)))
         .map(old ->
-            new Replaced(
+            Replaced.ofLock(
                 old,
                 settledFiles.stream()
                     .filter(file -> file.belongsTo(old))
                     .flatMap(file -> file.hashes().stream())
-                    .toList(),
-                List.of()));
+                    .toList()));
   }
 
   private List<DistributionFile> listFiles() {
     return resources.fetcher().index().listFilesUnfiltered(update.name().name());
   }
 
+  /// Returns the release's files on the index, including those that were added after it was locked.
   private Stream<DistributionFile> files() {
     return replaced.stream()
-        .flatMap(old ->
-            listFiles().stream()
-                .filter(
-                    file -> file.belongsTo(old.release()) && file.mayHaveAnyHash(old.hashes())));
+        .flatMap(old -> listFiles().stream().filter(file -> file.belongsTo(old.release())));
+  }
+
+  /// Whether the file has a locked hash. Downloads it if the index lists no comparable hash.
+  private boolean isLocked(DistributionFile file) {
+    Replaced old = replaced.orElseThrow();
+    List<Hash> hashes = file.isWheel() ? old.wheelHashes() : old.sdistHashes();
+    if (hashes.isEmpty()) {
+      return old.wheelHashes().isEmpty() && old.sdistHashes().isEmpty();
+    }
+    return file.hasAnyHash(hashes)
+        || (file.mayHaveAnyHash(hashes)
+            && FileHasher.matchesAny(resources.store().verifiedPath(download(file)), hashes));
+  }
+
+  private boolean areListed(List<Hash> hashes) {
+    List<DistributionFile> files = files().toList();
+    return hashes.stream()
+        .allMatch(hash -> files.stream().anyMatch(file -> file.mayHaveAnyHash(List.of(hash))));
+  }
+
+  /// Whether the index still has the locked sdist, or a wheel of a release that had no sdist.
+  boolean hasSource() {
+    return findSource()
+        .filter(file -> !file.isWheel() || areListed(replaced.orElseThrow().sdistHashes()))
+        .isPresent();
   }
 
   Optional<Version> version() {
     return replaced.map(old -> old.release().version());
   }
 
+  RepositoryEvidence evidence() {
+    return replaced.map(Replaced::evidence).orElse(RepositoryEvidence.NONE);
+  }
+
   private Optional<DistributionFile> findSdist() {
-    return files().filter(file -> !file.isWheel()).findFirst();
+    return files().filter(file -> !file.isWheel() && isLocked(file)).findFirst();
   }
 
   private Optional<DistributionFile> findPublishedWheel() {
     return files()
         .filter(file -> WheelName.tryParse(file.filename()).isPresent())
-        .min(Comparator.comparing(file -> WheelName.parse(file.filename()), mostSimilarFirst()));
+        .sorted(Comparator.comparing(file -> WheelName.parse(file.filename()), mostSimilarFirst()))
+        .filter(this::isLocked)
+        .findFirst()
+        // An uploader could delete the wheel that was checked, so that one for another platform
+        // takes its place.
+        .filter(file ->
+            !Collections.disjoint(WheelName.parse(file.filename()).tags(), update.name().tags())
+                || areListed(replaced.orElseThrow().wheelHashes()));
   }
 
   private Comparator<WheelName> mostSimilarFirst() {
@@ -124,6 +167,64 @@ final class PreviousRelease implements AutoCloseable {
 
   Optional<DistributionFile> findSource() {
     return findSdist().or(this::findPublishedWheel);
+  }
+
+  /// Returns the repositories of this release. Returns empty if it has been deleted, and nothing in
+  /// the project shows whether it had one.
+  Optional<RepositoryClaims> repositories() {
+    return repositories.get();
+  }
+
+  private Optional<RepositoryClaims> loadRepositories() {
+    Replaced old = replaced.orElseThrow();
+    RepositoryClaims recorded =
+        RepositoryClaims.of(
+            old
+                .repository()
+                .flatMap(resources.claimReader().allowedHosts()::toRepositoryUrl)
+                .stream()
+                .map(url ->
+                    new DeclaredSourceRepository(
+                        GitRemote.fromPackage(url), RepositoryUrlSource.EARLIER_RELEASE))
+                .toList());
+    return Stream.<Supplier<RepositoryClaims>>of(
+            () -> resources.findConfigured(old.release().name()),
+            () -> evidence() == RepositoryEvidence.COMPARED ? recorded : RepositoryClaims.NONE,
+            sourceClaims,
+            () -> recorded,
+            () ->
+                old.wheels().isEmpty() || evidence() != RepositoryEvidence.NONE
+                    ? RepositoryClaims.NONE
+                    : wheelClaims(),
+            () ->
+                findSource()
+                    .flatMap(DistributionFile::uploadTime)
+                    .map(time -> resources.claimReader().findInEarlierReleases(old.release(), time))
+                    .orElse(RepositoryClaims.NONE))
+        .map(Supplier::get)
+        .filter(claims -> !claims.isEmpty())
+        .findFirst()
+        .or(() ->
+            Optional.of(RepositoryClaims.NONE)
+                .filter(_ -> evidence() == RepositoryEvidence.NAMED || hasSource()));
+  }
+
+  /// Returns the repositories that the locked sdist names, or else the locked wheel on the index.
+  RepositoryClaims sourceClaims() {
+    return sourceClaims.get();
+  }
+
+  private RepositoryClaims loadSourceClaims() {
+    return findSource()
+        .map(file -> resources.claimReader().readClaims(update.name().name(), file))
+        .orElse(RepositoryClaims.NONE);
+  }
+
+  /// Returns the repository that the wheel names. This may need a build.
+  RepositoryClaims wheelClaims() {
+    return openWheel()
+        .map(files -> resources.claimReader().readClaims(update.name().name(), files))
+        .orElse(RepositoryClaims.NONE);
   }
 
   /// Compares the previous release with its own commit. Returns empty if there is no such release
@@ -142,7 +243,7 @@ final class PreviousRelease implements AutoCloseable {
                 resources.fetcher(),
                 replaced.orElseThrow().release(),
                 source.get(),
-                Optional.empty()));
+                repositories().orElse(RepositoryClaims.NONE)));
   }
 
   /// Returns the SHA-256 of each file of the sdist, by path.

@@ -2,94 +2,100 @@ package org.asaman.proof.check.update;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.source.git.GitRemote;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.ReasonCode;
-import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
+import org.asaman.proof.check.update.RepositorySelector.Basis;
+import org.asaman.proof.check.update.RepositorySelector.Selection;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
-record RepositoryChanges(CommitComparison current, PreviousRelease previous) {
+///
+/// @param outage the error of the selected repository's host, if it did not answer
+record RepositoryChanges(
+    Selection selection,
+    CommitComparison current,
+    PreviousRelease previous,
+    Optional<RepositoryProblem> outage) {
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
-    if (current.differences().isEmpty()) {
-      return findEvasion().stream().toList();
+    if (outage.isPresent()) {
+      // An outage postpones the decision, unless the update itself has chosen the host.
+      return selection.change().filter(_ -> selection.basis() == Basis.UPDATE).stream().toList();
     }
-    return current.result().problems().stream()
-        .filter(problem ->
-            switch (problem.reason()) {
-              case OTHER_REPOSITORY ->
-                  previous.compareWithCommit().filter(this::hasSameRepository).isEmpty();
-              // Accept the closest commit if it has the same version and every installed file.
-              case NO_COMMIT -> (hasUncommittedFiles || hasOtherVersion()) && !hadProblem(problem);
-              case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
-              // The other reasons say nothing about the content of the release.
-              default -> false;
-            })
+    if (current.differences().isEmpty()) {
+      return selection.change().or(this::findEvasion).stream().toList();
+    }
+    return Stream.concat(
+            selection.change().stream(),
+            current.result().problems().stream()
+                .filter(problem ->
+                    switch (problem.reason()) {
+                      // Accept the closest commit if it has the same version and every installed
+                      // file.
+                      case NO_COMMIT ->
+                          (hasUncommittedFiles || hasOtherVersion()) && !hadProblem(problem);
+                      case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
+                      // The other reasons say nothing about the content of the release.
+                      default -> false;
+                    }))
         .toList();
   }
 
   /// Returns the problem that stops an update which could not be compared with any commit. An
-  /// attacker could evade the comparison on purpose, for example by naming another repository or by
-  /// deleting the previous release.
+  /// uploader can cause that on purpose, so it passes only if the previous release had it too.
   private Optional<RepositoryProblem> findEvasion() {
     RepositoryProblem problem = current.result().problems().getLast();
-    if (problem.repositoryNotFound() && isNamedBySettings()) {
-      return Optional.of(problem);
+    return Optional.of(problem).filter(_ -> !isExcused(problem));
+  }
+
+  private boolean isExcused(RepositoryProblem problem) {
+    if (problem.isUnanswered()
+        || (problem.repositoryNotFound() && selection.basis() == Basis.SETTINGS)) {
+      return false;
     }
-    Optional<RepositoryProblem> answeredProblem =
-        Optional.of(problem).filter(_ -> !problem.isUnanswered());
     if (previous.version().isEmpty()) {
-      return answeredProblem.filter(
-          _ -> current.has(ProblemReason.NO_COMMIT) || current.has(ProblemReason.UNREADABLE));
+      return !current.has(ProblemReason.NO_COMMIT) && !current.has(ProblemReason.UNREADABLE);
     }
-    if (previous.compareWithCommit().isEmpty()) {
-      return answeredProblem;
-    }
-    CommitComparison old = previous.compareWithCommit().orElseThrow();
-    if (old.differences().isEmpty()) {
-      return Optional.empty();
-    }
-    return hasSameRepository(old) || current.has(ProblemReason.UNREADABLE)
-        ? answeredProblem
-        : Optional.of(
-            new RepositoryProblem(
-                ProblemReason.OTHER_REPOSITORY,
-                old.release().version() + " names " + old.remote().orElseThrow()));
+    return selection.basis() == Basis.UPDATE
+        || (previous.evidence() != RepositoryEvidence.COMPARED
+            && previous.hasSource()
+            && previous
+                .compareWithCommit()
+                .filter(old -> old.differences().isEmpty() && !old.result().isUnreachable())
+                .isPresent());
   }
 
-  /// Returns why the release was not compared with a commit, or only in part.
+  /// Returns why the release counts as unchecked.
   Optional<RepositoryProblem> findObstacle() {
-    List<RepositoryProblem> problems = current.result().problems();
-    Optional<RepositoryProblem> unanswered =
-        problems.stream().filter(RepositoryProblem::isUnanswered).findFirst();
-    if (current.differences().isPresent() || unanswered.isPresent()) {
-      return unanswered;
-    }
-    // If the previous release's code host did not answer, report that first, because it leaves open
-    // whether the repository has changed.
-    return previous.compareWithCommit().stream()
-        .flatMap(old -> old.result().problems().stream())
-        .filter(RepositoryProblem::isUnanswered)
-        .findFirst()
-        .or(() -> Optional.of(problems.getLast()));
+    return outage
+        .or(this::findUnconfirmedRepository)
+        .or(() ->
+            current.differences().isPresent()
+                ? Optional.empty()
+                : Optional.of(current.result().problems().getLast()));
   }
 
-  private boolean hasSameRepository(CommitComparison old) {
-    return old.remote()
-        .map(GitRemote::canonicalUrl)
-        .equals(current.remote().map(GitRemote::canonicalUrl));
+  /// The first repository of a package that had none may be the uploader's own. A match with it
+  /// proves nothing, for later releases too, until the user names it or accepts a move.
+  private Optional<RepositoryProblem> findUnconfirmedRepository() {
+    boolean isUnconfirmed =
+        switch (selection.basis()) {
+          case SETTINGS -> false;
+          case PREVIOUS_RELEASE -> previous.evidence() == RepositoryEvidence.UNCONFIRMED;
+          case UPDATE ->
+              previous.version().isPresent()
+                  && selection.change().isEmpty()
+                  && !selection.candidates().repositories().isEmpty();
+        };
+    return Optional.of(new RepositoryProblem(ProblemReason.NEW_REPOSITORY, ""))
+        .filter(_ -> isUnconfirmed);
   }
 
   private boolean hadProblem(RepositoryProblem problem) {
     return previous.compareWithCommit().filter(old -> old.has(problem.reason())).isPresent();
-  }
-
-  private boolean isNamedBySettings() {
-    return current.result().source().stream()
-        .anyMatch(
-            source -> source.urlSource() == GitRepositoryCheckResult.RepositoryUrlSource.SETTINGS);
   }
 
   private boolean hasOtherVersion() {

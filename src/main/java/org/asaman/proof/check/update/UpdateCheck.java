@@ -7,16 +7,26 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.repository.DeclaredSourceRepository;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
+import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
+import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -38,9 +48,25 @@ public final class UpdateCheck {
       PublishedDistributionFetcher fetcher,
       Supplier<GitRepositoryCheck> repositories,
       Supplier<List<PublishedWheelRebuilder>> builders,
-      ProjectConfig config) {
+      ProjectConfig config,
+      GitRepositoryConfig repositoryConfig) {
     DiskCacheStore store() {
       return fetcher.store();
+    }
+
+    ReleaseRepositoryFinder claimReader() {
+      return new ReleaseRepositoryFinder(
+          fetcher.index(), store(), new GitHostAllowlist(repositoryConfig.hosts()));
+    }
+
+    /// Returns the repository that the user's settings name for a package, if any.
+    RepositoryClaims findConfigured(ProjectName name) {
+      return RepositoryClaims.of(
+          Stream.ofNullable(repositoryConfig.repositories().get(name))
+              .map(url ->
+                  new DeclaredSourceRepository(
+                      GitRemote.fromUser(url), RepositoryUrlSource.SETTINGS))
+              .toList());
     }
   }
 
@@ -64,19 +90,22 @@ public final class UpdateCheck {
         SdistOrWheelWithGitBlobIds wheel =
             SdistOrWheelWithGitBlobIds.read(
                 update.name().fileName(), update.wheel(), resources.store())) {
+      RepositorySelector.Selection selection =
+          new RepositorySelector(update, previous, resources).select(wheel);
       CommitComparison comparison =
           CommitComparison.of(
               resources.repositories(),
               resources.fetcher(),
               update.release(),
               update.source(),
-              previous.findSource());
+              selection.candidates());
       List<VerificationFinding> files =
           new UncommittedFileFinder(update, wheel, previous, resources).find(comparison);
       List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);
       Set<String> reportedPaths =
           startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());
-      RepositoryChanges repository = new RepositoryChanges(comparison, previous);
+      RepositoryChanges repository =
+          new RepositoryChanges(selection, comparison, previous, comparison.findOutage());
       return new UpdateCheckResult(
           previous.version(),
           comparison
@@ -89,7 +118,11 @@ public final class UpdateCheck {
                   files.stream()
                       .filter(finding -> !reportedPaths.contains(finding.path()))
                       .toList()),
-          repository.findObstacle());
+          repository.findObstacle(),
+          comparison.differences().stream()
+              .flatMap(ComparisonResult::allFindings)
+              .findAny()
+              .isPresent());
     }
   }
 

@@ -1,0 +1,47 @@
+package org.asaman.proof.check.repository;
+
+import java.util.List;
+/// What one file of a release says about its source repository.
+///
+/// @param repositories the repositories on allowed hosts, in the order in which to try them
+/// @param disallowedUrl the source URL on another host; present only if `repositories` is empty
+import java.util.Optional;
+import org.asaman.engine.index.PublisherAttestation;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+
+public record RepositoryClaims(
+    List<DeclaredSourceRepository> repositories, Optional<String> disallowedUrl) {
+  public static final RepositoryClaims NONE = of(List.of());
+
+  public static RepositoryClaims of(List<DeclaredSourceRepository> repositories) {
+    return new RepositoryClaims(repositories, Optional.empty());
+  }
+
+  static RepositoryClaims read(
+      Optional<PublisherAttestation> attestation,
+      PackageMetadataHeaders metadata,
+      GitHostAllowlist allowedHosts) {
+    List<DeclaredSourceRepository> repositories =
+        DeclaredSourceRepository.findDeclaredRepositories(attestation, metadata, allowedHosts);
+    return new RepositoryClaims(
+        repositories,
+        DeclaredSourceRepository.findSourceUrl(metadata)
+            .filter(_ -> repositories.isEmpty())
+            .map(GitRemote::withoutCredentials));
+  }
+
+  /// Whether the file names no repository, on any host.
+  public boolean isEmpty() {
+    return equals(NONE);
+  }
+
+  public List<GitRemote> remotes() {
+    return repositories.stream().map(DeclaredSourceRepository::remote).toList();
+  }
+
+  public boolean has(GitRemote remote) {
+    return remotes().stream().anyMatch(remote::isSameAs);
+  }
+}

@@ -1,0 +1,52 @@
+package org.asaman.proof.check.update;
+
+import java.nio.file.Path;
+import java.util.List;
+/// What a project's own files say about the past of a package. An uploader cannot change any of it.
+///
+/// @param replaced empty if the package is new to the project
+/// @param pendingRepository the repository that a new package was to be compared with, when its
+///   host did not answer
+/// @param isRecorded whether the project records this update's repository. If it does not, the next
+///   update can learn the repository only from this release's files
+import java.util.Optional;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+
+public record PackageHistory(
+    Optional<Replaced> replaced, Optional<String> pendingRepository, boolean isRecorded) {
+  /// The release that the project has used so far. Only files with these hashes belong to it. If
+  /// both lists are empty, the project's lock has no hashes, and any file does.
+  ///
+  /// @param wheels the project's own copies of the release's wheels
+  /// @param repository the repository that the project has recorded for the release
+  public record Replaced(
+      Release release,
+      List<Hash> sdistHashes,
+      List<Hash> wheelHashes,
+      List<Path> wheels,
+      Optional<String> repository,
+      RepositoryEvidence evidence) {
+    /// Describes a release for which the project has nothing but the hashes in a lock.
+    public static Replaced ofLock(Release release, List<Hash> hashes) {
+      return new Replaced(
+          release, hashes, hashes, List.of(), Optional.empty(), RepositoryEvidence.NONE);
+    }
+  }
+
+  /// What the project has recorded about a release's repository.
+  public enum RepositoryEvidence {
+    /// The release was compared with a commit there.
+    COMPARED,
+    /// The project knows which repository the release has, if any, but has compared nothing.
+    NAMED,
+    /// An update introduced the repository, so it may be the uploader's own.
+    UNCONFIRMED,
+    /// The project has no record of the release.
+    NONE
+  }
+
+  public static PackageHistory withoutRecord(Optional<Replaced> replaced) {
+    return new PackageHistory(replaced, Optional.empty(), /* isRecorded= */ false);
+  }
+}

@@ -1,0 +1,197 @@
+package org.asaman.proof.check.update;
+
+import java.util.HashMap;
+import java.util.List;
+/// Chooses the repository that an update is compared with: the one in the settings, or else the
+/// previous release's, followed through its host's redirects. The update's own URL counts only
+// after
+/// the user accepts the move, or if the package had no repository.
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.repository.DeclaredSourceRepository;
+import org.asaman.proof.check.repository.RepositoryClaims;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+
+final class RepositorySelector {
+  private final PackageUpdate update;
+  private final PreviousRelease previous;
+  private final UpdateCheck.Resources resources;
+  private final Map<List<GitRemote>, Boolean> redirects = new HashMap<>();
+  private boolean hasUnansweredRequest;
+
+  /// @param candidates the repositories to compare the update with
+  /// @param change the change of repository that the user must accept
+  record Selection(RepositoryClaims candidates, Basis basis, Optional<RepositoryProblem> change) {
+    Selection(RepositoryClaims candidates, Basis basis) {
+      this(candidates, basis, Optional.empty());
+    }
+  }
+
+  /// Who chose the repository.
+  enum Basis {
+    SETTINGS,
+    PREVIOUS_RELEASE,
+    UPDATE
+  }
+
+  RepositorySelector(
+      PackageUpdate update, PreviousRelease previous, UpdateCheck.Resources resources) {
+    this.update = update;
+    this.previous = previous;
+    this.resources = resources;
+  }
+
+  Selection select(SdistOrWheelWithGitBlobIds wheel) {
+    ProjectName name = update.name().name();
+    RepositoryClaims configured = resources.findConfigured(name);
+    if (!configured.isEmpty()) {
+      return new Selection(configured, Basis.SETTINGS);
+    }
+    RepositoryClaims declared = resources.claimReader().readClaims(name, update.source());
+    Selection selection =
+        previous.version().isEmpty()
+            ? new Selection(declared, Basis.UPDATE)
+            : selectAfterPrevious(declared, resources.claimReader().readClaims(name, wheel));
+    // A new package's previous release comes from the index, where the uploader can replace it.
+    return update
+        .history()
+        .pendingRepository()
+        .flatMap(resources.claimReader().allowedHosts()::toRepositoryUrl)
+        .map(GitRemote::fromPackage)
+        .filter(pending -> follow(pending, selection.candidates()).isEmpty())
+        .map(pending ->
+            stop(
+                declared,
+                ProblemReason.OTHER_REPOSITORY,
+                update.release().version()
+                    + " does not name "
+                    + pending
+                    + ", which an earlier sync recorded"))
+        .orElse(selection);
+  }
+
+  private Selection selectAfterPrevious(
+      RepositoryClaims declared, RepositoryClaims declaredByWheel) {
+    Version version = previous.version().orElseThrow();
+    if (previous.repositories().isEmpty()) {
+      return declared.isEmpty()
+          ? stop(
+              declared,
+              ProblemReason.NO_REPOSITORY,
+              "version "
+                  + version
+                  + " may have named one, but the index no longer has its locked file")
+          : stop(
+              declared,
+              ProblemReason.NEW_REPOSITORY,
+              version + " may have named another one, but the index no longer has its locked file");
+    }
+    RepositoryClaims expected = previous.repositories().orElseThrow();
+    if (expected.repositories().isEmpty()) {
+      return expected
+          .disallowedUrl()
+          .filter(_ -> !declared.repositories().isEmpty())
+          .map(url -> stop(declared, ProblemReason.OTHER_REPOSITORY, version + " names " + url))
+          .orElse(new Selection(declared, Basis.UPDATE));
+    }
+    // The next update trusts each URL of this one, so even a URL that is not used must be an old
+    // one.
+    Optional<String> newUrl =
+        Stream.concat(declared.remotes().stream(), declaredByWheel.remotes().stream())
+            .filter(remote -> !isOld(remote, expected))
+            .map(GitRemote::toString)
+            .findFirst()
+            .or(() ->
+                declared.disallowedUrl().filter(_ -> !declared.equals(previous.sourceClaims())));
+    String detail = version + " names " + expected.remotes().getLast();
+    if (newUrl.isEmpty()) {
+      return keep(
+          expected,
+          declared,
+          findDropped(expected, declared).map(remote -> version + " names " + remote));
+    }
+    String fullDetail =
+        detail + ", and version " + update.release().version() + " names " + newUrl.get();
+    // Until the old host answers, the new URL may still turn out to be a rename.
+    if (hasUnansweredRequest || declared.isEmpty()) {
+      return keep(expected, declared, Optional.of(fullDetail));
+    }
+    boolean isComparedUrl =
+        declared.remotes().stream().map(GitRemote::toString).findFirst().equals(newUrl);
+    return stop(declared, ProblemReason.OTHER_REPOSITORY, isComparedUrl ? detail : fullDetail);
+  }
+
+  /// Returns a repository that the next update would no longer know, because neither this update
+  /// nor the project's record names it.
+  private Optional<GitRemote> findDropped(RepositoryClaims expected, RepositoryClaims declared) {
+    boolean wasAlreadyDropped =
+        previous.evidence() == PackageHistory.RepositoryEvidence.NONE
+            && previous.hasSource()
+            && previous.sourceClaims().isEmpty();
+    return update.history().isRecorded() || wasAlreadyDropped
+        ? Optional.empty()
+        : expected.remotes().stream()
+            .filter(remote -> follow(remote, declared).isEmpty())
+            .findFirst();
+  }
+
+  private static Selection stop(RepositoryClaims declared, ProblemReason reason, String detail) {
+    return new Selection(
+        declared, Basis.UPDATE, Optional.of(new RepositoryProblem(reason, detail)));
+  }
+
+  /// Selects the previous release's repositories. Prefers the update's entry for each, which has
+  /// the URL after a rename, and the attested commit.
+  private Selection keep(
+      RepositoryClaims expected, RepositoryClaims declared, Optional<String> changeDetail) {
+    return new Selection(
+        RepositoryClaims.of(
+            expected.remotes().stream()
+                .map(remote ->
+                    follow(remote, declared)
+                        .orElse(
+                            new DeclaredSourceRepository(
+                                remote, RepositoryUrlSource.EARLIER_RELEASE)))
+                .distinct()
+                .toList()),
+        Basis.PREVIOUS_RELEASE,
+        changeDetail.map(detail -> new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, detail)));
+  }
+
+  private boolean isOld(GitRemote remote, RepositoryClaims expected) {
+    return expected.has(remote)
+        || previous.sourceClaims().has(remote)
+        || expected.remotes().stream().anyMatch(old -> redirects(old, remote))
+        || previous.wheelClaims().has(remote);
+  }
+
+  /// Returns the entry of `claims` that has the URL `old`, or the URL to which its host redirects.
+  private Optional<DeclaredSourceRepository> follow(GitRemote old, RepositoryClaims claims) {
+    return claims.repositories().stream()
+        .filter(claim ->
+            claims.has(old) ? claim.remote().isSameAs(old) : redirects(old, claim.remote()))
+        .findFirst();
+  }
+
+  private boolean redirects(GitRemote old, GitRemote target) {
+    return redirects.computeIfAbsent(
+        List.of(old, target),
+        _ -> {
+          try {
+            return resources.repositories().get().leadsTo(old, target);
+          } catch (AsamanException | MachineSetupException _) {
+            hasUnansweredRequest = true;
+            return false;
+          }
+        });
+  }
+}

@@ -1,0 +1,74 @@
+package org.asaman.sync.update;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+/// Looks up the files of planned wheels on the index. Unlike the build lock, the index has their
+/// attestations, and upload times that a pull request cannot edit.
+import org.asaman.proof.check.update.PackageUpdate;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.read.SyncProject;
+
+final class IndexFileFinder {
+  private final SyncProject project;
+  private final Supplier<PackageIndexClient> index;
+
+  IndexFileFinder(SyncProject project, BuildPlanner planner) {
+    this.project = project;
+    this.index = new Lazy<>(() -> project.indexesOfBuilds(planner).sdistIndex());
+  }
+
+  PackageIndexClient index() {
+    return index.get();
+  }
+
+  private Stream<DistributionFile> listFiles(PlannedWheel planned) {
+    Release release = planned.lockedRelease();
+    return index().listFilesFromAllIndexes(release.name()).stream()
+        .filter(file -> file.belongsTo(release));
+  }
+
+  private Optional<DistributionFile> findOnIndex(PlannedWheel planned) {
+    DistributionFile locked = UpdateBaseline.lockedFile(planned);
+    return listFiles(planned)
+        .filter(file ->
+            file.filename().equals(locked.filename()) && file.mayHaveAnyHash(locked.hashes()))
+        .findFirst()
+        .map(file -> locked.sha256().map(Hash::sha256).map(file::withHash).orElse(file));
+  }
+
+  /// Returns the locked sdist or published wheel. It has no upload time if the index lacks it.
+  DistributionFile findLocked(PlannedWheel planned) {
+    DistributionFile locked = UpdateBaseline.lockedFile(planned);
+    return findOnIndex(planned)
+        .orElse(new DistributionFile(locked.filename(), locked.url(), locked.hashes()));
+  }
+
+  /// Returns the release's sdist, or the published wheel if the application's lock allows no sdist.
+  DistributionFile findSource(PlannedWheel planned) {
+    return listFiles(planned)
+        .filter(file ->
+            planned.published().isPresent()
+                && !file.isWheel()
+                && file.isPermittedBy(planned.line()))
+        .findFirst()
+        .orElseGet(() -> findLocked(planned));
+  }
+
+  /// Whether the index has the locked file, and does not date it to the last two weeks.
+  boolean isOld(PlannedWheel planned) {
+    // Without a build lock on disk, this run has just taken the pin from the index.
+    Optional<DistributionFile> file =
+        project.committedLock().isEmpty()
+            ? Optional.of(UpdateBaseline.lockedFile(planned))
+            : findOnIndex(planned);
+    return file.filter(found -> !PackageUpdate.isRecent(found, Instant.now())).isPresent();
+  }
+}

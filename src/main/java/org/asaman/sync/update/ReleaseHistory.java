@@ -1,0 +1,169 @@
+package org.asaman.sync.update;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
+import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.VerifiedFileIndex;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verifiedfile.ListedRelease;
+import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.ReleaseNote.Status;
+
+/// Finds the sdists and wheels of the releases that a project has used, in its files and in git.
+///
+/// @param revisions supplies the committed files to start from; none outside a git repository
+record ReleaseHistory(
+    SyncProject project, DiskCacheStore store, Supplier<List<SyncRevision>> revisions) {
+  /// Returns the releases of a verified file.
+  ///
+  /// @param sdistFinder returns the sdists that a release without a note was built from
+  static List<ListedRelease> list(
+      VerifiedFileIndex listed, Function<Release, Set<Hash>> sdistFinder) {
+    return new TreeMap<>(listed.hashes())
+        .entrySet().stream()
+            .filter(entry -> !entry.getValue().isEmpty())
+            .map(entry ->
+                new ListedRelease(
+                    Optional.ofNullable(listed.releaseNotes().get(entry.getKey()))
+                        .orElseGet(() ->
+                            ReleaseNote.of(
+                                entry.getKey(),
+                                Status.UNRECORDED,
+                                sdistFinder.apply(entry.getKey()))),
+                    entry.getValue()))
+            .toList();
+  }
+
+  /// Returns the releases of the committed verified files that `filter` accepts.
+  List<ListedRelease> listCommitted(Predicate<SyncRevision> filter) {
+    return revisions.get().stream()
+        .filter(filter)
+        .flatMap(revision ->
+            list(
+                revision.listed(),
+                release -> findSdists(release, revision.listed(), revision::lock))
+                .stream())
+        .toList();
+  }
+
+  /// Returns the sdists that the listed wheels of a release were built from. A failed sync or
+  /// `asaman lock` may have pinned another sdist since, so a pin counts only if it matches a
+  /// wheel's seal.
+  Set<Hash> findSdists(
+      Release release, VerifiedFileIndex listed, Supplier<Optional<MultiTargetBuildLock>> lock) {
+    if (!listed.notes().isEmpty() && listed.notesOf(release).isEmpty()) {
+      return Set.of();
+    }
+    return Stream.of(lock, () -> findAddition(listed.hashesOf(release)).flatMap(SyncRevision::lock))
+        .map(candidate ->
+            candidate.get().stream()
+                .flatMap(targets -> targets.locks().stream())
+                .flatMap(target ->
+                    target.requestedPackages().stream()
+                        .filter(entry ->
+                            entry.release().withoutLocal().equals(release)
+                                && isSealed(entry.release(), target, listed)))
+                .flatMap(entry -> entry.source().flatMap(DistributionFile::sha256).stream())
+                .map(Hash::sha256)
+                .collect(Collectors.toSet()))
+        .filter(hashes -> !hashes.isEmpty())
+        .findFirst()
+        .orElse(Set.of());
+  }
+
+  /// A seal also covers options that may have changed since, so this tries their defaults too. The
+  /// oldest verified files have no seals.
+  private boolean isSealed(Release release, BuildLock lock, VerifiedFileIndex listed) {
+    Set<String> seals =
+        listed.notesOf(release).stream()
+            .flatMap(note -> note.seal().stream())
+            .collect(Collectors.toSet());
+    String pins = lock.canonicalPinsText(release);
+    SyncRequest request = project.request();
+    return seals.isEmpty()
+        || Stream.of(
+                request.repair(),
+                WheelRepairSettings.NONE,
+                WheelRepairSettings.NONE.withLibraryBundling())
+            .flatMap(repair ->
+                Stream.of(request.build().settings().epoch(), BuildSettings.DEFAULT_EPOCH)
+                    .flatMap(epoch ->
+                        listed.hashesOf(release).stream()
+                            .map(wheel -> SyncTarget.seal(pins, wheel, epoch, repair))))
+            .anyMatch(seals::contains);
+  }
+
+  private Optional<SyncRevision> findAddition(Set<Hash> wheels) {
+    return revisions.get().stream()
+        .flatMap(revision -> revision.findAdditionOf(Collections.min(wheels), store).stream())
+        .findFirst();
+  }
+
+  /// Returns what an update of this release is compared with.
+  Replaced describe(ListedRelease old) {
+    ReleaseNote note = old.note();
+    Supplier<Optional<SyncRevision>> addition = new Lazy<>(() -> findAddition(old.wheels()));
+    return new Replaced(
+        old.release(),
+        note.sdists().isEmpty()
+            ? addition.get().map(revision -> findLockedHashes(old, revision)).orElse(List.of())
+            : List.copyOf(note.sdists()),
+        List.copyOf(old.wheels()),
+        Stream.<Supplier<List<Path>>>of(
+                () ->
+                    project.wheelsOf(old.release()).stream()
+                        .filter(wheel -> old.wheels().contains(wheel.hash()))
+                        .map(WheelFile::file)
+                        .toList(),
+                () ->
+                    revisions.get().stream()
+                        .flatMap(revision -> revision.extractWheels(old).stream())
+                        .toList(),
+                () -> addition.get().map(revision -> revision.extractWheels(old)).orElse(List.of()))
+            .map(Supplier::get)
+            .filter(wheels -> !wheels.isEmpty())
+            .findFirst()
+            .orElse(List.of()),
+        note.repository(),
+        switch (note.status()) {
+          case COMPARED -> RepositoryEvidence.COMPARED;
+          case NEW_REPOSITORY -> RepositoryEvidence.UNCONFIRMED;
+          case UNRECORDED -> RepositoryEvidence.NONE;
+          default -> RepositoryEvidence.NAMED;
+        });
+  }
+
+  /// Returns the hashes that the application's lock had beside those of a published wheel. Only
+  /// that lock names the sdist of such a wheel.
+  private static List<Hash> findLockedHashes(ListedRelease old, SyncRevision revision) {
+    return revision.lines().stream()
+        .flatMap(line -> DependencyToVerify.of(line).stream())
+        .map(DependencyToVerify::hashes)
+        .filter(hashes -> !Collections.disjoint(hashes, old.wheels()))
+        .flatMap(List::stream)
+        .toList();
+  }
+}

@@ -1,0 +1,111 @@
+package org.asaman.sync.update;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
+import org.asaman.proof.check.repository.RepositoryClaims;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.ReleaseNote.Scope;
+import org.asaman.sync.verifiedfile.ReleaseNote.Status;
+
+/// Creates the note that the verified file gets for a new release. Each method takes the planned
+/// wheels of one release.
+record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
+  ReleaseNote ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
+    Optional<SourceRevision> source = result.changes().source();
+    ReleaseNote note =
+        create(wheels, result.unchecked().map(ReleaseNoteFactory::toStatus).orElse(Status.COMPARED))
+            .withSource(
+                source.map(SourceRevision::repositoryUrl), source.flatMap(SourceRevision::commit));
+    return result.sourceDiffers() ? note.withScope(Scope.WHEELS) : note;
+  }
+
+  private static Status toStatus(RepositoryProblem problem) {
+    return switch (problem.reason()) {
+      case UNREACHABLE -> problem.isUnanswered() ? Status.UNREACHABLE : Status.REPOSITORY_NOT_FOUND;
+      case NO_REPOSITORY -> Status.NO_REPOSITORY;
+      case NEW_REPOSITORY -> Status.NEW_REPOSITORY;
+      case HOST_NOT_ALLOWED -> Status.HOST_NOT_ALLOWED;
+      case TOO_LARGE -> Status.TOO_LARGE;
+      case UNREADABLE -> Status.UNREADABLE;
+      default -> Status.NO_COMMIT;
+    };
+  }
+
+  /// Returns the note for a release that a sync could not or must not check. This needs no network.
+  ReleaseNote ofSkipped(List<PlannedWheel> wheels) {
+    Release release = releaseOf(wheels);
+    return Optional.ofNullable(check.plan().project().listed().releaseNotes().get(release))
+        .filter(ReleaseNote::isPending)
+        .orElseGet(() ->
+            create(wheels, Status.SKIPPED)
+                .withSource(baseline.findPendingRepository(release.name()), Optional.empty()));
+  }
+
+  /// Returns the note for a release that a first sync trusts. It names the release's repository,
+  /// which an uploader could otherwise hide by deleting the release.
+  ReleaseNote ofFirstSync(List<PlannedWheel> wheels) {
+    PlannedWheel planned = wheels.getFirst();
+    ProjectName name = planned.lockedRelease().name();
+    DiskCacheStore store = check.engine().store();
+    ReleaseRepositoryFinder reader =
+        new ReleaseRepositoryFinder(
+            check.files().index(),
+            store,
+            new GitHostAllowlist(check.settings().repository().hosts()));
+    RepositoryClaims claims;
+    try (SdistOrWheelWithGitBlobIds wheel =
+        SdistOrWheelWithGitBlobIds.read(
+            planned.chosenWheel().fileName(), planned.chosenWheel().file(), store)) {
+      claims = reader.readClaims(name, wheel);
+    }
+    if (claims.repositories().isEmpty()) {
+      claims = reader.readClaims(name, check.files().findLocked(planned));
+    }
+    return create(wheels, Status.FIRST_SYNC)
+        .withSource(
+            claims.remotes().stream().map(GitRemote::toString).findFirst(), Optional.empty());
+  }
+
+  private ReleaseNote create(List<PlannedWheel> wheels, Status status) {
+    Release release = releaseOf(wheels);
+    ReleaseNote note = ReleaseNote.of(release, status, Set.of());
+    if (note.isPending()) {
+      return note.withPrevious(baseline.findPrevious(release));
+    }
+    return ReleaseNote.of(
+            release,
+            status,
+            wheels.stream()
+                .map(planned ->
+                    planned
+                        .entry()
+                        .map(LockedPackage::sdist)
+                        .orElseGet(() -> check.files().findSource(planned)))
+                .filter(file -> !file.isWheel())
+                .flatMap(file -> file.sha256().map(Hash::sha256).stream())
+                .collect(Collectors.toSet()))
+        .withScope(
+            wheels.stream().anyMatch(planned -> planned.entry().isPresent())
+                ? Scope.SDIST
+                : Scope.WHEELS);
+  }
+
+  private static Release releaseOf(List<PlannedWheel> wheels) {
+    return wheels.getFirst().lockedRelease().withoutLocal();
+  }
+}

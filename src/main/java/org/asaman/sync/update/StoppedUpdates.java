@@ -1,0 +1,49 @@
+package org.asaman.sync.update;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
+/// Remembers which updates a sync has stopped in this clone, so that they do not pass as unchecked
+/// when their code host is down. A stopped sync changes no project file, so each release gets an
+/// empty file in git's own directory. Outside a git repository, nothing is remembered.
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.read.ProjectGit;
+
+final class StoppedUpdates {
+  private final Supplier<Optional<Path>> directory;
+
+  StoppedUpdates(ProjectGit project) {
+    this.directory =
+        new Lazy<>(() ->
+            ExceptionTranslator.tryGet(() ->
+                project
+                    .root()
+                    .resolve(project.git().run("rev-parse", "--git-common-dir"))
+                    .resolve("asaman-stopped")));
+  }
+
+  private Optional<Path> fileOf(Release release) {
+    return directory.get().map(parent -> parent.resolve(Digest.ofUtf8(release.toString()).hash()));
+  }
+
+  boolean contains(Release release) {
+    return fileOf(release).filter(Files::exists).isPresent();
+  }
+
+  void add(Release release) {
+    fileOf(release)
+        .ifPresent(file -> {
+          try {
+            Files.createDirectories(file.resolveSibling(""));
+            Files.write(file, new byte[0]);
+          } catch (IOException _) {
+            // The clone may be read-only. The stop matters more to the user than this error.
+          }
+        });
+  }
+}

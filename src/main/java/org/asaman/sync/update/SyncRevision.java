@@ -1,0 +1,206 @@
+package org.asaman.sync.update;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockReader;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.VerifiedFileIndex;
+import org.asaman.sync.verifiedfile.ListedRelease;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.WheelNote;
+
+/// The files of one synced lock file, as a git commit has them. An unreadable file counts as empty.
+public final class SyncRevision {
+  private final LockFileBaseline.FileSnapshot snapshot;
+  private final SyncRequest request;
+  private final VerifiedFileIndex listed;
+  private final Supplier<List<RequirementLine>> lines = new Lazy<>(this::readLines);
+  private final Supplier<Optional<MultiTargetBuildLock>> lock = new Lazy<>(this::readLock);
+
+  /// @param snapshot the extracted lock file, which must stay on disk while this object is in use
+  public SyncRevision(LockFileBaseline.FileSnapshot snapshot, SyncRequest request) {
+    this.snapshot = snapshot;
+    this.request = request;
+    Path input = snapshot.file();
+    git()
+        .extractFiles(
+            List.of(input, BuildLockFile.pathFor(input), verifiedFile()), snapshot.root());
+    this.listed =
+        tryRead(() -> VerifiedFileIndex.read(verifiedFile(), input)).orElse(VerifiedFileIndex.NONE);
+  }
+
+  /// Returns the project at `HEAD`, or empty outside a git repository or before its first commit.
+  static Optional<SyncRevision> ofHead(SyncProject project, DiskCacheStore store) {
+    Path input = PathCanonicalizer.resolveParent(project.request().input());
+    return tryRead(() -> {
+      LocalGitRevision head =
+          LocalGitRevision.resolve(input.resolveSibling(""), "HEAD", project.files().environment());
+      return new SyncRevision(
+          ExceptionTranslator.read(
+              input,
+              () ->
+                  LockFileBaseline.extract(
+                      head, input, PathCanonicalizer.of(store.createTempFolder("revision")))),
+          project.request());
+    });
+  }
+
+  private static <T> Optional<T> tryRead(Supplier<T> reader) {
+    return FileAccessTracker.runUntracked(() -> ExceptionTranslator.tryGet(reader));
+  }
+
+  private LocalGitRevision git() {
+    return snapshot.revision().orElseThrow();
+  }
+
+  private Path verifiedFile() {
+    return OutputFormat.REQUIREMENTS.beside(snapshot.file());
+  }
+
+  public VerifiedFileIndex listed() {
+    return listed;
+  }
+
+  /// Returns the requirements of the application's lock, for all Pythons and platforms.
+  public List<RequirementLine> lines() {
+    return lines.get();
+  }
+
+  public Optional<MultiTargetBuildLock> lock() {
+    return lock.get();
+  }
+
+  private List<RequirementLine> readLines() {
+    DependencyFileReader reader =
+        new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
+    return tryRead(
+            () -> {
+              snapshot.extractIncludedFiles(reader);
+              return reader.parse(snapshot.file(), request.root()).entriesForBuild();
+            })
+        .orElse(List.of());
+  }
+
+  private Optional<MultiTargetBuildLock> readLock() {
+    return tryRead(() ->
+        BuildLockReader.read(
+            "",
+            TomlTableReader.readText(
+                BuildLockFile.pathFor(snapshot.file()), TomlTableReader.MAX_LOCK_BYTES),
+            request.lockFile().toAbsolutePath().resolveSibling("")));
+  }
+
+  /// Returns the settings of the project's root, with the accepted findings.
+  public Optional<ProjectConfig> readSettings() {
+    return tryRead(() ->
+        snapshot.readSettingsBeside(
+            ProjectRootFinder.settingsFolder(snapshot.file()).resolve("pyproject.toml")));
+  }
+
+  boolean hasInput() {
+    return Files.exists(snapshot.file());
+  }
+
+  /// Whether the working tree still has this lock file's verified file.
+  boolean isStillSynced() {
+    return Files.exists(git().git().folder().resolve(snapshot.root().relativize(verifiedFile())));
+  }
+
+  /// Returns the other lock files that the project has synced in this commit.
+  List<SyncRevision> siblings() {
+    return readSettings().stream()
+        .flatMap(settings -> settings.syncConfigs().stream())
+        .map(table -> table.input().toAbsolutePath().normalize())
+        .filter(input -> input.startsWith(snapshot.root()))
+        .map(input ->
+            new SyncRevision(
+                new LockFileBaseline.FileSnapshot(input, snapshot.root(), snapshot.revision()),
+                request))
+        .filter(sibling -> !sibling.listed.hashes().isEmpty())
+        .toList();
+  }
+
+  /// Returns the latest revision that has a verified file: this one, or an ancestor.
+  Optional<SyncRevision> findLastSynced(DiskCacheStore store) {
+    return listed.text().isEmpty()
+        ? findChanges("--hash=", store).filter(old -> !old.listed.text().isEmpty()).findFirst()
+        : Optional.of(this);
+  }
+
+  /// Returns the latest revision whose verified file gained this wheel.
+  Optional<SyncRevision> findAdditionOf(Hash wheel, DiskCacheStore store) {
+    return findChanges(wheel.toString(), store)
+        .filter(old -> old.listed.allHashes().contains(wheel))
+        .findFirst();
+  }
+
+  /// Returns the last two commits that added or removed a line with `text` in the verified file. If
+  /// the later one removed it, the earlier one has it.
+  private Stream<SyncRevision> findChanges(String text, DiskCacheStore store) {
+    return git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2).stream()
+        .map(commit -> {
+          Path root = PathCanonicalizer.of(store.createTempFolder("revision"));
+          return new SyncRevision(
+              new LockFileBaseline.FileSnapshot(
+                  root.resolve(snapshot.root().relativize(snapshot.file())),
+                  root,
+                  Optional.of(commit)),
+              request);
+        });
+  }
+
+  /// Returns the committed wheels of a release that have the expected hashes.
+  List<Path> extractWheels(ListedRelease release) {
+    Path folder =
+        snapshot
+            .file()
+            .resolveSibling(
+                PathCanonicalizer.resolveParent(request.input())
+                    .resolveSibling("")
+                    .relativize(PathCanonicalizer.of(request.output())))
+            .normalize();
+    List<Path> files =
+        Stream.concat(
+                listed.notesOf(release.release()).stream().map(WheelNote::fileName),
+                lock().stream()
+                    .flatMap(targets -> targets.locks().stream())
+                    .flatMap(target -> target.publishedWheels().stream())
+                    .filter(file -> !Collections.disjoint(file.hashes(), release.wheels()))
+                    .map(DistributionFile::filename))
+            .map(folder::resolve)
+            .filter(file -> file.startsWith(snapshot.root()))
+            .toList();
+    git().extractFiles(files.stream().filter(Files::notExists).toList(), snapshot.root());
+    return FileAccessTracker.runUntracked(() ->
+        files.stream()
+            .filter(file ->
+                Files.isRegularFile(file)
+                    && FileHasher.matchesAny(file, List.copyOf(release.wheels())))
+            .toList());
+  }
+}

@@ -1,0 +1,89 @@
+package org.asaman.sync.verifiedfile;
+
+import java.util.Locale;
+/// What the verified file records about the update check of one release.
+///
+/// @param release the release, without a local version label
+/// @param repository the URL without credentials, or the name of a local repository's directory
+/// @param sdists the hashes of the release's locked sdists
+/// @param previous the last release that was not pending; present only in a pending note
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+
+public record ReleaseNote(
+    Release release,
+    Status status,
+    Optional<String> repository,
+    Optional<String> commit,
+    Set<Hash> sdists,
+    Scope scope,
+    Optional<ListedRelease> previous) {
+  /// Whether the release was compared with a commit, or why not. Verified files store these names.
+  public enum Status {
+    COMPARED,
+    /// The code host did not answer.
+    UNREACHABLE,
+    /// The sync ran offline, or with the check turned off.
+    SKIPPED,
+    /// The release was older than two weeks at the project's first sync.
+    FIRST_SYNC,
+    /// The project got the release before it kept a record.
+    UNRECORDED,
+    NO_REPOSITORY,
+    NEW_REPOSITORY,
+    HOST_NOT_ALLOWED,
+    REPOSITORY_NOT_FOUND,
+    NO_COMMIT,
+    TOO_LARGE,
+    UNREADABLE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// Which wheels of the release need no further check.
+  public enum Scope {
+    /// The listed wheels, and any other that is built from the same sdist.
+    SDIST,
+    /// Only the listed wheels: they are published ones, or the sdist differs from its commit.
+    WHEELS
+  }
+
+  /// Creates a note that names no repository.
+  public static ReleaseNote of(Release release, Status status, Set<Hash> sdists) {
+    return new ReleaseNote(
+        release, status, Optional.empty(), Optional.empty(), sdists, Scope.SDIST, Optional.empty());
+  }
+
+  /// Whether the check has yet to run, so that each later sync tries again.
+  public boolean isPending() {
+    return status == Status.UNREACHABLE || status == Status.SKIPPED;
+  }
+
+  public boolean isRecorded() {
+    return status != Status.UNRECORDED;
+  }
+
+  public ReleaseNote withSource(Optional<String> url, Optional<String> newCommit) {
+    return new ReleaseNote(
+        release,
+        status,
+        url.map(ReleaseNoteFormat::formatRepository),
+        newCommit,
+        sdists,
+        scope,
+        previous);
+  }
+
+  public ReleaseNote withScope(Scope newScope) {
+    return new ReleaseNote(release, status, repository, commit, sdists, newScope, previous);
+  }
+
+  public ReleaseNote withPrevious(Optional<ListedRelease> newPrevious) {
+    return new ReleaseNote(release, status, repository, commit, sdists, scope, newPrevious);
+  }
+}

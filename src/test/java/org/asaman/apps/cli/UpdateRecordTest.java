@@ -1,0 +1,254 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.HostedProjectFixture.SETTINGS;
+import static org.asaman.apps.cli.HostedProjectFixture.VERIFIED;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.proof.check.update.HostedPackageFixture;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the record of checked releases: what a sync writes, and what later runs make of it.
+final class UpdateRecordTest {
+  private static final String FOUND = "MARKER = 1";
+  private static final String WRONG_NOTE = "does not say what its update check found";
+  private static final String UNCONFIRMED = "cannot confirm what";
+  private static final String BUILD_LOCK = "requirements.build.toml";
+
+  @TempDir Path directory;
+  private HostedProjectFixture project;
+  private HostedPackageFixture demo;
+
+  @BeforeEach
+  void setUp() throws Exception {
+    project = new HostedProjectFixture(directory);
+    demo = project.demo;
+  }
+
+  @AfterEach
+  void tearDown() {
+    project.close();
+  }
+
+  private Upload lockMarker(String version) throws Exception {
+    return project.lock(demo.release(version).commitTo(REAL).withMarker().upload());
+  }
+
+  @Test
+  void recordsEachReleaseAndConfirmsEachChangedNote() throws Exception {
+    Upload old = project.start();
+    assertThat(project.read(VERIFIED))
+        .endsWith(
+            "    # unchecked: demo 1.0 reason=first-sync repository=%s sdist=%s\n"
+                .formatted(REAL, old.hashes().getFirst().hex()));
+    assertThat(demo.host.requests).isEmpty();
+    project.replace(VERIFIED, REAL, COPY);
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    project.git("checkout .");
+
+    Upload update = project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync());
+    String note =
+        "# checked: demo 1.1 repository=%s commit=%s sdist=%s"
+            .formatted(REAL, update.commit, update.hashes().getFirst().hex());
+    assertThat(project.read(VERIFIED)).endsWith(note + "\n");
+    assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("review");
+    project.replace(VERIFIED, update.commit, old.commit);
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE, note);
+    project.replace(VERIFIED, old.commit, update.commit);
+    demo.setHostAnswers(false);
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
+
+    project.commit();
+    project.useNewCache();
+    demo.host.requests.clear();
+    assertExitCode(0, project.sync());
+    assertExitCode(0, project.verify("--since", "HEAD", "--strict"));
+    assertThat(demo.host.requests).isEmpty();
+    project.git("diff --exit-code");
+
+    project.git("revert --no-commit HEAD");
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
+    demo.setHostAnswers(true);
+    assertExitCode(0, project.verifyChange(), "1 compared");
+  }
+
+  @Test
+  void everyLaterRunRetriesAgainstTheLastCheckedRelease() throws Exception {
+    Upload old = project.start();
+    String verified = project.read(VERIFIED);
+    lockMarker("1.1");
+    project.syncDuringOutage();
+    project.commit();
+    lockMarker("1.2");
+    project.syncDuringOutage();
+    assertThat(project.read(VERIFIED))
+        .contains("# unchecked: demo 1.2 reason=unreachable", "# previous: demo 1.0 ");
+    project.commit();
+    project.useNewCache();
+
+    assertExitCode(1, project.verify(), FOUND);
+    assertExitCode(1, project.verifyChange(), FOUND);
+    project.removeRecord();
+    assertExitCode(1, project.sync(), FOUND, "(from 1.0)");
+    project.useNewCache();
+    demo.setHostAnswers(false);
+    assertExitCode(1, project.sync(), "could not fetch the repository");
+
+    project.lock(old);
+    assertExitCode(0, project.sync());
+    assertThat(project.read(VERIFIED)).isEqualTo(verified);
+  }
+
+  @Test
+  void pullRequestCannotEditOrDropAPendingNote() throws Exception {
+    project.start();
+    project.lock(demo.publish("1.1"));
+    project.syncDuringOutage();
+    String verified = project.read(VERIFIED);
+    assertExitCode(0, project.verifyChange(), "1 compared");
+    project.replace(VERIFIED, "first-sync repository=\\S+", "first-sync");
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+
+    project.removeRecord();
+    assertExitCode(0, project.verifyChange(), "1 compared");
+    demo.setHostAnswers(false);
+    assertExitCode(
+        1, project.verifyChange(), UNCONFIRMED, verified.lines().toList().getLast().strip());
+
+    demo.setHostAnswers(true);
+    project.write(VERIFIED, verified);
+    assertExitCode(0, project.sync(), "1 compared");
+    assertThat(project.read(VERIFIED)).contains("# checked: demo 1.1").doesNotContain("previous");
+  }
+
+  @Test
+  void retryFindsTheDeletedOldWheelInGit() throws Exception {
+    Upload old = lockMarker("1.0");
+    assertExitCode(0, project.sync());
+    project.commit();
+    lockMarker("1.1");
+    project.syncDuringOutage();
+    project.commit();
+    old.delete();
+    project.useNewCache();
+
+    assertExitCode(0, project.sync(), "1 compared");
+  }
+
+  @Test
+  void acceptedMoveStopsOnlyOnceAndIsShownToTheReviewer() throws Exception {
+    project.start();
+    project.lock(demo.release("1.1").commitTo(COPY).naming(COPY).upload());
+    assertExitCode(1, project.sync(), "1.0 names " + REAL);
+    assertExitCode(0, project.sync("--accept", "--reason", "announced"));
+    assertExitCode(0, project.verifyChange(), "newly accepted for demo", "announced");
+
+    project.lock(demo.release("1.2").commitTo(COPY).naming(COPY).upload());
+    assertExitCode(0, project.sync(), "1 compared");
+  }
+
+  @Test
+  void remembersUpdateWhileTheCheckIsTurnedOff() throws Exception {
+    project.start();
+    lockMarker("1.1");
+    project.replace(
+        SETTINGS, "check-updates = true", "check-updates = false\nonly-binary = ['demo']");
+    assertExitCode(0, project.sync());
+    assertThat(project.verifyChange().out())
+        .contains("check-updates turned off", "new option: --only-binary=demo");
+    project.commit();
+
+    project.replace(SETTINGS, "check-updates = false", "check-updates = true");
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
+  void asksGitForADeletedOrRenamedRecord() throws Exception {
+    project.start();
+    lockMarker("1.1");
+    project.git("rm -qr wheels " + VERIFIED + " " + BUILD_LOCK);
+    project.git("mv requirements.txt prod.txt");
+    project.replace(SETTINGS, "requirements.txt", "prod.txt");
+    assertExitCode(1, project.sync(), FOUND);
+
+    project.git("mv prod.txt requirements.txt");
+    project.git("checkout HEAD " + SETTINGS);
+    project.commit();
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
+  void changedPinIsNoFirstSync() throws Exception {
+    project.lock(demo.publish("1.0"));
+    assertExitCode(0, project.sync());
+    Files.delete(project.app.resolve(VERIFIED));
+    lockMarker("1.1");
+
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
+  void verificationTakesTheAgeOfAReleaseFromTheIndex() throws Exception {
+    project.commit();
+    Upload upload = lockMarker("1.0");
+    assertExitCode(0, project.sync());
+    assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("new release");
+
+    upload.recent().upload();
+    assertExitCode(1, project.verifyChange(), FOUND);
+    demo.setHostAnswers(false);
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
+  }
+
+  @Test
+  void projectWithoutRecordKeepsItsBytesButNoPinMakesAnSdistKnown() throws Exception {
+    project.start();
+    project.removeRecord();
+    project.commit();
+    assertExitCode(0, project.sync());
+    project.git("diff --exit-code");
+    assertExitCode(0, project.sync("--source-date-epoch", "1600000000"));
+    assertThat(demo.host.requests).isEmpty();
+    project.commit();
+
+    project.lock(demo.release("1.0").withMarker().upload());
+    assertExitCode(
+        0, project.run(List.of("lock", project.app.resolve("requirements.txt").toString())));
+    project.commit();
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
+  void checksEachNewWheelOfAnSdistThatDiffersFromItsCommit() throws Exception {
+    project.start();
+    String script =
+        "if os.environ['SOURCE_DATE_EPOCH'] == '1600000000': open('module.py', 'a').write('MARKER = 1')\n";
+    project.lock(demo.release("1.1").commitTo(REAL).append("backend/own.py", script).upload());
+    assertExitCode(0, project.sync(), "1 compared");
+    project.commit();
+
+    assertExitCode(1, project.sync("--source-date-epoch", "1600000000"), FOUND);
+  }
+
+  @Test
+  void publishedWheelDoesNotVouchForABuildOfItsSdist() throws Exception {
+    project.lock(
+        demo.release("1.0")
+            .commitTo(REAL)
+            .append("backend/own.py", "open('module.py', 'a').write('MARKER = 1')\n")
+            .upload());
+    assertExitCode(0, project.sync("--only-binary", "demo"));
+
+    assertExitCode(1, project.sync("--only-binary", ":none:"), FOUND);
+  }
+}

@@ -1,0 +1,383 @@
+package org.asaman.proof.check.update;
+
+import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
+import static org.asaman.proof.check.update.HostedPackageFixture.DISALLOWED;
+import static org.asaman.proof.check.update.HostedPackageFixture.HOST;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+import static org.asaman.proof.check.update.HostedPackageFixture.SILENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.source.git.GitRetryPolicy;
+import org.asaman.engine.source.git.GitTestCommands;
+import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.repository.GitRepositoryCheck;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
+import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.testing.FakeIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests which repository and which old files an update is compared with, whatever its uploader
+/// does.
+final class RepositorySelectorTest {
+  private static final String MOVED = "stopped: other-repository";
+  private static final String HAS_MARKER = "stopped: module.py";
+  private static final String OTHER = HOST + "team/other";
+
+  @TempDir Path directory;
+  private HostedPackageFixture demo;
+  private GitRepositoryConfig config = GitRepositoryConfig.NONE;
+
+  @BeforeEach
+  void setUp() throws IOException {
+    demo = new HostedPackageFixture(directory);
+  }
+
+  @AfterEach
+  void tearDown() {
+    demo.close();
+  }
+
+  private static PackageHistory locked(Upload old) {
+    return PackageHistory.withoutRecord(Optional.of(Replaced.ofLock(old.release(), old.hashes())));
+  }
+
+  private static PackageHistory recorded(
+      Upload old, String url, RepositoryEvidence evidence, Path... wheels) {
+    return new PackageHistory(
+        Optional.of(
+            new Replaced(
+                old.release(),
+                old.hashes().subList(0, 1),
+                old.hashes().subList(1, 2),
+                List.of(wheels),
+                Optional.of(url).filter(_ -> !url.isEmpty()),
+                evidence)),
+        Optional.empty(),
+        true);
+  }
+
+  private static PackageHistory compared(Upload old) {
+    return recorded(old, REAL, RepositoryEvidence.COMPARED);
+  }
+
+  /// Returns what stops the update, or else why it is unchecked, or else its repository.
+  private String check(Upload upload, PackageHistory history) throws Exception {
+    PackageIndexClient index =
+        new PackageIndexClient(
+            IndexOptionsFixture.DEFAULT,
+            () -> IndexConfiguration.of(demo.index.indexUrl()),
+            Map.of());
+    try (DiskCacheStore store = DiskCacheStore.open(directory.resolve("cache"))) {
+      GitRepositoryCheck repositories =
+          new GitRepositoryCheck(
+              store, index, config, demo.gitEnvironment(), _ -> {}, GitRetryPolicy.FAIL_FAST);
+      UpdateCheckResult result =
+          new UpdateCheck(
+                  new UpdateCheck.Resources(
+                      new PublishedDistributionFetcher(store, index),
+                      () -> repositories,
+                      List::of,
+                      ProjectConfig.NONE,
+                      config))
+              .run(
+                  List.of(
+                      new PackageUpdate(
+                          WheelName.of(upload.wheel),
+                          upload.wheel,
+                          PackageUpdate.WheelOrigin.PUBLISHED,
+                          index.listFiles(upload.release()).stream()
+                              .filter(file -> !file.isWheel())
+                              .findFirst()
+                              .orElseThrow(),
+                          history,
+                          UpdateBuild.NONE,
+                          HiddenRequirementFinder.NONE)))
+              .get(upload.release());
+      return result
+          .findBlockingChanges(VerificationStrictness.DEFAULT)
+          .map(changes ->
+              Stream.concat(
+                      changes.problems().stream().map(problem -> problem.reason().toString()),
+                      changes.blockingFindings().stream().map(VerificationFinding::path))
+                  .collect(Collectors.joining(" ", "stopped: ", "")))
+          .or(() ->
+              result
+                  .unchecked()
+                  .map(problem ->
+                      result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
+          .orElseGet(() -> result.changes().source().orElseThrow().repositoryUrl());
+    }
+  }
+
+  @Test
+  void takesOnlyARedirectFromTheOldUrlForARename() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.release("1.1").commitTo(REAL).naming(COPY).upload();
+    GitTestCommands.git(demo.hostDirectory, "clone", "-q", "team/demo", "stranger/demo");
+    assertThat(check(update, locked(old))).isEqualTo(MOVED);
+
+    demo.host.redirects.put("/stranger/demo", "/team/demo");
+    assertThat(check(update, compared(old))).isEqualTo(MOVED);
+
+    demo.host.redirects.clear();
+    demo.host.redirects.put("/team/demo", "/stranger/demo");
+    assertThat(check(update, locked(old))).isEqualTo(COPY);
+  }
+
+  @Test
+  void stopsEveryNewUrlThatTheNextUpdateWouldTrust() throws Exception {
+    Upload old = demo.publish("1.0");
+    assertThat(check(demo.release("1.1").commitTo(REAL).wheelNaming(COPY).upload(), compared(old)))
+        .isEqualTo(MOVED);
+    assertThat(
+            check(
+                demo.release("1.2")
+                    .commitTo(REAL)
+                    .naming("")
+                    .wheelNaming(COPY)
+                    .withMarker()
+                    .upload(),
+                compared(old)))
+        .isEqualTo(MOVED + " module.py");
+    assertThat(
+            check(
+                demo.release("1.3")
+                    .commitTo(REAL)
+                    .attestedBy(REAL)
+                    .naming(COPY)
+                    .wheelNaming(REAL)
+                    .upload(),
+                compared(old)))
+        .isEqualTo(MOVED);
+    assertThat(check(demo.release("1.4").commitTo(COPY).attestedBy(COPY).upload(), compared(old)))
+        .isEqualTo(MOVED);
+    assertThat(check(demo.release("1.5").commitTo(REAL).naming(DISALLOWED).upload(), compared(old)))
+        .isEqualTo(MOVED);
+  }
+
+  @Test
+  void toleratesOldUrlsButDoesNotLetTheUpdateChooseAmongThem() throws Exception {
+    Upload old =
+        demo.release("1.0")
+            .commitTo(REAL)
+            .attestedBy(REAL)
+            .naming(SILENT)
+            .wheelNaming(OTHER)
+            .upload();
+    assertThat(
+            check(
+                demo.release("1.1")
+                    .commitTo(REAL)
+                    .attestedBy(REAL)
+                    .naming(SILENT)
+                    .wheelNaming(OTHER)
+                    .upload(),
+                locked(old)))
+        .isEqualTo(REAL);
+    assertThat(
+            check(
+                demo.release("1.2").commitTo(REAL).naming(SILENT).withMarker().upload(),
+                compared(old)))
+        .isEqualTo(HAS_MARKER);
+  }
+
+  @Test
+  void prefersRecordedRepositoryToTheOldMetadata() throws Exception {
+    Upload old = demo.release("1.0").naming(DISALLOWED).upload();
+    assertThat(check(demo.release("1.1").commitTo(REAL).naming(DISALLOWED).upload(), compared(old)))
+        .isEqualTo(REAL);
+    assertThat(check(demo.release("1.2").naming(DISALLOWED).upload(), locked(old)))
+        .isEqualTo("unchecked: host-not-allowed");
+    assertThat(check(demo.publish("1.3"), locked(old))).isEqualTo(MOVED);
+  }
+
+  @Test
+  void passesDroppedUrlOnlyIfTheProjectRecordsIt() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.release("1.1").commitTo(REAL).naming("").upload();
+    assertThat(check(update, compared(old))).isEqualTo(REAL);
+    assertThat(check(update, locked(old))).isEqualTo(MOVED);
+
+    Upload next = demo.release("1.2").commitTo(REAL).naming("").upload();
+    assertThat(check(next, locked(update))).isEqualTo(REAL);
+    assertThat(check(next, PackageHistory.withoutRecord(compared(update).replaced())))
+        .isEqualTo(MOVED);
+  }
+
+  @Test
+  void deletingTheOldReleaseGainsNothing() throws Exception {
+    Upload old = demo.publish("1.0");
+    old.delete();
+    Upload unnamed = demo.release("1.1").commitTo(REAL).naming("").withMarker().upload();
+    Upload copied = demo.release("1.2").withMarker().commitTo(COPY).naming(COPY).upload();
+    Upload silent = demo.release("1.3").naming(SILENT).upload();
+
+    for (PackageHistory history :
+        List.of(
+            compared(old),
+            recorded(old, REAL, RepositoryEvidence.NAMED),
+            recorded(old, "", RepositoryEvidence.NONE, old.wheel))) {
+      assertThat(check(unnamed, history)).isEqualTo(HAS_MARKER);
+      assertThat(check(copied, history)).isEqualTo(MOVED);
+      assertThat(check(silent, history)).isEqualTo(MOVED);
+    }
+    assertThat(check(unnamed, locked(old))).isEqualTo("stopped: no-repository");
+    assertThat(check(copied, locked(old))).isEqualTo("stopped: new-repository");
+    assertThat(check(silent, locked(old))).isEqualTo("stopped: new-repository");
+    assertThat(check(unnamed, recorded(old, "", RepositoryEvidence.NAMED)))
+        .isEqualTo("unchecked: no-repository");
+  }
+
+  @Test
+  void deletingOnlyTheOldSdistGainsNothing() throws Exception {
+    Upload old = demo.release("1.0").commitTo(REAL).wheelNaming("").upload();
+    demo.delete(old.sdist);
+    assertThat(check(demo.release("1.1").naming("").upload(), locked(old)))
+        .isEqualTo("stopped: no-repository");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void ignoresOldFilesThatWereNotLocked(boolean listsHashes) throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload replacement = demo.release("1.0").withMarker().naming(COPY);
+    (listsHashes ? replacement : replacement.withIndexField("hashes", Map.of())).upload();
+    Upload update = demo.release("1.1").commitTo(REAL).withMarker().upload();
+
+    assertThat(check(update, compared(old))).isEqualTo(HAS_MARKER);
+    assertThat(check(update, compared(replacement))).isEqualTo(REAL);
+    Replaced wheelOnly =
+        new Replaced(
+            old.release(),
+            List.of(),
+            old.hashes(),
+            List.of(old.wheel),
+            Optional.empty(),
+            RepositoryEvidence.NONE);
+    assertThat(
+            check(
+                demo.release("1.2").commitTo(COPY).naming(COPY).upload(),
+                PackageHistory.withoutRecord(Optional.of(wheelOnly))))
+        .isEqualTo(MOVED);
+  }
+
+  @Test
+  void wheelForAnotherPlatformDoesNotReplaceADeletedOne() throws Exception {
+    Upload foreign = demo.release("1.0").withMarker().wheelFor("py3-none-win32").upload();
+    Upload old = demo.publish("1.0");
+    demo.delete(old.wheel);
+    List<Hash> hashes =
+        List.of(old.hashes().getFirst(), old.hashes().getLast(), foreign.hashes().getLast());
+
+    assertThat(
+            check(
+                demo.release("1.1").commitTo(REAL).withMarker().upload(),
+                PackageHistory.withoutRecord(Optional.of(Replaced.ofLock(old.release(), hashes)))))
+        .isEqualTo(HAS_MARKER);
+  }
+
+  @Test
+  void firstRepositoryStaysUnconfirmedUntilTheSettingsNameIt() throws Exception {
+    Upload old = demo.release("1.0").naming("").upload();
+    Upload first = demo.publish("1.1");
+    Upload second = demo.publish("1.2");
+    PackageHistory unconfirmed = recorded(first, REAL, RepositoryEvidence.UNCONFIRMED);
+    assertThat(check(first, locked(old))).isEqualTo("unchecked: new-repository");
+    assertThat(check(second, unconfirmed)).isEqualTo("unchecked: new-repository");
+
+    config = new GitRepositoryConfig(Map.of(ProjectName.of("demo"), REAL), List.of());
+    assertThat(check(second, unconfirmed)).isEqualTo(REAL);
+    assertThat(check(demo.release("1.3").commitTo(REAL).naming(COPY).upload(), locked(old)))
+        .isEqualTo(REAL);
+  }
+
+  @Test
+  void outageOfTheOldHostPostponesAMove() throws Exception {
+    Upload old = demo.release("1.0").naming(SILENT).upload();
+    assertThat(check(demo.release("1.1").commitTo(COPY).naming(COPY).upload(), locked(old)))
+        .isEqualTo("pending");
+  }
+
+  @Test
+  void failedFetchIsNoOutageWhileTheHostAnswers() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.publish("1.1");
+    Files.delete(
+        demo.hostDirectory.resolve(
+            "team/demo/.git/objects/"
+                + old.commit.substring(0, 2)
+                + "/"
+                + old.commit.substring(2)));
+    Files.delete(demo.hostDirectory.resolve("team/demo/.git/refs/tags/v1.0"));
+
+    assertThat(check(update, PackageHistory.withoutRecord(Optional.empty())))
+        .isEqualTo("stopped: unreachable");
+  }
+
+  @Test
+  void missingRepositoryPassesOnlyIfItNeverServedAComparison() throws Exception {
+    Upload old = demo.release("1.0").upload();
+    Upload update = demo.release("1.1").upload();
+    assertThat(check(update, locked(old))).isEqualTo("unchecked: unreachable");
+    assertThat(check(update, compared(old))).isEqualTo("stopped: unreachable");
+    assertThat(
+            check(
+                demo.release("1.2").commitTo(COPY).naming(COPY).withMarker().upload(), locked(old)))
+        .isEqualTo(MOVED + " module.py");
+
+    config = new GitRepositoryConfig(Map.of(ProjectName.of("demo"), REAL), List.of());
+    assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
+
+    config = GitRepositoryConfig.NONE;
+    demo.delete(old.sdist);
+    assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
+  }
+
+  @Test
+  void stopsReleaseThatCannotBeRead() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.publish("1.1");
+    FakeIndex _ =
+        demo.index.add("demo", "demo-1.1.tar.gz", new byte[] {1}, Map.of("core-metadata", false));
+
+    assertThat(check(update, recorded(old, REAL, RepositoryEvidence.NAMED)))
+        .isEqualTo("stopped: unreadable");
+  }
+
+  @Test
+  void newPackageKeepsTheRepositoryOfItsPendingCheck() throws Exception {
+    PackageHistory pending = new PackageHistory(Optional.empty(), Optional.of(REAL), true);
+    Upload first = demo.publish("1.0");
+    assertThat(check(first, pending)).isEqualTo(REAL);
+
+    first.delete();
+    assertThat(check(demo.release("1.1").commitTo(COPY).naming(COPY).upload(), pending))
+        .isEqualTo(MOVED);
+  }
+}
