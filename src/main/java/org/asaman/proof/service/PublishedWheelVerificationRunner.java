@@ -20,6 +20,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
@@ -225,16 +226,26 @@ final class PublishedWheelVerificationRunner {
                     fetcher.store().verifiedPath(fetcher.download(wheel)),
                     PackageUpdate.WheelOrigin.PUBLISHED,
                     fetcher.findSdistOrWheel(wheel),
-                    PackageHistory.withoutRecord(
-                        old.map(dependency ->
-                            PackageHistory.Replaced.ofLock(
-                                dependency.release(), dependency.hashes()))),
+                    PackageHistory.withoutRecord(old.map(this::toReplaced)),
                     UpdateBuild.NONE,
                     HiddenRequirementFinder.NONE))
             .ifPresent(updates::add);
       }
     }
     return updates;
+  }
+
+  /// Leaves out the old release's wheels for other platforms, which nothing has checked.
+  private PackageHistory.Replaced toReplaced(DependencyToVerify old) {
+    List<Hash> wheels =
+        old.hashes().isEmpty()
+            ? List.of()
+            : ExceptionTranslator.tryGet(() -> wheelListCache.selectWheels(old)).stream()
+                .flatMap(selection -> selection.wheels().stream())
+                .map(wheel -> Hash.sha256(wheel.sha256()))
+                .filter(old.hashes()::contains)
+                .toList();
+    return PackageHistory.Replaced.ofLock(old.release(), old.hashes(), wheels);
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {

@@ -90,6 +90,10 @@ public record VerifiedFileIndex(
     return notes.getOrDefault(release.withoutLocal(), List.of());
   }
 
+  public Optional<ReleaseNote> findReleaseNote(Release release) {
+    return Optional.ofNullable(releaseNotes.get(release.withoutLocal()));
+  }
+
   /// Returns a digest of the build inputs for each of this package's listed wheels.
   public List<String> inputsOf(Release release) {
     return inputs.getOrDefault(release.name().value(), List.of()).stream()

@@ -48,12 +48,16 @@ public record ProjectUpdateCheck(
 
   /// Checks again the releases that the working tree's record calls pending.
   public Map<Release, UpdateCheckResult> runPending() throws InterruptedException {
-    Map<Release, ReleaseNote> notes = plan.project().listed().releaseNotes();
+
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(plan);
     releases
         .keySet()
         .removeIf(release ->
-            Optional.ofNullable(notes.get(release)).filter(ReleaseNote::isPending).isEmpty());
+            plan.project()
+                .listed()
+                .findReleaseNote(release)
+                .filter(ReleaseNote::isPending)
+                .isEmpty());
     return releases.isEmpty()
         ? Map.of()
         : run(releases, UpdateBaseline.ofWorkingTree(plan, engine.store()), _ -> true);
@@ -78,11 +82,11 @@ public record ProjectUpdateCheck(
 
   /// Returns one result for each release. The keys have no local version label.
   ///
-  /// @param isRecorded tests whether the verified file gets a note with the release's result
+  /// @param getsNote tests whether the verified file gets a note with the release's result
   Map<Release, UpdateCheckResult> run(
       Map<Release, List<PlannedWheel>> releases,
       UpdateBaseline baseline,
-      Predicate<Release> isRecorded)
+      Predicate<Release> getsNote)
       throws InterruptedException {
     List<PlannedWheel> wheels = releases.values().stream().flatMap(List::stream).toList();
     if (wheels.isEmpty()) {
@@ -91,9 +95,9 @@ public record ProjectUpdateCheck(
     SyncProject project = plan.project();
     PackageIndexClient index = files.index();
     Function<Release, PackageHistory> histories =
-        release -> baseline.describe(release, isRecorded.test(release));
+        release -> baseline.describe(release, getsNote.test(release));
     HiddenRequirementFinder hiddenRequirements =
-        AddedPackages.createFinder(this, baseline.names(), baseline::isKnown);
+        AddedPackages.createFinder(this, baseline.findUsedPackages(plan), baseline::isKnown);
     Set<Digest> seenWheels = new HashSet<>();
     List<PackageUpdate> updates =
         wheels.stream()

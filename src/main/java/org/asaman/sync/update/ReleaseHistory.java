@@ -3,11 +3,10 @@ package org.asaman.sync.update;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,10 +18,10 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
-import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
@@ -34,39 +33,53 @@ import org.asaman.sync.verifiedfile.ReleaseNote.Status;
 
 /// Finds the sdists and wheels of the releases that a project has used, in its files and in git.
 ///
-/// @param revisions supplies the committed files to start from; none outside a git repository
+/// @param revisions supplies the committed files of this lock file, and then of the project's
+///   others
 record ReleaseHistory(
     SyncProject project, DiskCacheStore store, Supplier<List<SyncRevision>> revisions) {
-  /// Returns the releases of a verified file.
+  /// Returns a package's releases in a verified file.
   ///
   /// @param sdistFinder returns the sdists that a release without a note was built from
   static List<ListedRelease> list(
-      VerifiedFileIndex listed, Function<Release, Set<Hash>> sdistFinder) {
-    return new TreeMap<>(listed.hashes())
-        .entrySet().stream()
-            .filter(entry -> !entry.getValue().isEmpty())
-            .map(entry ->
-                new ListedRelease(
-                    Optional.ofNullable(listed.releaseNotes().get(entry.getKey()))
-                        .orElseGet(() ->
-                            ReleaseNote.of(
-                                entry.getKey(),
-                                Status.UNRECORDED,
-                                sdistFinder.apply(entry.getKey()))),
-                    entry.getValue()))
-            .toList();
+      VerifiedFileIndex listed, ProjectName name, Function<Release, Set<Hash>> sdistFinder) {
+    return listed.hashes().entrySet().stream()
+        .filter(entry -> entry.getKey().name().equals(name) && !entry.getValue().isEmpty())
+        .sorted(Map.Entry.comparingByKey())
+        .map(entry ->
+            new ListedRelease(
+                listed
+                    .findReleaseNote(entry.getKey())
+                    .orElseGet(() ->
+                        ReleaseNote.of(
+                            entry.getKey(), Status.UNRECORDED, sdistFinder.apply(entry.getKey()))),
+                entry.getValue()))
+        .toList();
   }
 
-  /// Returns the releases of the committed verified files that `filter` accepts.
-  List<ListedRelease> listCommitted(Predicate<SyncRevision> filter) {
+  /// Returns a package's releases in the first committed verified file that has the package.
+  List<ListedRelease> listCommitted(ProjectName name) {
     return revisions.get().stream()
-        .filter(filter)
-        .flatMap(revision ->
+        .map(revision ->
             list(
                 revision.listed(),
-                release -> findSdists(release, revision.listed(), revision::lock))
-                .stream())
-        .toList();
+                name,
+                release -> findSdists(release, revision.listed(), revision::lock)))
+        .filter(releases -> !releases.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /// Whether an earlier commit had the same wheels, inputs and note for this release as the working
+  /// tree has. That is so after a revert, and on a branch that is behind.
+  boolean wasCommitted(Release release) {
+    VerifiedFileIndex current = project.listed();
+    return current.hashesOf(release).stream()
+        .flatMap(wheel -> findAddition(Set.of(wheel)).stream())
+        .map(SyncRevision::listed)
+        .anyMatch(old ->
+            old.hashesOf(release).equals(current.hashesOf(release))
+                && old.inputsOf(release).equals(current.inputsOf(release))
+                && old.findReleaseNote(release).equals(current.findReleaseNote(release)));
   }
 
   /// Returns the sdists that the listed wheels of a release were built from. A failed sync or
@@ -152,18 +165,16 @@ record ReleaseHistory(
           case COMPARED -> RepositoryEvidence.COMPARED;
           case NEW_REPOSITORY -> RepositoryEvidence.UNCONFIRMED;
           case UNRECORDED -> RepositoryEvidence.NONE;
-          default -> RepositoryEvidence.NAMED;
+          default -> RepositoryEvidence.RECORDED;
         });
   }
 
   /// Returns the hashes that the application's lock had beside those of a published wheel. Only
   /// that lock names the sdist of such a wheel.
   private static List<Hash> findLockedHashes(ListedRelease old, SyncRevision revision) {
-    return revision.lines().stream()
-        .flatMap(line -> DependencyToVerify.of(line).stream())
-        .map(DependencyToVerify::hashes)
-        .filter(hashes -> !Collections.disjoint(hashes, old.wheels()))
-        .flatMap(List::stream)
+    return revision.listPins().stream()
+        .filter(pin -> !Collections.disjoint(pin.wheelHashes(), old.wheels()))
+        .flatMap(pin -> pin.sdistHashes().stream())
         .toList();
   }
 }

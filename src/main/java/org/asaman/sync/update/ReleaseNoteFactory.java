@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
@@ -49,7 +50,11 @@ record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   /// Returns the note for a release that a sync could not or must not check. This needs no network.
   ReleaseNote ofSkipped(List<PlannedWheel> wheels) {
     Release release = releaseOf(wheels);
-    return Optional.ofNullable(check.plan().project().listed().releaseNotes().get(release))
+    return check
+        .plan()
+        .project()
+        .listed()
+        .findReleaseNote(release)
         .filter(ReleaseNote::isPending)
         .orElseGet(() ->
             create(wheels, Status.SKIPPED)
@@ -74,7 +79,12 @@ record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
       claims = reader.readClaims(name, wheel);
     }
     if (claims.repositories().isEmpty()) {
-      claims = reader.readClaims(name, check.files().findLocked(planned));
+      DistributionFile file = check.files().findLocked(planned);
+      claims = reader.readClaims(name, file);
+      if (claims.isEmpty() && file.uploadTime().isPresent()) {
+        claims =
+            reader.findInSmallEarlierReleases(planned.lockedRelease(), file.uploadTime().get());
+      }
     }
     return create(wheels, Status.FIRST_SYNC)
         .withSource(

@@ -37,22 +37,28 @@ public record ReleaseNoteVerifier(
         check.run(
             releases,
             baseline,
-            release ->
-                findNote(release).filter(note -> note.status() != Status.FIRST_SYNC).isPresent());
-    ReleaseNoteFactory factory = new ReleaseNoteFactory(check, baseline);
+            release -> hasResultNote(release) || baseline.history().wasCommitted(release));
     releases.forEach((release, wheels) -> {
-      ReleaseNote expected = factory.ofResult(wheels, Objects.requireNonNull(results.get(release)));
-      if (!findNote(release)
-          .map(note -> isConfirmed(note, expected, wheels))
-          .orElseGet(() -> mayBeOmitted(expected) || !keepsRecord())) {
+      ReleaseNote expected = notes().ofResult(wheels, Objects.requireNonNull(results.get(release)));
+      if (!(hasResultNote(release)
+          ? isConfirmed(findNote(release).orElseThrow(), expected)
+          : mayLackResult(expected, wheels))) {
         errors.accept(release, describeMismatch(expected));
       }
     });
     return results;
   }
 
+  private ReleaseNoteFactory notes() {
+    return new ReleaseNoteFactory(check, baseline);
+  }
+
   private Optional<ReleaseNote> findNote(Release release) {
-    return Optional.ofNullable(check.plan().project().listed().releaseNotes().get(release));
+    return check.plan().project().listed().findReleaseNote(release);
+  }
+
+  private boolean hasResultNote(Release release) {
+    return findNote(release).filter(note -> note.status() != Status.FIRST_SYNC).isPresent();
   }
 
   /// Whether the project's syncs write notes. They do not if only `--check-updates` asks for the
@@ -67,39 +73,67 @@ public record ReleaseNoteVerifier(
         .isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
   }
 
-  private boolean isConfirmed(ReleaseNote note, ReleaseNote expected, List<PlannedWheel> wheels) {
+  private boolean isConfirmed(ReleaseNote note, ReleaseNote expected) {
     if (note.isPending()) {
-      return note.previous().equals(baseline.findPrevious(note.release()));
+      return note.previous().equals(baseline.findPrevious(note.release()))
+          && (note.previous().isPresent() || note.repository().equals(expected.repository()));
     }
-    if (note.status() == Status.FIRST_SYNC) {
-      // A revert can bring such a note back, and a first sync can come together with an update.
-      return note.equals(new ReleaseNoteFactory(check, baseline).ofFirstSync(wheels))
-          && (mayBeOmitted(expected)
-              || (baseline.isEmpty() && wheels.stream().allMatch(check.files()::isOld)));
-    }
-    return note.equals(expected) || note.equals(expected.withScope(ReleaseNote.Scope.WHEELS));
+    // The user may have named the repository after the sync. The setting then overrules the note.
+    boolean isOverruled =
+        note.status() != Status.COMPARED
+            && expected.status() == Status.COMPARED
+            && check.settings().repository().repositories().containsKey(note.release().name());
+    return (note.scope() == expected.scope() || note.scope() == ReleaseNote.Scope.WHEELS)
+        && (isOverruled
+            ? note.sdists().equals(expected.sdists())
+            : note.equals(expected.withScope(note.scope())));
   }
 
-  /// Whether later runs may trust the release without this note, as when an older asaman synced it.
-  private static boolean mayBeOmitted(ReleaseNote expected) {
-    return !expected.isPending() && expected.status() != Status.NEW_REPOSITORY;
+  /// Whether the release may have no note, or only that of a first sync. Later runs trust such a
+  /// release, with every wheel that its sdist gives.
+  private boolean mayLackResult(ReleaseNote expected, List<PlannedWheel> wheels) {
+    Optional<ReleaseNote> note = findNote(expected.release());
+    List<SyncRevision> base = baseline.history().revisions().get();
+    if (!expected.isPending() && baseline.history().wasCommitted(expected.release())) {
+      return true;
+    }
+    if (note.isPresent()) {
+      // The project's first sync has come in one change with an update of its lock file.
+      return base.isEmpty()
+          && wheels.stream().allMatch(check.files()::isOld)
+          && note.get().equals(notes().ofFirstSync(wheels));
+    }
+    // An asaman that keeps no record has synced the project.
+    return base.stream().allMatch(revision -> revision.listed().releaseNotes().isEmpty())
+        && (!expected.isPending() || !keepsRecord());
   }
 
   private Message describeMismatch(ReleaseNote expected) {
     Path file = check.plan().request().verifiedFile();
-    List<String> lines = ReleaseNoteFormat.format(expected);
+    Optional<ReleaseNote> note = findNote(expected.release());
+    Hint replacement =
+        Hint.snippet(
+            "to correct the record, give the release this text in that file, and run `asaman sync`",
+            ReleaseNoteFormat.format(expected));
+    Message unconfirmed =
+        Message.of("cannot confirm what " + file + " says about its update check");
+    if (note.filter(ReleaseNote::isPending).isPresent()) {
+      return unconfirmed
+          .withCause("its unfinished check does not start from the `--since` revision")
+          .withHints(
+              Hint.of("to finish the check, run `asaman sync` when git can reach the code host"),
+              replacement);
+    }
     return expected.isPending()
-        ? Message.of("cannot confirm what " + file + " says about its update check")
+        ? unconfirmed
             .withCause("the code host did not answer")
             .withHints(
-                Hint.of("run the verification again when git can reach the host"),
-                Hint.snippet(
-                    "or give the release these comments in that file, and run `asaman sync`",
-                    lines))
+                Hint.of("run the verification again when git can reach the host"), replacement)
         : Message.of(file + " does not say what its update check found")
-            .withHints(
-                Hint.snippet(
-                    "see what changed, then give the release this comment and run `asaman sync`",
-                    lines));
+            .withCause(
+                note.map(ReleaseNoteFormat::format)
+                    .map(lines -> "it has " + lines.getFirst())
+                    .orElse("it has no comment on that check"))
+            .withHints(replacement);
   }
 }

@@ -15,6 +15,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -26,7 +27,9 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
@@ -126,9 +129,25 @@ public final class SyncRevision {
     return Files.exists(snapshot.file());
   }
 
-  /// Whether the working tree still has this lock file's verified file.
-  boolean isStillSynced() {
-    return Files.exists(git().git().folder().resolve(snapshot.root().relativize(verifiedFile())));
+  /// Whether the working tree lacks one of this commit's verified files, as after a project has
+  /// moved to another directory, or to another lock file.
+  boolean hasLostVerifiedFile() {
+    GitRunner git = git().git();
+    return Stream.of(git.run("ls-tree", "-r", "-z", "--name-only", git().commit()).split("\0"))
+        .filter(path -> path.matches("([\\w./ -]*/)?verified-[\\w.-]+\\.txt"))
+        .anyMatch(path -> Files.notExists(git.folder().resolve(path)));
+  }
+
+  /// Returns what the application's lock pins, for all Pythons and platforms.
+  List<Replaced> listPins() {
+    return lines().stream()
+        .flatMap(line ->
+            DependencyToVerify.of(line)
+                .map(pin ->
+                    Replaced.ofLock(
+                        pin.release().withoutLocal(), line.sdistHashes(), line.wheelHashes()))
+                .stream())
+        .toList();
   }
 
   /// Returns the other lock files that the project has synced in this commit.
@@ -136,7 +155,7 @@ public final class SyncRevision {
     return readSettings().stream()
         .flatMap(settings -> settings.syncConfigs().stream())
         .map(table -> table.input().toAbsolutePath().normalize())
-        .filter(input -> input.startsWith(snapshot.root()))
+        .filter(input -> input.startsWith(snapshot.root()) && !input.equals(snapshot.file()))
         .map(input ->
             new SyncRevision(
                 new LockFileBaseline.FileSnapshot(input, snapshot.root(), snapshot.revision()),

@@ -1,12 +1,13 @@
 package org.asaman.sync.update;
 
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -20,7 +21,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.LockFileChangeDetector;
-import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -34,10 +34,8 @@ import org.asaman.sync.verifiedfile.ReleaseNote;
 /// Only a verified file can make a release known, because a sync writes that file after the check.
 public final class UpdateBaseline {
   private final ReleaseHistory history;
-  private final List<ListedRelease> listed;
-
-  /// The listed releases by package. A pending release has given way to the one before it.
-  private final Map<ProjectName, List<ListedRelease>> settled;
+  private final Function<ProjectName, List<ListedRelease>> releaseFinder;
+  private final Map<ProjectName, List<ListedRelease>> releasesByName = new HashMap<>();
 
   /// Tests whether a wheel comes with its lock file's first sync, which trusts old releases.
   private final Predicate<PlannedWheel> isFirstSync;
@@ -47,16 +45,11 @@ public final class UpdateBaseline {
 
   private UpdateBaseline(
       ReleaseHistory history,
-      List<ListedRelease> listed,
+      Function<ProjectName, List<ListedRelease>> releaseFinder,
       Predicate<PlannedWheel> isFirstSync,
       List<Replaced> pinned) {
     this.history = history;
-    this.listed = listed;
-    this.settled =
-        listed.stream()
-            .flatMap(
-                old -> old.note().isPending() ? old.note().previous().stream() : Stream.of(old))
-            .collect(Collectors.groupingBy(old -> old.release().name()));
+    this.releaseFinder = releaseFinder;
     this.isFirstSync = isFirstSync;
     this.pinned = pinned;
   }
@@ -73,42 +66,41 @@ public final class UpdateBaseline {
           .map(revision -> ofRevision(revision, project, store, keepsPin, List.of()))
           .orElseGet(() ->
               new UpdateBaseline(
-                  new ReleaseHistory(project, store, List::of), List.of(), keepsPin, List.of()));
+                  new ReleaseHistory(project, store, List::of),
+                  _ -> List.of(),
+                  keepsPin,
+                  List.of()));
     }
-    ReleaseHistory history = new ReleaseHistory(project, store, () -> head.get().stream().toList());
-    List<ListedRelease> releases =
-        new ArrayList<>(ReleaseHistory.list(index, release -> findSdists(release, plan, history)));
-    Supplier<List<ListedRelease>> committed =
-        new Lazy<>(() ->
-            history.listCommitted(revision -> !revision.listed().text().equals(index.text())));
-    for (Release release : groupByRelease(plan).keySet()) {
-      if (!index.releaseNotes().containsKey(release)) {
-        restore(
-            release,
-            releases,
-            committed.get().stream()
-                .filter(old -> old.release().name().equals(release.name()))
-                .toList());
-      }
-    }
-    return new UpdateBaseline(history, releases, _ -> false, List.of());
+    ReleaseHistory history =
+        new ReleaseHistory(
+            project,
+            store,
+            new Lazy<>(() ->
+                head.get().stream()
+                    .flatMap(revision ->
+                        Stream.concat(Stream.of(revision), revision.siblings().stream()))
+                    .toList()));
+    return new UpdateBaseline(
+        history,
+        name -> {
+          List<ListedRelease> releases =
+              ReleaseHistory.list(index, name, release -> findSdists(release, plan, history));
+          boolean hasLostNote =
+              releases.stream().anyMatch(old -> !old.note().isRecorded())
+                  && head.get()
+                      .filter(
+                          revision -> countNotes(revision.listed(), name) > countNotes(index, name))
+                      .isPresent();
+          return releases.isEmpty() || hasLostNote ? history.listCommitted(name) : releases;
+        },
+        _ -> false,
+        List.of());
   }
 
-  /// Takes a package's releases from git if the verified file has lost its lines, or only its
-  /// notes.
-  private static void restore(
-      Release planned, List<ListedRelease> releases, List<ListedRelease> committed) {
-    if (committed.stream().anyMatch(old -> old.note().isRecorded())) {
-      releases.removeIf(old ->
-          old.release().name().equals(planned.name())
-              && !old.note().isRecorded()
-              && !committed.contains(old));
-    }
-    boolean isLost =
-        releases.stream().noneMatch(old -> old.release().name().equals(planned.name()));
-    committed.stream()
-        .filter(old -> isLost || (old.release().equals(planned) && old.note().isRecorded()))
-        .forEach(releases::add);
+  private static long countNotes(VerifiedFileIndex index, ProjectName name) {
+    return index.releaseNotes().keySet().stream()
+        .filter(release -> release.name().equals(name))
+        .count();
   }
 
   /// A wheel with the listed digest of inputs has the listed sdist, even if the build lock is gone.
@@ -148,14 +140,10 @@ public final class UpdateBaseline {
         && files.stream().noneMatch(file -> file.hasAnyHash(lockedFile(planned).hashes()));
   }
 
-  /// Returns the releases of the revision that `--since` names. Nothing in the working tree counts.
+  /// Returns the releases of the revision that `--since` names.
   public static UpdateBaseline ofRevision(
       SyncRevision base, SyncProject project, DiskCacheStore store) {
-    List<Replaced> pinned =
-        base.lines().stream()
-            .flatMap(line -> DependencyToVerify.of(line).stream())
-            .map(old -> Replaced.ofLock(old.release().withoutLocal(), old.hashes()))
-            .toList();
+    List<Replaced> pinned = base.listPins();
     return ofRevision(
         base,
         project,
@@ -165,12 +153,15 @@ public final class UpdateBaseline {
                 || pinned.stream()
                     .anyMatch(old ->
                         old.release().equals(planned.lockedRelease().withoutLocal())
-                            && lockedFile(planned).mayHaveAnyHash(old.sdistHashes())),
+                            && lockedFile(planned)
+                                .mayHaveAnyHash(
+                                    Stream.concat(
+                                            old.sdistHashes().stream(), old.wheelHashes().stream())
+                                        .toList())),
         pinned);
   }
 
-  /// A lock file that was never synced takes over the releases of the project's other lock files.
-  /// If it replaces one of them, as after a rename, it gets no first sync.
+  /// A lock file gets a first sync only if it was never synced, and replaces no other lock file.
   private static UpdateBaseline ofRevision(
       SyncRevision revision,
       SyncProject project,
@@ -178,15 +169,15 @@ public final class UpdateBaseline {
       Predicate<PlannedWheel> keepsPin,
       List<Replaced> pinned) {
     Optional<SyncRevision> lastSynced = revision.findLastSynced(store);
-    List<SyncRevision> revisions = lastSynced.map(List::of).orElseGet(revision::siblings);
+    List<SyncRevision> revisions =
+        Stream.concat(lastSynced.stream(), revision.siblings().stream()).toList();
     ReleaseHistory history = new ReleaseHistory(project, store, () -> revisions);
-    boolean isNew =
-        lastSynced.isEmpty() && revisions.stream().allMatch(SyncRevision::isStillSynced);
+    boolean isNew = lastSynced.isEmpty() && !revision.hasLostVerifiedFile();
     return new UpdateBaseline(
         history,
-        history.listCommitted(_ -> true),
+        history::listCommitted,
         isNew ? keepsPin : _ -> false,
-        isNew ? pinned : List.of());
+        lastSynced.isEmpty() ? pinned : List.of());
   }
 
   /// Returns the wheels that come from an index, by name and public version.
@@ -211,7 +202,7 @@ public final class UpdateBaseline {
   /// Returns the note that covers a wheel, or empty if the wheel is an update.
   Optional<ReleaseNote> findNote(PlannedWheel planned) {
     Release release = planned.lockedRelease().withoutLocal();
-    return settled.getOrDefault(release.name(), List.of()).stream()
+    return listTrusted(release.name())
         .filter(old -> old.release().equals(release) && covers(old, planned))
         .map(ListedRelease::note)
         .findFirst();
@@ -232,55 +223,60 @@ public final class UpdateBaseline {
   /// Whether the wheel is known, and the working tree has the same note for it.
   public boolean isUnchanged(PlannedWheel planned) {
     Optional<ReleaseNote> current =
-        Optional.ofNullable(
-            history.project().listed().releaseNotes().get(planned.lockedRelease().withoutLocal()));
+        history.project().listed().findReleaseNote(planned.lockedRelease());
     return !planned.isFromIndex()
         || (isKnown(planned) && findNote(planned).filter(ReleaseNote::isRecorded).equals(current));
   }
 
   /// Whether the wheel's package comes into the project with a first sync.
   boolean isFirstSync(PlannedWheel planned) {
-    return notesOf(planned.lockedRelease().name()).findAny().isEmpty() && isFirstSync.test(planned);
+    return list(planned.lockedRelease().name()).isEmpty() && isFirstSync.test(planned);
   }
 
-  private Stream<ReleaseNote> notesOf(ProjectName name) {
-    return listed.stream()
-        .map(ListedRelease::note)
-        .filter(note -> note.release().name().equals(name));
+  private synchronized List<ListedRelease> list(ProjectName name) {
+    return releasesByName.computeIfAbsent(name, releaseFinder);
   }
 
-  /// Whether the project has had no wheel yet.
-  boolean isEmpty() {
-    return listed.isEmpty();
+  /// Lists a package's releases. In place of one whose check is pending, it lists the one before.
+  private Stream<ListedRelease> listTrusted(ProjectName name) {
+    return list(name).stream()
+        .flatMap(old -> old.note().isPending() ? old.note().previous().stream() : Stream.of(old));
   }
 
-  /// Returns the packages that the project has had wheels of, apart from pending new ones.
-  Set<ProjectName> names() {
-    return settled.keySet();
+  ReleaseHistory history() {
+    return history;
+  }
+
+  /// Returns the packages of a plan that the project has had before, apart from pending new ones.
+  Set<ProjectName> findUsedPackages(SyncPlan plan) {
+    return plan.wheels().stream()
+        .map(planned -> planned.lockedRelease().name())
+        .filter(name -> listTrusted(name).findAny().isPresent())
+        .collect(Collectors.toSet());
   }
 
   /// Returns the release that an update replaces.
   Optional<ListedRelease> findPrevious(Release release) {
     return LockFileChangeDetector.selectReplaced(
-        settled.getOrDefault(release.name(), List.of()).stream(), ListedRelease::release, release);
+        listTrusted(release.name()), ListedRelease::release, release);
   }
 
   /// Returns the repository of a new package whose check is pending.
   Optional<String> findPendingRepository(ProjectName name) {
-    return notesOf(name)
-        .filter(_ -> !settled.containsKey(name))
-        .flatMap(note -> note.repository().stream())
+    return list(name).stream()
+        .filter(_ -> listTrusted(name).findAny().isEmpty())
+        .flatMap(old -> old.note().repository().stream())
         .findFirst();
   }
 
-  /// @param isRecorded whether the verified file gets a note with the result of the check
-  PackageHistory describe(Release release, boolean isRecorded) {
+  /// @param getsNote whether the verified file gets a note with the result of the check
+  PackageHistory describe(Release release, boolean getsNote) {
     return new PackageHistory(
         findPrevious(release)
             .map(history::describe)
             .or(() ->
                 LockFileChangeDetector.selectReplaced(pinned.stream(), Replaced::release, release)),
         findPendingRepository(release.name()),
-        isRecorded);
+        getsNote);
   }
 }

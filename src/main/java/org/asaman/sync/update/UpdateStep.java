@@ -15,7 +15,9 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.OnlineCheck;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
@@ -65,6 +67,7 @@ public final class UpdateStep {
     releaseNotes.clear();
     if (request.locked()) {
       releaseNotes.putAll(listed.releaseNotes());
+      reportPending(request);
       return;
     }
     // Read the settings again, as a first sync has just written `check-updates`.
@@ -121,6 +124,26 @@ public final class UpdateStep {
         .forEach(this::addNote);
     if (isEnabled && !updates.isEmpty()) {
       log.skippedOffline(OnlineCheck.REPOSITORIES);
+    }
+  }
+
+  private void reportPending(SyncRequest request) {
+    List<String> names =
+        releaseNotes.values().stream()
+            .filter(ReleaseNote::isPending)
+            .map(note -> note.release().displayName())
+            .sorted()
+            .toList();
+    if (!names.isEmpty()
+        && request
+            .layout()
+            .rootSettings()
+            .verify()
+            .isEnabled(BooleanVerificationSetting.CHECK_UPDATES)) {
+      log.note(
+          Message.of(
+              "some updates are still unchecked: " + ProblemFormatter.abbreviateList(names, 8),
+              Hint.of("to check them, run the sync without `--locked`")));
     }
   }
 

@@ -96,6 +96,7 @@ final class UpdateRecordTest {
     project.commit();
     project.useNewCache();
 
+    assertExitCode(0, project.sync("--locked"), "still unchecked: demo 1.2");
     assertExitCode(1, project.verify(), FOUND);
     assertExitCode(1, project.verifyChange(), FOUND);
     project.removeRecord();
@@ -117,10 +118,10 @@ final class UpdateRecordTest {
     String verified = project.read(VERIFIED);
     assertExitCode(0, project.verifyChange(), "1 compared");
     project.replace(VERIFIED, "first-sync repository=\\S+", "first-sync");
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
 
     project.removeRecord();
-    assertExitCode(0, project.verifyChange(), "1 compared");
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
     demo.setHostAnswers(false);
     assertExitCode(
         1, project.verifyChange(), UNCONFIRMED, verified.lines().toList().getLast().strip());
@@ -236,6 +237,11 @@ final class UpdateRecordTest {
     project.lock(demo.release("1.1").commitTo(REAL).append("backend/own.py", script).upload());
     assertExitCode(0, project.sync(), "1 compared");
     project.commit();
+    project.replace(VERIFIED, " scope=wheels", "");
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    project.removeRecord();
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    project.git("checkout .");
 
     assertExitCode(1, project.sync("--source-date-epoch", "1600000000"), FOUND);
   }
@@ -250,5 +256,96 @@ final class UpdateRecordTest {
     assertExitCode(0, project.sync("--only-binary", "demo"));
 
     assertExitCode(1, project.sync("--only-binary", ":none:"), FOUND);
+  }
+
+  @Test
+  void firstSyncRecordsTheRepositoryOfAnEarlierRelease() throws Exception {
+    Upload earlier = demo.publish("0.9");
+    project.lock(demo.release("1.0").naming("").upload());
+    assertExitCode(0, project.sync());
+    earlier.delete();
+    project.lock(demo.release("1.1").commitTo(REAL).naming("").withMarker().upload());
+
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
+  void confirmsTheRepositoryOfAPendingNewPackage() throws Exception {
+    project.commit();
+    Upload first = project.lock(demo.release("1.0").commitTo(REAL).recent().upload());
+    project.syncDuringOutage();
+    assertExitCode(0, project.verifyChange());
+    project.replace(VERIFIED, REAL, COPY);
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
+
+    project.replace(VERIFIED, COPY, REAL);
+    first.delete();
+    project.lock(demo.release("1.1").commitTo(COPY).naming(COPY).upload());
+    assertExitCode(1, project.sync(), "does not name " + REAL);
+  }
+
+  @Test
+  void firstRepositoryCanBeNamedOrReverted() throws Exception {
+    project.lock(demo.release("1.0").commitTo(REAL).naming("").upload());
+    assertExitCode(0, project.sync());
+    project.commit();
+    project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync(), "1 unchecked");
+    project.write(
+        SETTINGS, project.read(SETTINGS) + "[verify.repositories]\ndemo = '" + REAL + "'\n");
+    assertExitCode(0, project.verifyChange(), "1 compared", "changed repository for demo");
+
+    project.git("checkout " + SETTINGS);
+    project.commit();
+    project.git("revert --no-commit HEAD");
+    assertExitCode(0, project.verifyChange(), "1 unchecked");
+  }
+
+  @Test
+  void takesTheOldReleaseFromAnotherLockFile() throws Exception {
+    project.start().delete();
+    project.lock(demo.release("1.1").commitTo(COPY).naming(COPY).upload());
+    project.write("dev.txt", project.read("requirements.txt"));
+    project.git("checkout .");
+    project.write(SETTINGS, project.read(SETTINGS) + "[sync.'dev.txt']\nhermetic = false\n");
+
+    assertExitCode(
+        1,
+        project.run(List.of("sync", project.app.resolve("dev.txt").toString(), "--no-install")),
+        "1.0 names " + REAL);
+  }
+
+  @Test
+  void movedProjectGetsNoFirstSync() throws Exception {
+    project.start();
+    lockMarker("1.1");
+    Path moved = Files.createDirectory(project.app.resolve("moved"));
+    project.git("rm -qr wheels " + VERIFIED + " " + BUILD_LOCK);
+    for (String name : List.of(SETTINGS, "requirements.txt")) {
+      Files.move(project.app.resolve(name), moved.resolve(name));
+    }
+
+    assertExitCode(1, project.run(List.of("sync", moved.toString(), "--no-install")), FOUND);
+  }
+
+  @Test
+  void oldWheelForAnotherPlatformExcusesNothing() throws Exception {
+    Upload foreign = demo.release("1.0").withMarker().wheelFor("py2-none-any").upload();
+    Upload old = project.lock(demo.publish("1.0"));
+    project.replace("requirements.txt", "\n", " --hash=" + foreign.hashes().getLast() + "\n");
+    project.commit();
+    demo.delete(old.wheel);
+    lockMarker("1.1");
+
+    assertExitCode(
+        1,
+        project.run(
+            List.of(
+                "verify",
+                project.app.resolve("requirements.txt").toString(),
+                "--quick",
+                "--since",
+                "HEAD")),
+        "not in the commit: " + FOUND);
   }
 }

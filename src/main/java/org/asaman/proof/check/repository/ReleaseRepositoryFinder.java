@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -89,9 +91,14 @@ public record ReleaseRepositoryFinder(
   /// Returns the repositories that a file's own attestation and metadata name. A malformed file
   /// names none.
   public RepositoryClaims readClaims(ProjectName project, DistributionFile file) {
+    return readUnlessMalformed(() ->
+        RepositoryClaims.read(
+            index.fetchAttestation(file, _ -> {}), loadUrlFields(project, file), allowedHosts));
+  }
+
+  private static RepositoryClaims readUnlessMalformed(Supplier<RepositoryClaims> reader) {
     try {
-      return RepositoryClaims.read(
-          index.fetchAttestation(file, _ -> {}), loadUrlFields(project, file), allowedHosts);
+      return reader.get();
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive || e.problem() instanceof Problem.BadWheel) {
         return RepositoryClaims.NONE;
@@ -161,11 +168,13 @@ public record ReleaseRepositoryFinder(
   /// Returns the repository of the newest earlier release that names one.
   ///
   /// @param cutoff only files that were uploaded before this time count
-  public RepositoryClaims findInEarlierReleases(Release release, Instant cutoff) {
+  RepositoryClaims findInEarlierReleases(
+      Release release, Instant cutoff, Predicate<DistributionFile> filter) {
     return RepositoryClaims.of(
         listOneFilePerEarlierRelease(release, Optional.of(cutoff)).stream()
             .filter(file -> file.uploadTime().isPresent())
             .limit(MAX_SEARCHED_RELEASES)
+            .filter(filter)
             .map(file ->
                 RepositoryClaims.read(
                     Optional.empty(), loadUrlFields(release.name(), file), allowedHosts))
@@ -175,6 +184,13 @@ public record ReleaseRepositoryFinder(
             .map(
                 remote -> new DeclaredSourceRepository(remote, RepositoryUrlSource.EARLIER_RELEASE))
             .toList());
+  }
+
+  /// Like [#findInEarlierReleases], but downloads no large file, and stops at a malformed one.
+  public RepositoryClaims findInSmallEarlierReleases(Release release, Instant cutoff) {
+    return readUnlessMalformed(() ->
+        findInEarlierReleases(
+            release, cutoff, file -> isSmall(file) || file.metadataHash().isPresent()));
   }
 
   /// Returns one sdist or wheel from which to read the metadata of each earlier release, newest

@@ -130,7 +130,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     // could have published.
     return uploadTime.flatMap(time ->
         finder()
-            .findInEarlierReleases(release, time.minus(TRUSTED_RELEASE_AGE))
+            .findInEarlierReleases(release, time.minus(TRUSTED_RELEASE_AGE), _ -> true)
             .repositories()
             .stream()
             .findFirst());

@@ -7,14 +7,14 @@ import java.util.List;
 /// @param replaced empty if the package is new to the project
 /// @param pendingRepository the repository that a new package was to be compared with, when its
 ///   host did not answer
-/// @param isRecorded whether the project records this update's repository. If it does not, the next
+/// @param getsNote whether the project records this update's repository. If it does not, the next
 ///   update can learn the repository only from this release's files
 import java.util.Optional;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
 public record PackageHistory(
-    Optional<Replaced> replaced, Optional<String> pendingRepository, boolean isRecorded) {
+    Optional<Replaced> replaced, Optional<String> pendingRepository, boolean getsNote) {
   /// The release that the project has used so far. Only files with these hashes belong to it. If
   /// both lists are empty, the project's lock has no hashes, and any file does.
   ///
@@ -29,8 +29,12 @@ public record PackageHistory(
       RepositoryEvidence evidence) {
     /// Describes a release for which the project has nothing but the hashes in a lock.
     public static Replaced ofLock(Release release, List<Hash> hashes) {
+      return ofLock(release, hashes, hashes);
+    }
+
+    public static Replaced ofLock(Release release, List<Hash> sdistHashes, List<Hash> wheelHashes) {
       return new Replaced(
-          release, hashes, hashes, List.of(), Optional.empty(), RepositoryEvidence.NONE);
+          release, sdistHashes, wheelHashes, List.of(), Optional.empty(), RepositoryEvidence.NONE);
     }
   }
 
@@ -39,7 +43,7 @@ public record PackageHistory(
     /// The release was compared with a commit there.
     COMPARED,
     /// The project knows which repository the release has, if any, but has compared nothing.
-    NAMED,
+    RECORDED,
     /// An update introduced the repository, so it may be the uploader's own.
     UNCONFIRMED,
     /// The project has no record of the release.
@@ -47,6 +51,6 @@ public record PackageHistory(
   }
 
   public static PackageHistory withoutRecord(Optional<Replaced> replaced) {
-    return new PackageHistory(replaced, Optional.empty(), /* isRecorded= */ false);
+    return new PackageHistory(replaced, Optional.empty(), /* getsNote= */ false);
   }
 }

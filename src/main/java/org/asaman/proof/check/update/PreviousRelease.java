@@ -149,12 +149,7 @@ final class PreviousRelease implements AutoCloseable {
         .filter(file -> WheelName.tryParse(file.filename()).isPresent())
         .sorted(Comparator.comparing(file -> WheelName.parse(file.filename()), mostSimilarFirst()))
         .filter(this::isLocked)
-        .findFirst()
-        // An uploader could delete the wheel that was checked, so that one for another platform
-        // takes its place.
-        .filter(file ->
-            !Collections.disjoint(WheelName.parse(file.filename()).tags(), update.name().tags())
-                || areListed(replaced.orElseThrow().wheelHashes()));
+        .findFirst();
   }
 
   private Comparator<WheelName> mostSimilarFirst() {
@@ -198,15 +193,17 @@ final class PreviousRelease implements AutoCloseable {
                     : wheelClaims(),
             () ->
                 findSource()
+                    .filter(_ -> evidence() == RepositoryEvidence.NONE)
                     .flatMap(DistributionFile::uploadTime)
-                    .map(time -> resources.claimReader().findInEarlierReleases(old.release(), time))
+                    .map(time ->
+                        resources.claimReader().findInSmallEarlierReleases(old.release(), time))
                     .orElse(RepositoryClaims.NONE))
         .map(Supplier::get)
         .filter(claims -> !claims.isEmpty())
         .findFirst()
         .or(() ->
             Optional.of(RepositoryClaims.NONE)
-                .filter(_ -> evidence() == RepositoryEvidence.NAMED || hasSource()));
+                .filter(_ -> evidence() == RepositoryEvidence.RECORDED || hasSource()));
   }
 
   /// Returns the repositories that the locked sdist names, or else the locked wheel on the index.

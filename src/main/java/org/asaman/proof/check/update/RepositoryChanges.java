@@ -13,17 +13,20 @@ import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
 ///
+/// @param getsNote whether the project records an outage, so that a later run tries again
 /// @param outage the error of the selected repository's host, if it did not answer
 record RepositoryChanges(
     Selection selection,
     CommitComparison current,
     PreviousRelease previous,
+    boolean getsNote,
     Optional<RepositoryProblem> outage) {
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
-      // An outage postpones the decision, unless the update itself has chosen the host.
-      return selection.change().filter(_ -> selection.basis() == Basis.UPDATE).stream().toList();
+      // A recorded outage postpones the decision, unless the update has chosen the host.
+      return selection.change().filter(_ -> !getsNote || selection.basis() == Basis.UPDATE).stream()
+          .toList();
     }
     if (current.differences().isEmpty()) {
       return selection.change().or(this::findEvasion).stream().toList();

@@ -107,7 +107,7 @@ final class RepositorySelector {
     // one.
     Optional<String> newUrl =
         Stream.concat(declared.remotes().stream(), declaredByWheel.remotes().stream())
-            .filter(remote -> !isOld(remote, expected))
+            .filter(remote -> !wasNamedBefore(remote, expected))
             .map(GitRemote::toString)
             .findFirst()
             .or(() ->
@@ -137,7 +137,7 @@ final class RepositorySelector {
         previous.evidence() == PackageHistory.RepositoryEvidence.NONE
             && previous.hasSource()
             && previous.sourceClaims().isEmpty();
-    return update.history().isRecorded() || wasAlreadyDropped
+    return update.history().getsNote() || wasAlreadyDropped
         ? Optional.empty()
         : expected.remotes().stream()
             .filter(remote -> follow(remote, declared).isEmpty())
@@ -167,7 +167,7 @@ final class RepositorySelector {
         changeDetail.map(detail -> new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, detail)));
   }
 
-  private boolean isOld(GitRemote remote, RepositoryClaims expected) {
+  private boolean wasNamedBefore(GitRemote remote, RepositoryClaims expected) {
     return expected.has(remote)
         || previous.sourceClaims().has(remote)
         || expected.remotes().stream().anyMatch(old -> redirects(old, remote))

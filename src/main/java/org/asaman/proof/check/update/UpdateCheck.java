@@ -105,7 +105,12 @@ public final class UpdateCheck {
       Set<String> reportedPaths =
           startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());
       RepositoryChanges repository =
-          new RepositoryChanges(selection, comparison, previous, comparison.findOutage());
+          new RepositoryChanges(
+              selection,
+              comparison,
+              previous,
+              update.history().getsNote(),
+              comparison.findOutage());
       return new UpdateCheckResult(
           previous.version(),
           comparison

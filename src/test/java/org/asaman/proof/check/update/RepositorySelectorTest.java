@@ -23,7 +23,6 @@ import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
@@ -241,7 +240,7 @@ final class RepositorySelectorTest {
     for (PackageHistory history :
         List.of(
             compared(old),
-            recorded(old, REAL, RepositoryEvidence.NAMED),
+            recorded(old, REAL, RepositoryEvidence.RECORDED),
             recorded(old, "", RepositoryEvidence.NONE, old.wheel))) {
       assertThat(check(unnamed, history)).isEqualTo(HAS_MARKER);
       assertThat(check(copied, history)).isEqualTo(MOVED);
@@ -250,7 +249,7 @@ final class RepositorySelectorTest {
     assertThat(check(unnamed, locked(old))).isEqualTo("stopped: no-repository");
     assertThat(check(copied, locked(old))).isEqualTo("stopped: new-repository");
     assertThat(check(silent, locked(old))).isEqualTo("stopped: new-repository");
-    assertThat(check(unnamed, recorded(old, "", RepositoryEvidence.NAMED)))
+    assertThat(check(unnamed, recorded(old, "", RepositoryEvidence.RECORDED)))
         .isEqualTo("unchecked: no-repository");
   }
 
@@ -288,18 +287,14 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void wheelForAnotherPlatformDoesNotReplaceADeletedOne() throws Exception {
-    Upload foreign = demo.release("1.0").withMarker().wheelFor("py3-none-win32").upload();
-    Upload old = demo.publish("1.0");
-    demo.delete(old.wheel);
-    List<Hash> hashes =
-        List.of(old.hashes().getFirst(), old.hashes().getLast(), foreign.hashes().getLast());
-
+  void releaseThatWasNeverLockedCannotOverruleTheRecord() throws Exception {
+    demo.release("0.9").naming(COPY).upload();
+    Upload old = demo.release("1.0").naming("").upload();
     assertThat(
             check(
-                demo.release("1.1").commitTo(REAL).withMarker().upload(),
-                PackageHistory.withoutRecord(Optional.of(Replaced.ofLock(old.release(), hashes)))))
-        .isEqualTo(HAS_MARKER);
+                demo.release("1.1").commitTo(COPY).naming(COPY).upload(),
+                recorded(old, "", RepositoryEvidence.RECORDED)))
+        .isEqualTo("unchecked: new-repository");
   }
 
   @Test
@@ -318,10 +313,12 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void outageOfTheOldHostPostponesAMove() throws Exception {
+  void outageOfTheOldHostPostponesAMoveOnlyIfItIsRecorded() throws Exception {
     Upload old = demo.release("1.0").naming(SILENT).upload();
-    assertThat(check(demo.release("1.1").commitTo(COPY).naming(COPY).upload(), locked(old)))
+    Upload update = demo.release("1.1").commitTo(COPY).naming(COPY).upload();
+    assertThat(check(update, recorded(old, SILENT, RepositoryEvidence.COMPARED)))
         .isEqualTo("pending");
+    assertThat(check(update, locked(old))).isEqualTo(MOVED);
   }
 
   @Test
@@ -366,7 +363,7 @@ final class RepositorySelectorTest {
     FakeIndex _ =
         demo.index.add("demo", "demo-1.1.tar.gz", new byte[] {1}, Map.of("core-metadata", false));
 
-    assertThat(check(update, recorded(old, REAL, RepositoryEvidence.NAMED)))
+    assertThat(check(update, recorded(old, REAL, RepositoryEvidence.RECORDED)))
         .isEqualTo("stopped: unreadable");
   }
 
