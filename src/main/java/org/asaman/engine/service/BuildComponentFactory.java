@@ -378,11 +378,10 @@ final class BuildComponentFactory {
                     .callbackFactory()
                     .apply(newReproducibilityTestRebuilder(projects, CachePolicy.USE))));
       }
-      case SingleTargetBuildPlan.ToPatchCheck check -> {
+      case SingleTargetBuildPlan.ToComparison check -> {
         return new LockAndBuildResult(
             Optional.empty(),
-            buildAll(
-                    projects, jobs, new PatchCheckCallback(wheelBuilder, check.results(), listener))
+            buildAll(projects, jobs, new ComparisonCallback(wheelBuilder, check.task(), listener))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList());

@@ -4,16 +4,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
-import org.asaman.engine.build.patch.PatchCheckResult;
 import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.formats.requirements.Release;
@@ -44,10 +43,14 @@ public record SingleTargetBuildPlan(
   ///   test
   public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
 
-  /// Checks that each wheel contains the changes that its package's patches make, and passes the
-  /// result to `results`. The wheels are usually cached, so this rarely builds them.
-  public record ToPatchCheck(BiConsumer<BuiltWheel, PatchCheckResult> results)
-      implements Destination {}
+  /// Passes each wheel to a check that compares it with builds of a changed source. The wheels
+  /// themselves are usually cached.
+  public record ToComparison(ComparisonTask<?> task) implements Destination {}
+
+  /// A check of `wheel`. It may use `builder` only until it returns.
+  public interface ComparisonTask<T> {
+    T run(WheelBuilder builder, BuiltWheel wheel) throws InterruptedException;
+  }
 
   /// Passes each built wheel to a callback that verifies it, for example by rebuilding it. No
   /// remote build server is used.

@@ -1,23 +1,14 @@
 package org.asaman.sync.build;
 
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.patch.PatchCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckResult;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -94,31 +85,10 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
 
   private PatchCheckResult compareWithBuilds(PlannedWheel planned, boolean mayBuild)
       throws InterruptedException {
-    if (!mayBuild
-        || (plan.request().kind().hermetic() && !LinuxTargetPlatform.BUILD_HOST.isCurrent())) {
-      throw AsamanException.usage(
-          Message.of(
-              "that takes a build, which cannot run here",
-              Hint.of("run the command where you build your wheels")));
+    if (!mayBuild) {
+      throw ComparisonBuildRunner.cannotBuildError();
     }
-    BuildPlan build = BuildStep.planSingleBuild(planner, plan, planned);
-    Map<Digest, PatchCheckResult> results = new ConcurrentHashMap<>();
-    SingleTargetBuildPlan.Destination destination =
-        new SingleTargetBuildPlan.ToPatchCheck(
-            (wheel, result) -> results.put(wheel.digest(), result));
-    PackageBuildOutcome.throwIfAnyFailed(
-        engine
-            .build(new SingleTargetBuildPlan(build, Optional.empty(), destination), planner)
-            .outcomes());
-    return Optional.ofNullable(results.get(planned.chosenWheel().digest()))
-        .orElseThrow(() ->
-            AsamanException.usage(
-                Message.of(
-                    "a build on this machine gives another wheel",
-                    Hint.command(
-                        "to see how they differ, run",
-                        "asaman",
-                        "verify",
-                        plan.request().output()))));
+    return new ComparisonBuildRunner(engine, planner, plan)
+        .runWithBuilder(planned, WheelBuilder::checkPatches);
   }
 }

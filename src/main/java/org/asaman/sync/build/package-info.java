@@ -11,6 +11,7 @@
 ///
 /// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`. The sync then goes on
 ///   as with any new patch.
+/// - [ComparisonBuildRunner] lets a check build a planned wheel from a changed source.
 /// - [PatchCheckRunner] checks that a wheel contains its patches, for a sync and `asaman sbom`.
 /// - [BundleCheck] requires that a bundle has the locked files.
 /// - [BuildTagStep] adds an automatic build tag to an existing wheel, as the tag does not affect

@@ -1,86 +1,25 @@
 package org.asaman.engine.build.patch;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.WheelDigests;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.patch.PatchReport;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.wheel.ElfSectionReader;
-import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
-import org.jspecify.annotations.Nullable;
 
-/// The files of a wheel, with methods that match them to files in the source.
-///
-/// @param files the digest of each file except `RECORD`, by its path in the wheel
-/// @param machineCode the digest of what each binary loads into memory. It leaves out debug
-///   information, which changes whenever lines move
+/// Matches the files of a wheel to files in the source.
 public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Digest> machineCode) {
-  private static final int SHF_ALLOC = 2;
-
-  /// A larger binary is compared by its file hash, so that it need not be loaded into memory.
-  private static final long MAX_PARSED_BYTES = 256 << 20;
-
   public static WheelFiles read(Path file, WheelName name) {
-    try (ValidatedWheel wheel = ValidatedWheel.open(file, name, ArchiveLimits.DEFAULT)) {
-      SortedMap<String, Digest> files = new TreeMap<>(wheel.files());
-      files.remove(wheel.distInfo() + "/RECORD");
-      SortedMap<String, Digest> machineCode = wheel.nativeFiles();
-      for (ZipMember member : wheel.members()) {
-        if (machineCode.containsKey(member.name()) && member.size() <= MAX_PARSED_BYTES) {
-          ExceptionTranslator.tryRead(() -> hashLoadedSections(wheel, member))
-              .ifPresent(digest -> machineCode.put(member.name(), digest));
-        }
-      }
-      return new WheelFiles(files, machineCode);
-    }
-  }
-
-  private static Digest hashLoadedSections(ValidatedWheel wheel, ZipMember member)
-      throws IOException {
-    try (InputStream in = wheel.read(member)) {
-      return Digest.ofLines(
-          ElfSectionReader.readSections(in.readAllBytes()).entrySet().stream()
-              .filter(section ->
-                  (section.getValue().flags & SHF_ALLOC) != 0
-                      && !section.getKey().equals(".note.gnu.build-id"))
-              .map(section ->
-                  section.getKey()
-                      + " "
-                      + section.getValue().size
-                      + " "
-                      + Digest.of(section.getValue().content))
-              .toArray(String[]::new));
-    }
-  }
-
-  /// Returns the paths at which the two wheels differ.
-  SortedSet<String> changesFrom(WheelFiles other) {
-    return Stream.concat(files.keySet().stream(), other.files.keySet().stream())
-        .filter(path -> !Objects.equals(effectiveContent(path), other.effectiveContent(path)))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private @Nullable Digest effectiveContent(String path) {
-    return machineCode.getOrDefault(path, files.get(path));
+    WheelDigests digests = WheelDigests.read(file, name);
+    return new WheelFiles(digests.files(), digests.machineCode());
   }
 
   /// Returns the wheel's copy of a source file, found by content. If the file is empty, or another

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildHints;
@@ -15,6 +16,7 @@ import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.patch.PatchCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckResult;
+import org.asaman.engine.build.patch.UnpatchedComparison;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -23,6 +25,7 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.lock.file.LockedInterpreter;
@@ -100,8 +103,17 @@ public record WheelBuilder(
             WheelName.parse(wheel.fileName()),
             resources.store().verifiedPath(wheel.digest()),
             wheel.digest())
-        .run(Optional.of(new UnpatchedWheelBuilder(this, wheel).comparison()))
+        .run(Optional.of(new UnpatchedComparison(newComparison(wheel))))
         .orElseThrow();
+  }
+
+  /// Prepares builds from changed versions of a wheel's source.
+  public ComparisonBuild newComparison(BuiltWheel wheel) {
+    return new ChangedSourceBuilder(
+            this,
+            wheel,
+            new Lazy<>(() -> sourcePreparer.sourceFetcher().readPatched(wheel.source())))
+        .comparison();
   }
 
   /// Returns `wheel` if it can be installed as a build requirement of other builds. Throws if it

@@ -15,7 +15,7 @@
 ///    was patched, [PatchedWheelCheck] rejects a wheel that installs a file whose change was
 ///    skipped.
 /// 5. `WheelRepairer` bundles the shared libraries.
-/// 6. `PatchCheck` looks for each change of a patch in the wheel. [UnpatchedWheelBuilder] runs the
+/// 6. `PatchCheck` looks for each change of a patch in the wheel. [ChangedSourceBuilder] runs the
 ///    comparison builds for that check.
 /// 7. [BuildRecordFactory] lists the inputs.
 ///

@@ -191,8 +191,7 @@ public record SourceFetcher(
     return unpacker().applyPatches(source.sdist(), source.config(), source.subject());
   }
 
-  /// Returns a copy of `source` that builds from `tree`, a variant of its files in which only some
-  /// of the patches' changes are applied.
+  /// Returns a copy of `source` that builds from `tree`, a changed version of its files.
   public SourcePackage withTree(SourcePackage source, PatchedSource patched, SourceTree tree) {
     return source.with(unpacker().store(source.sdist(), source.config(), patched, tree).metadata());
   }

@@ -1,0 +1,177 @@
+package org.asaman.engine.build.wheel;
+
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.build.comparison.WheelDigests;
+import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildActionRunner;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.buildenv.BuildVariant;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
+import org.asaman.engine.execution.remote.ActionResultCache;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.fetch.PatchedSource;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.wheel.WheelName;
+
+/// Builds a changed source tree with the tools and settings that built `original`.
+///
+/// These builds have the same cache keys as ordinary builds. So if the package was built before the
+/// user added a patch, that result is found.
+record ChangedSourceBuilder(
+    WheelBuilder builder, BuiltWheel original, Supplier<PatchedSource> originalFiles)
+    implements ComparisonBuild.Builder {
+  private static final String PHASE = "compare builds";
+  private static final Pattern EXHAUSTED_PATTERN =
+      Pattern.compile(
+          "No space left on device|Cannot allocate memory|Killed signal|signal: 9, SIGKILL");
+
+  ComparisonBuild comparison() {
+    return new ComparisonBuild(
+        this,
+        () -> originalFiles.get().tree(),
+        () -> read(original.source(), original.attempt().result()).orElseThrow());
+  }
+
+  @Override
+  public boolean isConfined() {
+    return builder.frontend().actionFactory().isSandboxed()
+        && !original.source().config().allowsNetwork();
+  }
+
+  @Override
+  public boolean needsOtherTools(SourceTree tree) {
+    return toPackage(tree)
+        .filter(source -> !source.buildSystem().equals(original.source().buildSystem()))
+        .isPresent();
+  }
+
+  @Override
+  public Optional<WheelDigests> findCached(SourceTree tree) throws InterruptedException {
+    Optional<SourcePackage> source = toPackage(tree);
+    if (source.isEmpty()) {
+      return Optional.empty();
+    }
+    ActionResultCache cache = builder.frontend().runner().cache();
+    BuildAction action = createAction(source.get(), BuildVariant.NONE);
+    Optional<BuildActionResult> pureResult = cache.get(action);
+    return (pureResult.isPresent() ? pureResult : cache.get(withToolchain(action)))
+        .flatMap(result -> read(source.get(), result));
+  }
+
+  @Override
+  public Optional<WheelDigests> build(SourceTree tree) throws InterruptedException {
+    Optional<SourcePackage> source = toPackage(tree);
+    if (source.isEmpty()) {
+      return Optional.empty();
+    }
+    // The nonce keeps a remote cluster from answering out of its own cache.
+    BuildVariant variant =
+        BuildVariant.NONE.withExecutionProperty(
+            SandboxExecutionSettings.NONCE, UUID.randomUUID().toString());
+    BuildActionRunner runner = builder.frontend().runner();
+    BuildActionResult result =
+        runner.execute(
+            source.get(),
+            PHASE,
+            withToolchain(createAction(source.get(), variant)),
+            original.attempt().environment());
+    requireFinished(result);
+    Optional<WheelDigests> wheel = read(source.get(), result);
+    // Never replace a cached wheel, because a project may list its hash.
+    if (wheel.isPresent() && findCached(tree).isEmpty()) {
+      runner.cache().put(withToolchain(createAction(source.get(), BuildVariant.NONE)), result);
+    }
+    return wheel;
+  }
+
+  /// Returns empty if the tree's metadata is invalid.
+  private Optional<SourcePackage> toPackage(SourceTree tree) {
+    PatchedSource files = originalFiles.get();
+    try {
+      return Optional.of(
+          builder.sourcePreparer().sourceFetcher().withTree(original.source(), files, tree));
+    } catch (AsamanException e) {
+      return rethrowIfCacheFailed(e);
+    }
+  }
+
+  private BuildAction createAction(SourcePackage source, BuildVariant variant) {
+    BuildFrontend.Attempt attempt = original.attempt();
+    return builder
+        .frontend()
+        .actionFactory()
+        .create(
+            source,
+            attempt.environment().map(PreparedEnvironment::directoryDigest),
+            attempt.crates(),
+            attempt.satisfiedRequirements(),
+            BuildActionFactory.Goal.BUILD,
+            variant);
+  }
+
+  private BuildAction withToolchain(BuildAction action) {
+    return builder
+        .frontend()
+        .actionFactory()
+        .withToolchain(builder.frontend().runner().systemToolchain(), action);
+  }
+
+  /// Throws if the build was killed, or ran out of disk space or memory. Such a failure does not
+  /// show whether the change matters.
+  private void requireFinished(BuildActionResult result) {
+    if (result.exitCode() == BuildActionExecutor.TIMED_OUT
+        || result.exitCode() == BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED
+        || result.exitCode() == BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED
+        || result.exitCode() == BuildBackendResponse.SIGNAL_EXIT_CODE_BASE + 9
+        || (result.exitCode() != 0
+            && EXHAUSTED_PATTERN.matcher(builder.logs().read(result)).find())) {
+      throw builder
+          .logs()
+          .buildError(
+              original.source(),
+              result,
+              Message.of(
+                  "a second build, which shows what a change does to the wheel, was stopped",
+                  BuildHints.RAISE_TIMEOUT));
+    }
+  }
+
+  private Optional<WheelDigests> read(SourcePackage source, BuildActionResult result) {
+    DiskCacheStore store = builder.resources().store();
+    if (!(BuildBackendResponse.fromResult(result, store)
+        instanceof BuildBackendResponse.Built rawWheel)) {
+      return Optional.empty();
+    }
+    try {
+      CachingWheelCanonicalizer.CanonicalForm form =
+          builder.canonicalizer().canonicalize(source, rawWheel);
+      return Optional.of(
+          WheelDigests.read(store.verifiedPath(form.digest()), WheelName.parse(form.fileName())));
+    } catch (AsamanException e) {
+      return rethrowIfCacheFailed(e);
+    }
+  }
+
+  /// Rethrows a file error from the cache. Returns empty for any other error, which means that the
+  /// changed source or its wheel is invalid.
+  private static <T> Optional<T> rethrowIfCacheFailed(AsamanException error) {
+    if (error.problem() instanceof Problem.BadFile) {
+      throw error;
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,69 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.platform.LinuxTargetPlatform;
+import org.asaman.engine.service.SingleTargetBuildPlan;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+/// Lets a check build a planned wheel from a changed source, with the tools that the lock pins.
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+
+public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
+  /// A check that may use `comparison` only until it returns.
+  public interface Task<T> {
+    T run(ComparisonBuild comparison) throws InterruptedException;
+  }
+
+  /// Builds the wheel unless it is cached, and then runs `task`.
+  ///
+  /// @throws AsamanException if this machine cannot build the chosen wheel, or `task` throws
+  public <T> T run(PlannedWheel planned, Task<T> task) throws InterruptedException {
+    return runWithBuilder(planned, (builder, wheel) -> task.run(builder.newComparison(wheel)));
+  }
+
+  <T> T runWithBuilder(PlannedWheel planned, SingleTargetBuildPlan.ComparisonTask<T> task)
+      throws InterruptedException {
+    if (plan.request().kind().hermetic() && !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
+      throw cannotBuildError();
+    }
+    BuildPlan build = BuildStep.planSingleBuild(planner, plan, planned);
+    List<T> results = new CopyOnWriteArrayList<>();
+    SingleTargetBuildPlan.Destination destination =
+        new SingleTargetBuildPlan.ToComparison((builder, wheel) -> {
+          requireChosenWheel(planned, wheel);
+          return results.add(task.run(builder, wheel));
+        });
+    PackageBuildOutcome.throwIfAnyFailed(
+        engine
+            .build(new SingleTargetBuildPlan(build, Optional.empty(), destination), planner)
+            .outcomes());
+    return results.getFirst();
+  }
+
+  private void requireChosenWheel(PlannedWheel planned, BuiltWheel wheel) {
+    if (!wheel.digest().equals(planned.chosenWheel().digest())) {
+      throw AsamanException.usage(
+          Message.of(
+              "a build on this machine gives another wheel",
+              Hint.command(
+                  "to see how they differ, run", "asaman", "verify", plan.request().output())));
+    }
+  }
+
+  static AsamanException cannotBuildError() {
+    return AsamanException.usage(
+        Message.of(
+            "that takes a build, which cannot run here",
+            Hint.of("run the command where you build your wheels")));
+  }
+}
