@@ -129,7 +129,18 @@ record CommitComparison(
       List<PublishedWheelRebuilder> builders,
       ProjectConfig config)
       throws InterruptedException {
-    AtomicReference<ComparisonResult> value = new AtomicReference<>();
+    return readCommit((commit, directory) ->
+        ReleaseToCommitComparer.compare(release, otherFiles, commit, directory, builders, config));
+  }
+
+  /// Reads from a commit while its repository is open.
+  interface CommitReader<T> {
+    T read(GitCommitTree commit, String directory) throws InterruptedException;
+  }
+
+  /// Opens the commit again. Returns empty if that fails.
+  <T> Optional<T> readCommit(CommitReader<T> reader) throws InterruptedException {
+    AtomicReference<T> value = new AtomicReference<>();
     GitRepositoryCheckResult _ =
         repositories
             .get()
@@ -141,9 +152,7 @@ record CommitComparison(
                 (_, files, commit, directory) -> {
                   List<String> key = List.of(commit.commit(), directory);
                   if (value.get() == null && commitKey().equals(Optional.of(key))) {
-                    value.set(
-                        ReleaseToCommitComparer.compare(
-                            release, otherFiles, commit, directory, builders, config));
+                    value.set(reader.read(commit, directory));
                   }
                   ComparisonResult earlier = byCommit.get(key);
                   return earlier != null
