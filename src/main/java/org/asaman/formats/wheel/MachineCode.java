@@ -38,6 +38,7 @@ public final class MachineCode {
           "cafebabf",
           "0061736d",
           "213c617263683e0a");
+  private static final int HEADER_BYTES = 4096;
   private static final int PE_HEADER_POINTER_OFFSET = 0x3c;
 
   private MachineCode() {}
@@ -63,7 +64,12 @@ public final class MachineCode {
         || PYTHON_FILE_PATTERN.matcher(path).matches()) {
       return false;
     }
-    byte[] headerBytes = headerReader.apply(4096);
+    return hasBinaryHeader(headerReader.apply(HEADER_BYTES));
+  }
+
+  /// Returns true if the content starts like a Linux, macOS, Windows or WebAssembly binary.
+  public static boolean hasBinaryHeader(byte[] content) {
+    byte[] headerBytes = Arrays.copyOf(content, Math.min(content.length, HEADER_BYTES));
     String headerText = new String(headerBytes, ISO_8859_1);
     if (headerBytes.length < PE_HEADER_POINTER_OFFSET + 4 || headerText.indexOf(0) < 0) {
       return false;

@@ -1,13 +1,22 @@
 package org.asaman.sync.update;
 
+import java.util.Collections;
 import java.util.HashMap;
 /// Gives the update check access to the build of a planned wheel.
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.PatchedSource;
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.check.update.UpdateBuild;
+import org.asaman.sync.build.ComparisonBuildRunner;
 import org.asaman.sync.build.SdistPrefetcher;
 import org.asaman.sync.plan.PlannedWheel;
 
@@ -26,6 +35,47 @@ final class PlannedUpdateBuild implements UpdateBuild {
   @Override
   public Map<String, String> patchedFiles() {
     return patchedFiles.get();
+  }
+
+  @Override
+  public Optional<ComparisonBuild.Result> compare(UnaryOperator<SourceTree> change)
+      throws InterruptedException {
+    if (!check.mayBuild()) {
+      return reportSkippedBuild(Message.of("this run builds nothing"));
+    }
+    // Updates are checked concurrently, but each build may use all processors.
+    synchronized (check) {
+      try {
+        return new ComparisonBuildRunner(check.engine(), check.planner(), check.plan())
+            .run(planned, build -> compare(build, change.apply(build.source())));
+      } catch (AsamanException e) {
+        e.rethrowIfTransient();
+        return reportSkippedBuild(Message.of(ProblemFormatter.oneLine(e.problem())));
+      }
+    }
+  }
+
+  private Optional<ComparisonBuild.Result> compare(ComparisonBuild build, SourceTree tree)
+      throws InterruptedException {
+    // Replacing a patched file undoes the patch, which may have removed harmful build code.
+    return build.isConfined()
+            || Collections.disjoint(tree.changesFrom(build.source()), patchedFiles().keySet())
+        ? Optional.of(build.compare(tree))
+        : reportSkippedBuild(
+            Message.of("a build without your patch needs a sandbox without a network"));
+  }
+
+  private Optional<ComparisonBuild.Result> reportSkippedBuild(Message cause) {
+    check
+        .planner()
+        .listener()
+        .note(
+            Message.of(
+                    "cannot build "
+                        + planned.lockedRelease().displayName()
+                        + " without its differences from the commit")
+                .withCause(cause));
+    return Optional.empty();
   }
 
   private Map<String, String> findPatchedFiles() {

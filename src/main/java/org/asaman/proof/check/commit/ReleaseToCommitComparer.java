@@ -48,7 +48,8 @@ public final class ReleaseToCommitComparer {
       List<String> notes,
       UncommittedFileInWheelDetector uncommittedFileDetector,
       FilesKnownToDifferFromCommit knownDifferences,
-      Set<String> explainedPaths) {
+      Set<String> explainedPaths,
+      UnexplainedFiles unexplainedFiles) {
     public Stream<VerificationFinding> allFindings() {
       return Stream.concat(findings.stream(), uncheckedFindings.stream());
     }

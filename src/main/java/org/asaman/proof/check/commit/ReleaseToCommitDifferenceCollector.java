@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
+import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FindingFingerprint;
@@ -27,6 +28,7 @@ final class ReleaseToCommitDifferenceCollector {
   final FindingCollector findings = new FindingCollector();
   private final Set<String> strayPaths = new TreeSet<>();
   private final Set<GitRepositoryCheckResult.RepositoryProblem> obstacles = new LinkedHashSet<>();
+  private final Set<String> unavailablePaths = new HashSet<>();
   private final Set<String> harmlessPaths = new HashSet<>();
   private Optional<String> buildFailure = Optional.empty();
 
@@ -45,7 +47,8 @@ final class ReleaseToCommitDifferenceCollector {
     strayPaths.add(path);
   }
 
-  void reportUnavailableSubmodule(GitCommitTree.Submodule submodule) {
+  void reportUnavailableSubmodule(GitCommitTree.Submodule submodule, String path) {
+    unavailablePaths.add(path);
     obstacles.add(
         new GitRepositoryCheckResult.RepositoryProblem(
             GitRepositoryCheckResult.ProblemReason.SUBMODULE,
@@ -63,7 +66,8 @@ final class ReleaseToCommitDifferenceCollector {
     buildFailure = buildFailure.or(() -> Optional.of("could not build the commit: " + reason));
   }
 
-  ReleaseToCommitComparer.ComparisonResult toResult(FileTree releaseFiles, FileTree commitFiles) {
+  ReleaseToCommitComparer.ComparisonResult toResult(
+      FileTree releaseFiles, CommitFileTree commitFiles) {
     findings.attachMissingFingerprints(
         finding -> FindingCollector.attachFingerprint(finding, releaseFiles, commitFiles));
     List<VerificationFinding> allFindings =
@@ -109,7 +113,13 @@ final class ReleaseToCommitDifferenceCollector {
                         && !isStray(path)
                         && (harmlessPaths.contains(path) || commitFiles.hasFile(path)))
                 .collect(Collectors.toSet())
-            : Set.of());
+            : Set.of(),
+        UnexplainedFiles.of(
+            releaseFiles,
+            commitFiles,
+            allFindings,
+            Stream.concat(strayPaths.stream(), unavailablePaths.stream())
+                .collect(Collectors.toSet())));
   }
 
   private static Stream<FindingFingerprint> extractFingerprints(

@@ -49,7 +49,8 @@ record SdistToCommitComparer(
         commit
             .findUnavailableSubmodule(path)
             .ifPresentOrElse(
-                collector::reportUnavailableSubmodule, () -> classifyDifference(fileTrees, path));
+                submodule -> collector.reportUnavailableSubmodule(submodule, path),
+                () -> classifyDifference(fileTrees, path));
       }
     }
     sdist.linkTargets().forEach(this::checkLink);

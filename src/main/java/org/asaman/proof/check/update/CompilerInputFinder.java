@@ -1,38 +1,60 @@
 package org.asaman.proof.check.update;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
+import org.asaman.proof.check.commit.UnexplainedFiles;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Finds the differences between an sdist and its commit that may have changed a wheel's machine
-/// code. A wheel does not show which sources were compiled, so any file that a build could read
-/// counts as a compiler input.
+/// code. A wheel does not show what its build read, so only a build without a difference clears it.
 final class CompilerInputFinder {
-  private final FileTree wheel;
-  private final PreviousRelease previous;
+  private final WheelFileTree wheel;
+  private final InheritedFiles inherited;
   private final Supplier<Set<String>> machineCode;
-  private final Supplier<Map<String, String>> previousSource;
+  private final Supplier<Map<String, FileContentFingerprint>> oldMachineCode =
+      new Lazy<>(this::findOldMachineCode);
+  private final UnaryOperator<String> toInstalledPath;
 
-  CompilerInputFinder(FileTree wheel, PreviousRelease previous) {
+  CompilerInputFinder(
+      WheelFileTree wheel, UnaryOperator<String> toInstalledPath, InheritedFiles inherited) {
     this.wheel = wheel;
-    this.previous = previous;
+    this.toInstalledPath = toInstalledPath;
+    this.inherited = inherited;
     this.machineCode = new Lazy<>(() -> findMachineCode(wheel));
-    this.previousSource = new Lazy<>(previous::sourceHashes);
   }
 
   private static Set<String> findMachineCode(FileTree files) {
     return files.paths().stream().filter(files::isMachineCode).collect(Collectors.toSet());
+  }
+
+  private Map<String, FileContentFingerprint> findOldMachineCode() {
+    return inherited
+        .oldWheel()
+        .map(old ->
+            findMachineCode(old).stream().collect(Collectors.toMap(path -> path, old::fingerprint)))
+        .orElse(Map.of());
   }
 
   /// Returns the paths of the wheel's compiled files.
@@ -40,21 +62,153 @@ final class CompilerInputFinder {
     return machineCode.get();
   }
 
-  List<VerificationFinding> find(
-      SdistOrWheelWithGitBlobIds source, List<VerificationFinding> differences) {
-    if (source.isWheel() || machineCode().isEmpty()) {
-      return List.of();
-    }
-    FileTree sdist = source.files();
-    return differences.stream()
-        .filter(finding ->
-            sdist.hasFile(finding.path())
-                && mayBeInput(sdist, finding.path())
-                && !isInherited(sdist, finding.path()))
-        .toList();
+  /// Returns the new differences that look like compiler inputs. This is all that a published wheel
+  /// gets, as nothing shows that its machine code comes from the sdist.
+  List<VerificationFinding> findLikelyInputs(
+      FileTree sdist, List<VerificationFinding> differences) {
+    return machineCode().isEmpty()
+        ? List.of()
+        : differences.stream()
+            .filter(finding -> isLikelyInput(sdist, finding.path()) && !isInherited(sdist, finding))
+            .toList();
   }
 
-  private boolean mayBeInput(FileTree sdist, String path) {
+  /// Returns the added, changed and newly omitted files that only a build can clear.
+  List<VerificationFinding> findCandidates(FileTree sdist, UnexplainedFiles differences) {
+    if (machineCode().isEmpty()) {
+      return List.of();
+    }
+    List<VerificationFinding> candidates =
+        Stream.concat(
+                differences.findings().values().stream()
+                    .filter(finding -> !isRequirementList(finding)),
+                findOmissions(sdist, differences))
+            .toList();
+    boolean isUnchanged = candidates.stream().allMatch(finding -> isInherited(sdist, finding));
+    return candidates.isEmpty()
+            || (isUnchanged && machineCode().stream().allMatch(this::isOldBinary))
+        ? List.of()
+        : candidates;
+  }
+
+  /// Whether the finding is about the requirements in `PKG-INFO` or `requires.txt`. A backend needs
+  /// these files for the version number, and the wheel's own requirements are checked anyway.
+  private static boolean isRequirementList(VerificationFinding finding) {
+    return !finding.path().endsWith("/entry_points.txt")
+        && GeneratedSourceFileVerifier.isMetadata(finding.path())
+        && finding.differences().stream()
+            .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.METADATA);
+  }
+
+  private Stream<VerificationFinding> findOmissions(FileTree sdist, UnexplainedFiles differences) {
+    return Stream.concat(
+            differences.omittedPaths().stream().filter(path -> !inherited.hasOmission(path)),
+            findDroppedSubmoduleFiles(sdist, differences).keySet().stream())
+        .map(path ->
+            FindingCollector.attachFingerprint(
+                new VerificationFinding(FindingType.ONLY_IN_COMMIT, path, false, true, List.of()),
+                sdist,
+                path,
+                Optional.empty()));
+  }
+
+  /// Returns the files of unread submodules that only the previous sdist has.
+  private Map<String, SourceTree.Entry> findDroppedSubmoduleFiles(
+      FileTree sdist, UnexplainedFiles differences) {
+    return differences.unreadSubmodules().isEmpty()
+        ? Map.of()
+        : findOldFiles(path -> differences.isInUnreadSubmodule(path) && !sdist.hasFile(path));
+  }
+
+  private Map<String, SourceTree.Entry> findOldFiles(Predicate<String> filter) {
+    Map<String, SourceTree.Entry> files = new TreeMap<>(inherited.oldSource().entries());
+    files
+        .entrySet()
+        .removeIf(file ->
+            !(file.getValue() instanceof SourceTree.Entry.File) || !filter.test(file.getKey()));
+    return files;
+  }
+
+  /// Returns the candidates that builds without them do not clear.
+  ///
+  /// The first build also lacks the differences that the previous release had. One of them may have
+  /// passed because it did nothing, and act only now.
+  List<VerificationFinding> findByBuilding(
+      FileTree sdist, UnexplainedFiles differences, RevertedSourceBuilder builder)
+      throws InterruptedException {
+    List<VerificationFinding> candidates = findCandidates(sdist, differences);
+    if (candidates.isEmpty()) {
+      return candidates;
+    }
+    Map<String, SourceTree.Entry> substitutes = findDroppedSubmoduleFiles(sdist, differences);
+    Optional<ComparisonBuild.Result> result =
+        builder.buildWithout(pathsOf(candidates), differences, substitutes);
+    if (result.isEmpty()) {
+      return candidates;
+    }
+    if (hasSameMachineCode(result.get())) {
+      return List.of();
+    }
+    if (needsUncommittedFiles(result.get())) {
+      candidates = candidates.stream().filter(finding -> !mayKeep(sdist, finding)).toList();
+      substitutes = findOldFiles(_ -> true);
+    }
+    // The next update may inherit whatever passes here, so a likely input always needs a review.
+    List<VerificationFinding> likelyInputs =
+        candidates.stream().filter(finding -> isLikelyInput(sdist, finding.path())).toList();
+    Set<String> otherPaths = new HashSet<>(pathsOf(candidates));
+    otherPaths.removeAll(pathsOf(likelyInputs));
+    return otherPaths.isEmpty()
+            || builder
+                .buildWithout(otherPaths, differences, substitutes)
+                .filter(this::hasSameMachineCode)
+                .isPresent()
+        ? likelyInputs
+        : candidates;
+  }
+
+  private static Set<String> pathsOf(List<VerificationFinding> findings) {
+    return findings.stream().map(VerificationFinding::path).collect(Collectors.toSet());
+  }
+
+  private boolean hasSameMachineCode(ComparisonBuild.Result result) {
+    return result instanceof ComparisonBuild.Built built
+        && findChangedBinaries(built).findAny().isEmpty();
+  }
+
+  private Stream<String> findChangedBinaries(ComparisonBuild.Built built) {
+    return RevertedSourceBuilder.changedPaths(built).stream()
+        .filter(
+            path -> machineCode().contains(path) || built.wheel().machineCode().containsKey(path));
+  }
+
+  /// Whether the commit alone cannot give the binaries that the previous release had, as when the
+  /// sdist brings a generated parser. The previous sdist then stands in for the commit.
+  private boolean needsUncommittedFiles(ComparisonBuild.Result result) {
+    return !(result instanceof ComparisonBuild.Built built)
+        || findChangedBinaries(built)
+            .allMatch(path ->
+                built.wheel().files().containsKey(path)
+                    ? isOldBinary(path)
+                    : oldMachineCode.get().containsKey(toInstalledPath.apply(path)));
+  }
+
+  private boolean isOldBinary(String path) {
+    return wheel.hasFile(path)
+        && wheel.fingerprint(path).equals(oldMachineCode.get().get(toInstalledPath.apply(path)));
+  }
+
+  /// Whether a package that needs uncommitted files may keep this one without a review. A release
+  /// process has no reason to edit committed tests or documentation, so such an edit never stays.
+  private boolean mayKeep(FileTree sdist, VerificationFinding finding) {
+    return isInherited(sdist, finding)
+        && !(finding.isModifiedFile() && AuxiliaryFiles.isOutsideWheels(finding.path()));
+  }
+
+  private boolean isLikelyInput(FileTree sdist, String path) {
+    if (!sdist.hasFile(path)) {
+      return false;
+    }
     if (sdist.isMachineCode(path)) {
       return true;
     }
@@ -84,8 +238,10 @@ final class CompilerInputFinder {
 
   /// Whether the previous sdist has the same file, and the previous release also had machine code.
   /// If that release compiled nothing, the file was never checked as a compiler input.
-  private boolean isInherited(FileTree sdist, String path) {
-    return sdist.fingerprint(path).sha256().equals(previousSource.get().get(path))
-        && previous.installedFiles().filter(old -> !findMachineCode(old).isEmpty()).isPresent();
+  private boolean isInherited(FileTree sdist, VerificationFinding finding) {
+    return (inherited.hasSourceFile(sdist, finding)
+            || (!isLikelyInput(sdist, finding.path())
+                && inherited.hasVersionFile(sdist, finding.path())))
+        && !oldMachineCode.get().isEmpty();
   }
 }

@@ -3,6 +3,8 @@ package org.asaman.proof.check.update;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -15,12 +17,12 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.result.VerificationFinding;
 
 /// The generated files of a release that Python cannot load, such as JavaScript bundles and type
-/// stubs. They differ in every release, so an update that has new ones in the same directory gets
-/// only a note.
+/// stubs. They differ in every release, so an update that has new ones of the same [AssetKind] in
+/// the same directory gets only a note.
 ///
 /// @param installed all files of the release
-/// @param paths the paths of the generated files, which the release's commit lacks
-record GeneratedAssets(FileTree installed, Set<String> paths) {
+/// @param kinds the kind of each generated file, which the release's commit lacks, by path
+record GeneratedAssets(FileTree installed, Map<String, Optional<AssetKind>> kinds) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
@@ -46,10 +48,10 @@ record GeneratedAssets(FileTree installed, Set<String> paths) {
         installed.paths().stream()
             .filter(path ->
                 addedMembers.contains(installed.originalPath(path)) && isAsset(installed, path))
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toMap(path -> path, path -> AssetKind.of(installed, path))));
   }
 
-  /// Returns true if the file is a type stub or a web asset that Python does not run.
+  /// Returns true if the file may be a type stub or a web asset that Python does not run.
   ///
   /// @param path the file's installed path
   static boolean isAsset(FileTree files, String path) {
@@ -58,21 +60,18 @@ record GeneratedAssets(FileTree installed, Set<String> paths) {
         || InstalledLayout.isInEnvironmentDirectory(path, "bin")) {
       return false;
     }
-    return isStub(path)
+    return STUB_PATTERN.matcher(path).matches()
         || (WEB_FILE_PATTERN.matcher(path).matches()
             && !(path.toLowerCase(Locale.ROOT).endsWith(".html")
                 && (files.readBytes(path).isEmpty()
                     || TEMPLATE_PATTERN.matcher(files.readText(path)).find())));
   }
 
-  private static boolean isStub(String path) {
-    return STUB_PATTERN.matcher(path).matches();
-  }
-
-  /// Whether the release had generated files of the same kind (stubs or web assets) in the
-  /// directory of `path`. A new directory, such as one named after a hash, counts as part of its
-  /// nearest ancestor that the release had.
-  boolean coversPlaceOf(String path) {
+  /// Whether the release had generated files with the kind of content of an update's file, in the
+  /// same directory. A new directory, such as one named after a hash, counts as part of its nearest
+  /// ancestor that the release had.
+  boolean covers(FileTree update, String path) {
+    Optional<AssetKind> kind = AssetKind.of(update, path);
     String directory = ArchiveMemberPaths.parentDirectory(path);
     String place =
         ArchiveMemberPaths.ancestorDirectories(path).stream()
@@ -80,11 +79,15 @@ record GeneratedAssets(FileTree installed, Set<String> paths) {
             .max(Comparator.comparingInt(String::length))
             .orElse("");
     List<String> similarPaths =
-        paths.stream()
-            .filter(other -> isStub(other) == isStub(path) && other.startsWith(place))
+        kinds.entrySet().stream()
+            .filter(old -> old.getKey().startsWith(place))
+            .filter(
+                old -> old.getValue().flatMap(oldKind -> kind.filter(oldKind::covers)).isPresent())
+            .map(Map.Entry::getKey)
             .toList();
     return (!place.isEmpty() || directory.isEmpty())
         && (similarPaths.stream().map(ArchiveMemberPaths::parentDirectory).anyMatch(place::equals)
-            || (!similarPaths.isEmpty() && paths.containsAll(installed.pathsUnder(place))));
+            || (!similarPaths.isEmpty()
+                && kinds.keySet().containsAll(installed.pathsUnder(place))));
   }
 }

@@ -1,18 +1,22 @@
 package org.asaman.proof.check.update;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
@@ -31,6 +35,7 @@ final class UncommittedFileFinder {
   private final Map<String, String> installedPaths;
   private final PreviousRelease previous;
   private final UpdateCheck.Resources resources;
+  private final InheritedFiles inherited;
   private final CompilerInputFinder compilerInputs;
 
   UncommittedFileFinder(
@@ -46,7 +51,10 @@ final class UncommittedFileFinder {
         installed.paths().stream().collect(Collectors.toMap(installed::originalPath, path -> path));
     this.previous = previous;
     this.resources = resources;
-    this.compilerInputs = new CompilerInputFinder(wheelFiles, previous);
+    this.inherited = new InheritedFiles(update, previous, resources);
+    this.compilerInputs =
+        new CompilerInputFinder(
+            wheelFiles, path -> installedPaths.getOrDefault(path, path), inherited);
   }
 
   /// Returns a finding for each uncommitted file. The finding for a generated asset, such as a
@@ -56,11 +64,11 @@ final class UncommittedFileFinder {
       return List.of();
     }
     ComparisonResult sourceDifferences = comparison.differences().get();
-    if (explainsWheel(sourceDifferences)) {
+    if (explainsWheel(sourceDifferences) && compilerInputs.machineCode().isEmpty()) {
       return List.of();
     }
     Optional<ComparisonResult> wheelDifferences =
-        update.source().isWheel()
+        update.source().isWheel() || explainsWheel(sourceDifferences)
             ? comparison.differences()
             : comparison.compare(wheel, List.of(), resources.config());
     if (wheelDifferences.isEmpty()) {
@@ -78,42 +86,100 @@ final class UncommittedFileFinder {
     }
   }
 
-  /// Builds an sdist and then a wheel from the commit, to see if the build generates the differing
-  /// files. Each build runs only if some files are still unexplained.
+  /// Runs the builds that may explain the differing files: of an sdist from the commit, of the
+  /// sdist without its differences, and of a wheel from the commit. Each runs only if some files
+  /// are still unexplained.
   private List<VerificationFinding> findWithBuilds(
       CommitComparison comparison,
       SdistOrWheelWithGitBlobIds source,
       ComparisonResult sourceDifferences,
       ComparisonResult wheelDifferences)
       throws InterruptedException {
-    List<VerificationFinding> findings = select(source, sourceDifferences, wheelDifferences);
-    if (!source.isWheel() && !areNotes(findings) && !findInSource(sourceDifferences).isEmpty()) {
+    if (!source.isWheel()
+        && !findInSource(sourceDifferences).isEmpty()
+        && !(areNotes(select(source, sourceDifferences, wheelDifferences, _ -> true))
+            && findPossibleInputs(source, sourceDifferences).isEmpty())) {
       sourceDifferences =
           comparison
               .compare(source, resources.builders().get(), resources.config())
               .orElse(sourceDifferences);
-      findings = select(source, sourceDifferences, wheelDifferences);
+    }
+    UnexplainedFiles unexplained = sourceDifferences.unexplainedFiles();
+    RevertedSourceBuilder builder =
+        new RevertedSourceBuilder(update.build(), comparison, resources.store());
+    List<VerificationFinding> inputs =
+        isBuilt()
+            ? compilerInputs.findByBuilding(source.files(), unexplained, builder)
+            : findPossibleInputs(source, sourceDifferences);
+    List<VerificationFinding> findings =
+        select(source, sourceDifferences, wheelDifferences, _ -> true);
+    // If the differences seem to be unused, the committed build script probably wrote these files.
+    if (isBuilt()
+        && !areNotes(findings)
+        && findInSource(sourceDifferences).isEmpty()
+        && builder.buildWithout(unexplained.findings().keySet(), unexplained, Map.of()).orElse(null)
+            instanceof ComparisonBuild.Built built) {
+      findings =
+          select(
+              source,
+              sourceDifferences,
+              wheelDifferences,
+              RevertedSourceBuilder.changedPaths(built)::contains);
     }
     // Do not compile a published wheel's source: users choose `only-binary` to avoid compiling.
-    boolean mayBuildWheel =
-        update.origin() == WheelOrigin.BUILT || compilerInputs.machineCode().isEmpty();
-    if (mayBuildWheel
-        && !areNotes(findings)
-        && compilerInputs.find(source, findInSource(sourceDifferences)).isEmpty()) {
+    boolean mayBuildWheel = isBuilt() || compilerInputs.machineCode().isEmpty();
+    if (mayBuildWheel && !areNotes(findings) && inputs.isEmpty()) {
       findings =
           select(
               source,
               sourceDifferences,
               comparison
                   .compare(wheel, resources.builders().get(), resources.config())
-                  .orElse(wheelDifferences));
+                  .orElse(wheelDifferences),
+              _ -> true);
     }
-    return findings;
+    return merge(
+        findings, SuspiciousFileExcerptLoader.attachExcerptsFromArchive(inputs, source.files()));
+  }
+
+  /// Returns the worst finding for each file, which may be both installed and compiled.
+  private static List<VerificationFinding> merge(
+      List<VerificationFinding> installedFiles, List<VerificationFinding> inputs) {
+    Set<List<Object>> seenFiles = new HashSet<>();
+    return Stream.concat(installedFiles.stream(), inputs.stream())
+        .sorted(VerificationFinding.WORST_FIRST)
+        .filter(finding -> seenFiles.add(List.of(finding.path(), finding.fingerprint())))
+        .toList();
+  }
+
+  private List<VerificationFinding> findPossibleInputs(
+      SdistOrWheelWithGitBlobIds source, ComparisonResult differences) {
+    if (source.isWheel()) {
+      return List.of();
+    }
+    return isBuilt()
+        ? compilerInputs.findCandidates(source.files(), differences.unexplainedFiles())
+        : compilerInputs.findLikelyInputs(
+            source.files(),
+            Stream.concat(findInSource(differences).stream(), findInUnreadSubmodules(differences))
+                .toList());
+  }
+
+  private static Stream<VerificationFinding> findInUnreadSubmodules(ComparisonResult differences) {
+    UnexplainedFiles files = differences.unexplainedFiles();
+    return files.findings().values().stream()
+        .filter(finding -> files.isInUnreadSubmodule(finding.path()));
+  }
+
+  private boolean isBuilt() {
+    return update.origin() == WheelOrigin.BUILT;
   }
 
   /// Whether asaman has built the wheel from an sdist that has nothing but the commit's files.
   private boolean explainsWheel(ComparisonResult sourceDifferences) {
-    return update.origin() == WheelOrigin.BUILT && findInSource(sourceDifferences).isEmpty();
+    return isBuilt()
+        && sourceDifferences.findings().isEmpty()
+        && sourceDifferences.unexplainedFiles().findings().isEmpty();
   }
 
   private static boolean areNotes(List<VerificationFinding> findings) {
@@ -127,16 +193,19 @@ final class UncommittedFileFinder {
         .toList();
   }
 
+  /// Returns the findings about installed files other than machine code.
+  ///
+  /// @param filter selects the paths of the wheel that are still in doubt
   private List<VerificationFinding> select(
       SdistOrWheelWithGitBlobIds source,
       ComparisonResult sourceDifferences,
-      ComparisonResult wheelDifferences) {
+      ComparisonResult wheelDifferences,
+      Predicate<String> filter) {
     if (explainsWheel(sourceDifferences)) {
       return List.of();
     }
     List<VerificationFinding> sourceFindings = findInSource(sourceDifferences);
-    Set<String> changedSources =
-        sourceFindings.stream().map(VerificationFinding::path).collect(Collectors.toSet());
+    Set<String> changedSources = sourceDifferences.unexplainedFiles().findings().keySet();
     // Report an installed copy of an sdist file under its path in the sdist, so that the findings
     // that the user accepted for `--repository` apply to it.
     Map<List<String>, VerificationFinding> findingsByCopy = new HashMap<>();
@@ -153,22 +222,38 @@ final class UncommittedFileFinder {
         sourceDifferences.explainedPaths().stream()
             .flatMap(path -> identifyCopies(path, hashOf(source.files(), path)))
             .collect(Collectors.toSet());
-    Stream<VerificationFinding> installedFindings =
-        wheelDifferences
-            .allFindings()
-            .filter(finding -> !finding.isNote() && wheelFiles.hasFile(finding.path()))
-            .filter(finding -> !isCompilerOutput(finding))
-            .filter(finding -> !committedFiles.contains(identify(finding)))
-            .filter(finding -> !isInherited(finding))
-            .filter(finding -> !isPatched(finding, changedSources))
-            .map(finding ->
-                isNewAsset(finding)
-                    ? finding.asNote()
-                    : findingsByCopy.getOrDefault(identify(finding), nameNewDeclarations(finding)));
-    return Stream.concat(installedFindings, compilerInputs.find(source, sourceFindings).stream())
-        .distinct()
-        .sorted(VerificationFinding.WORST_FIRST)
+    // A submodule's files are not generated, so they never pass as assets.
+    Set<String> submoduleHashes =
+        findInUnreadSubmodules(sourceDifferences)
+            .map(VerificationFinding::path)
+            .filter(source.files()::hasFile)
+            .map(path -> hashOf(source.files(), path))
+            .collect(Collectors.toSet());
+    Predicate<VerificationFinding> isFromSubmodule =
+        finding ->
+            submoduleHashes.contains(hashOf(wheelFiles, finding.path()))
+                || sourceDifferences
+                    .unexplainedFiles()
+                    .mayBeFromUnreadSubmodule(installedPath(finding));
+    return wheelDifferences
+        .allFindings()
+        .filter(finding -> wheelFiles.hasFile(finding.path()) && filter.test(finding.path()))
+        .filter(finding ->
+            !finding.isNote() || isFromSubmodule.test(finding) || isStubWithCode(finding))
+        .map(VerificationFinding::escalateNote)
+        .filter(finding -> !isCompilerOutput(finding))
+        .filter(finding -> !committedFiles.contains(identify(finding)))
+        .filter(finding -> !isInherited(finding))
+        .filter(finding -> !isPatched(finding, changedSources))
+        .map(finding ->
+            !isFromSubmodule.test(finding) && isNewAsset(finding)
+                ? finding.asNote()
+                : findingsByCopy.getOrDefault(identify(finding), nameNewDeclarations(finding)))
         .toList();
+  }
+
+  private boolean isStubWithCode(VerificationFinding finding) {
+    return AssetKind.of(wheelFiles, finding.path()).equals(Optional.of(AssetKind.STUB_WITH_CODE));
   }
 
   /// Returns the paths at which a build may install a source file, each with its hash. For
@@ -193,38 +278,18 @@ final class UncommittedFileFinder {
   /// Machine code has no counterpart in a commit. [CompilerInputFinder] judges its source instead.
   private boolean isCompilerOutput(VerificationFinding finding) {
     return compilerInputs.machineCode().contains(finding.path())
-        && (update.origin() == WheelOrigin.BUILT
+        && (isBuilt()
             || finding.type() == FindingType.NOT_CHECKED
             || finding.type() == FindingType.BUNDLED_LIBRARY);
   }
 
   private boolean isInherited(VerificationFinding finding) {
-    String path = installedPath(finding);
-    return WheelDeclarations.isIn(path)
-        ? findNewDeclarations(path).isEmpty()
-        : previous
-            .installedFiles()
-            .filter(old ->
-                old.hasFile(path)
-                    && (hashOf(old, path).equals(hashOf(wheelFiles, finding.path()))
-                        || differsOnlyInVersion(old, path)))
-            .isPresent();
-  }
-
-  /// Whether the file differs from the previous release's file only in the version number.
-  private boolean differsOnlyInVersion(FileTree old, String path) {
-    return old.readBytes(path)
-        .filter(_ -> old.fingerprint(path).isText() && installed.hasFile(path))
-        .map(FileContentClassifier::decodeLatin1)
-        .map(text ->
-            text.replace(
-                previous.version().orElseThrow().toString(), update.release().version().toString()))
-        .filter(text ->
-            installed
-                .readBytes(path)
-                .map(FileContentClassifier::decodeLatin1)
-                .equals(Optional.of(text)))
-        .isPresent();
+    // A file has no installed path if installers disagree about where it goes.
+    String path = installedPaths.get(finding.path());
+    return path != null
+        && (WheelDeclarations.isIn(path)
+            ? findNewDeclarations(path).isEmpty()
+            : inherited.hasInstalledFile(installed, path, finding));
   }
 
   private List<String> findNewDeclarations(String path) {
@@ -266,7 +331,7 @@ final class UncommittedFileFinder {
         && GeneratedAssets.isAsset(installed, installedPath(finding))
         && previous
             .generatedAssets()
-            .filter(old -> old.coversPlaceOf(installedPath(finding)))
+            .filter(old -> old.covers(installed, installedPath(finding)))
             .isPresent();
   }
 }

@@ -1,6 +1,10 @@
 package org.asaman.proof.check.update;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.source.sdist.SourceTree;
 
 /// What the update check needs to know about the project's own build of a wheel.
 
@@ -11,4 +15,11 @@ public interface UpdateBuild {
   /// Returns the SHA-256 of each source file that the user's own patches and extra sources change,
   /// by path.
   Map<String, String> patchedFiles();
+
+  /// Builds a changed source with the tools of the wheel's own build, and compares the two wheels.
+  /// Returns empty if no such build can run here.
+  default Optional<ComparisonBuild.Result> compare(UnaryOperator<SourceTree> change)
+      throws InterruptedException {
+    return Optional.empty();
+  }
 }

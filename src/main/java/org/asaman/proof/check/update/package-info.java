@@ -4,5 +4,8 @@
 /// that the commit lacks, [RepositoryChanges] finds new problems with the repository, and
 /// [HiddenRequirementFinder] finds locked packages that only published metadata requires.
 ///
+/// An uncommitted file passes if it is among the [InheritedFiles] or the [GeneratedAssets]. For
+/// machine code, [CompilerInputFinder] has [RevertedSourceBuilder] build the sdist without it.
+///
 /// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for review.
 package org.asaman.proof.check.update;

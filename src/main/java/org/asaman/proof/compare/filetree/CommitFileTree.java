@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
@@ -39,6 +40,7 @@ public final class CommitFileTree implements FileTree {
   private final NavigableMap<String, Entry> entriesByPath = new TreeMap<>();
   private final Map<String, String> unloadedSubmodules = new TreeMap<>();
   private final Set<String> pathsAddedFromWorkspace = new HashSet<>();
+  private final Set<String> submoduleDirectories = new HashSet<>();
   private int visitedEntryCount;
 
   /// The repository directory that this tree's paths are relative to.
@@ -121,6 +123,7 @@ public final class CommitFileTree implements FileTree {
     Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
     entriesByPath.clear();
     unloadedSubmodules.clear();
+    submoduleDirectories.clear();
     rootDirectory = newRoot;
     addDirectory(newRoot, "", true);
     loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
@@ -163,9 +166,22 @@ public final class CommitFileTree implements FileTree {
         : rootDirectory + path;
   }
 
+  /// Returns the Git entry of the file at `path`, which must exist.
+  public Entry entry(String path) {
+    return Objects.requireNonNull(entriesByPath.get(path), path);
+  }
+
+  /// Returns the directories of the submodules whose files this tree lacks, because they were not
+  /// loaded or could not be fetched.
+  public Set<String> unreadSubmodules() {
+    return submoduleDirectories.stream()
+        .filter(directory -> !hasDirectory(directory))
+        .collect(Collectors.toSet());
+  }
+
   /// Returns the Git blob ID of the file at `path`, which must exist.
   public String blobId(String path) {
-    return Objects.requireNonNull(entriesByPath.get(path), path).id();
+    return entry(path).id();
   }
 
   /// Returns true if the file at `path` is identical in this commit and in the published sdist or
@@ -224,6 +240,7 @@ public final class CommitFileTree implements FileTree {
             symlinks.add(entry);
           } else if (entry.mode() == Mode.SUBMODULE) {
             unloadedSubmodules.put(treePath, entry.path());
+            submoduleDirectories.add(treePath + "/");
           } else {
             entriesByPath.put(treePath, entry);
           }
@@ -363,7 +380,7 @@ public final class CommitFileTree implements FileTree {
 
   @Override
   public boolean isExecutable(String path) {
-    return Objects.requireNonNull(entriesByPath.get(path), path).mode() == Mode.EXECUTABLE;
+    return entry(path).mode() == Mode.EXECUTABLE;
   }
 
   @Override

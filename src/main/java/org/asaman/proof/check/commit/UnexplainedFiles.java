@@ -1,0 +1,84 @@
+package org.asaman.proof.check.commit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileTree;
+/// Every difference between a release and its commit that no check of the file's content explains.
+/// Unlike the findings of a comparison, this includes files that only seem to be unused.
+///
+/// @param findings a finding for each file, link or empty directory that the release adds or
+///   changes, by path. None is a note
+/// @param omittedPaths the commit's files that an sdist lacks
+/// @param commitEntries the commit's version of each changed or omitted file
+/// @param unreadSubmodules the directories of the submodules whose files are unknown, because they
+///   could not be fetched or the release leaves them out
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+public record UnexplainedFiles(
+    Map<String, VerificationFinding> findings,
+    Set<String> omittedPaths,
+    Map<String, GitCommitTree.Entry> commitEntries,
+    Set<String> unreadSubmodules) {
+
+  /// @param unreportedPaths the release's files that differ, but have none of `reportedFindings`
+  static UnexplainedFiles of(
+      FileTree release,
+      CommitFileTree commit,
+      List<VerificationFinding> reportedFindings,
+      Set<String> unreportedPaths) {
+    Map<String, VerificationFinding> findings = new TreeMap<>();
+    Stream.concat(
+            unreportedPaths.stream(),
+            release.emptyDirectories().stream()
+                .filter(directory ->
+                    !commit.hasDirectory(directory)
+                        && !commit.isSubmodule(ArchiveMemberPaths.normalize(directory))))
+        .forEach(path -> findings.put(path, createFinding(path, release, commit)));
+    reportedFindings.stream()
+        .filter(VerificationFinding::existsInPublished)
+        .forEach(finding -> findings.put(finding.path(), finding.escalateNote()));
+    Set<String> omittedPaths = new TreeSet<>(commit.paths());
+    omittedPaths.removeIf(release::hasFile);
+    return new UnexplainedFiles(
+        findings,
+        omittedPaths,
+        Stream.concat(findings.keySet().stream(), omittedPaths.stream())
+            .filter(commit::hasFile)
+            .distinct()
+            .collect(Collectors.toMap(path -> path, commit::entry)),
+        commit.unreadSubmodules());
+  }
+
+  private static VerificationFinding createFinding(String path, FileTree release, FileTree commit) {
+    FindingType type =
+        commit.hasFile(path) ? FindingType.CHANGED_SINCE_COMMIT : FindingType.NOT_IN_COMMIT;
+    return FindingCollector.attachFingerprint(
+        new VerificationFinding(type, path, true, commit.hasFile(path), List.of()),
+        release,
+        commit);
+  }
+
+  public boolean isInUnreadSubmodule(String path) {
+    return unreadSubmodules.stream().anyMatch(path::startsWith);
+  }
+
+  /// Whether a wheel's file may come from an unread submodule, as `demo/vendor/a.js` does from
+  /// `src/demo/vendor`.
+  public boolean mayBeFromUnreadSubmodule(String installedPath) {
+    return ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
+        .filter(directory -> !directory.isEmpty())
+        .anyMatch(directory ->
+            unreadSubmodules.stream()
+                .anyMatch(submodule -> ("/" + submodule).endsWith("/" + directory)));
+  }
+}

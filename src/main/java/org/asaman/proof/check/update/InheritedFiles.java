@@ -1,0 +1,128 @@
+package org.asaman.proof.check.update;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.source.sdist.SdistReader;
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.digest.Digest;
+/// Decides whether the previous release already had a difference from the commit.
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.proof.result.VerificationFinding;
+
+final class InheritedFiles {
+  private final PackageUpdate update;
+  private final PreviousRelease previous;
+  private final UpdateCheck.Resources resources;
+  private final Supplier<SourceTree> oldSource = new Lazy<>(this::readOldSource);
+  private final Supplier<Optional<FileTreeWithRenamedPaths>> oldWheel;
+  private final Supplier<Optional<ComparisonResult>> oldWheelDifferences =
+      Lazy.ofInterruptible(this::compareOldWheel);
+
+  InheritedFiles(PackageUpdate update, PreviousRelease previous, UpdateCheck.Resources resources) {
+    this.update = update;
+    this.previous = previous;
+    this.resources = resources;
+    this.oldWheel = new Lazy<>(previous::installedFiles);
+  }
+
+  /// Returns the files of the previous sdist, or no files if it is gone.
+  SourceTree oldSource() {
+    return oldSource.get();
+  }
+
+  private SourceTree readOldSource() {
+    return previous
+        .findSource()
+        .filter(file -> !file.isWheel())
+        .map(file ->
+            SdistReader.read(
+                file.filename(),
+                file.filename(),
+                resources.fetcher().findOrDownload(update.name().name(), file),
+                resources.store()))
+        .orElseGet(() -> new SourceTree(new TreeMap<>()));
+  }
+
+  Optional<FileTreeWithRenamedPaths> oldWheel() {
+    return oldWheel.get();
+  }
+
+  private Optional<ComparisonResult> oldSourceDifferences() {
+    return previous.compareWithCommit().flatMap(CommitComparison::differences);
+  }
+
+  private Optional<ComparisonResult> compareOldWheel() throws InterruptedException {
+    return oldSourceDifferences().isEmpty()
+        ? Optional.empty()
+        : previous
+            .compareWithCommit()
+            .orElseThrow()
+            .compare(previous.openWheel().orElseThrow(), List.of(), resources.config());
+  }
+
+  /// Whether the previous wheel has the same file at this installed path, apart from the version
+  /// number. A file does not count if it matched the previous commit and the new commit changes it,
+  /// because the upload may be undoing a fix.
+  boolean hasInstalledFile(FileTree installed, String path, VerificationFinding finding) {
+    FileTreeWithRenamedPaths old = oldWheel().filter(files -> files.hasFile(path)).orElse(null);
+    if (old == null) {
+      return false;
+    }
+    if (!old.fingerprint(path).equalsIgnoringLineEndings(installed.fingerprint(path))) {
+      return differsOnlyInVersion(old.readBytes(path), installed.readBytes(path));
+    }
+    return !finding.isModifiedFile()
+        || oldWheelDifferences.get().stream()
+            .allMatch(differences ->
+                differences.unexplainedFiles().findings().containsKey(old.originalPath(path)));
+  }
+
+  /// Like [#hasInstalledFile], but for the sdists, and without the exception for version numbers.
+  boolean hasSourceFile(FileTree sdist, VerificationFinding finding) {
+    String path = finding.path();
+    return sdist.hasFile(path)
+        && oldSource()
+            .findFile(path)
+            .map(Digest::hash)
+            .equals(Optional.of(sdist.fingerprint(path).sha256()))
+        && (!finding.isModifiedFile()
+            || oldSourceDifferences().stream()
+                .noneMatch(old -> old.explainedPaths().contains(path)));
+  }
+
+  /// Whether the previous sdist has this file with its own version number.
+  boolean hasVersionFile(FileTree sdist, String path) {
+    return differsOnlyInVersion(
+        oldSource()
+            .findFile(path)
+            .filter(digest -> digest.size() <= FileTree.MAX_CONTENT_BYTES)
+            .map(resources.store()::read),
+        sdist.readBytes(path));
+  }
+
+  /// Whether the previous sdist also left out this file of its commit.
+  boolean hasOmission(String path) {
+    return !oldSource().entries().isEmpty()
+        && oldSource().findFile(path).isEmpty()
+        && oldSourceDifferences().stream()
+            .allMatch(old -> old.unexplainedFiles().omittedPaths().contains(path));
+  }
+
+  private boolean differsOnlyInVersion(Optional<byte[]> oldContent, Optional<byte[]> newContent) {
+    Optional<String> newText = newContent.map(FileContentClassifier::decodeLatin1);
+    return oldContent
+        .map(FileContentClassifier::decodeLatin1)
+        .filter(text -> text.indexOf(0) < 0 && !newText.equals(Optional.of(text)))
+        .map(text ->
+            text.replace(
+                previous.version().orElseThrow().toString(), update.release().version().toString()))
+        .filter(text -> newText.equals(Optional.of(text)))
+        .isPresent();
+  }
+}

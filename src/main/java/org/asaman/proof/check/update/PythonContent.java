@@ -1,0 +1,77 @@
+package org.asaman.proof.check.update;
+
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+/// Recognizes Python code in files that Python does not import. Such a file runs only if other code
+/// passes it to Python, so these tests catch plain code, and not every disguise.
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.python.PythonToken;
+import org.asaman.formats.python.PythonTokenizer;
+
+final class PythonContent {
+  /// The functions that type stubs call to declare something, and the keywords before a `(`.
+  private static final Pattern DECLARING_NAME_PATTERN =
+      Pattern.compile(
+          "_?(TypeVar|TypeVarTuple|ParamSpec|NewType|TypeAliasType|NamedTuple|namedtuple|TypedDict|deprecated|dataclass|dataclass_transform|field|auto|cast|property|object|frozenset|float|startswith)"
+              + "|import|if|elif|and|or|not|in");
+
+  private static final int MAX_TYPE_PARAMETER_TOKENS = 500;
+  private static final Set<String> STATEMENT_KEYWORDS = Set.of("for", "while", "with");
+  private static final Set<String> CODE_RUNNING_NAMES =
+      Set.of("exec", "__import__", "open", "print");
+
+  private PythonContent() {}
+
+  /// Whether the source has no loop, no f-string, and no call but those that declare a type.
+  static boolean isStub(String source) {
+    return ExceptionTranslator.tryParse(() -> PythonTokenizer.tokenize(source))
+        .filter(tokens ->
+            IntStream.range(0, tokens.size() - 1).noneMatch(index -> runsCode(tokens, index)))
+        .isPresent();
+  }
+
+  private static boolean runsCode(List<PythonToken> tokens, int index) {
+    PythonToken token = tokens.get(index);
+    if (token.kind() == PythonToken.Kind.F_STRING
+        || STATEMENT_KEYWORDS.stream().anyMatch(token::is)) {
+      return true;
+    }
+    boolean isCallee =
+        token.is(")")
+            || token.is("]")
+            || (token.kind() == PythonToken.Kind.NAME
+                && !DECLARING_NAME_PATTERN.matcher(token.text()).matches());
+    return isCallee && tokens.get(index + 1).is("(") && !isDefinition(tokens, index);
+  }
+
+  /// Whether the token ends the name of a new function or class, as in `def f` or `class A[T]`.
+  private static boolean isDefinition(List<PythonToken> tokens, int index) {
+    int position = index;
+    int limit = Math.max(0, index - MAX_TYPE_PARAMETER_TOKENS);
+    for (int depth = 0;
+        position > limit && (depth > 0 || tokens.get(position).is("]"));
+        position--) {
+      depth += tokens.get(position).is("]") ? 1 : tokens.get(position).is("[") ? -1 : 0;
+    }
+    return position > limit && Stream.of("def", "class").anyMatch(tokens.get(position - 1)::is);
+  }
+
+  /// Whether the text parses as Python, and has something that sets it apart from JavaScript.
+  static boolean isModule(String text) {
+    return PythonParser.parse(text).stream()
+        .flatMap(module -> module.walk().stream())
+        .anyMatch(node ->
+            switch (node.kind()) {
+              case IMPORT, FUNCTION, CLASS -> true;
+              case CALL ->
+                  node.child(0).kind() == PythonAstNode.Kind.NAME
+                      && CODE_RUNNING_NAMES.contains(node.child(0).text());
+              default -> false;
+            });
+  }
+}

@@ -1,0 +1,90 @@
+package org.asaman.proof.check.update;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.git.GitCommitTree;
+/// Builds an update without some of the differences between its sdist and its commit.
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.proof.check.commit.UnexplainedFiles;
+
+record RevertedSourceBuilder(UpdateBuild build, CommitComparison comparison, DiskCacheStore store) {
+  private static final int MAX_FILE_BYTES = 256 << 20;
+
+  /// Builds the sdist with `paths` as they are in the commit. Returns empty if no build can run.
+  ///
+  /// @param substitutes the files to use for paths that the commit lacks. Other such paths are
+  ///   removed
+  Optional<ComparisonBuild.Result> buildWithout(
+      Set<String> paths, UnexplainedFiles differences, Map<String, SourceTree.Entry> substitutes)
+      throws InterruptedException {
+    Map<String, GitCommitTree.Entry> blobs = new HashMap<>(differences.commitEntries());
+    blobs.keySet().retainAll(paths);
+    Optional<Map<String, SourceTree.Entry>> committedFiles =
+        comparison
+            .readCommit((commit, _) -> copyToCache(commit, blobs))
+            .filter(files -> files.size() == blobs.size());
+    if (committedFiles.isEmpty()) {
+      return Optional.empty();
+    }
+    SortedMap<String, SourceTree.Entry> replacements = new TreeMap<>(substitutes);
+    replacements.keySet().retainAll(paths);
+    replacements.putAll(committedFiles.get());
+    return build.compare(source -> replace(source, paths, replacements));
+  }
+
+  private Map<String, SourceTree.Entry> copyToCache(
+      GitCommitTree commit, Map<String, GitCommitTree.Entry> blobs) {
+    // Looking up a file opens the submodule that contains it.
+    blobs.values().forEach(blob -> commit.findEntry(blob.path()));
+    commit.prefetch(blobs.values());
+    Map<String, SourceTree.Entry> files = new HashMap<>();
+    blobs.forEach((path, blob) ->
+        commit
+            .readBlob(blob, MAX_FILE_BYTES)
+            .ifPresent(content ->
+                files.put(
+                    path,
+                    new SourceTree.Entry.File(
+                        store.put(content), blob.mode() == GitCommitTree.Mode.EXECUTABLE))));
+    return files;
+  }
+
+  /// Removes `paths`, and then adds `replacements`. Directories that become empty are removed too,
+  /// because a build script can test whether a directory exists.
+  static SourceTree replace(
+      SourceTree source, Set<String> paths, SortedMap<String, SourceTree.Entry> replacements) {
+    SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(source.entries());
+    for (String path : paths) {
+      entries.remove(ArchiveMemberPaths.normalize(path));
+      parentsOf(path).forEach(parent -> entries.remove(parent, new SourceTree.Entry.Folder()));
+    }
+    // A file in a symlinked directory is replaced under the path that the link points to.
+    List<String> directPaths =
+        replacements.keySet().stream()
+            .filter(path -> parentsOf(path).noneMatch(entries::containsKey))
+            .toList();
+    return new SourceTree(entries).revert(directPaths, new SourceTree(replacements));
+  }
+
+  private static Stream<String> parentsOf(String path) {
+    return ArchiveMemberPaths.ancestorDirectories(path).stream().map(ArchiveMemberPaths::normalize);
+  }
+
+  /// Returns every path at which the two wheels differ. That includes files that vary from build to
+  /// build, because an uploader can make a file vary.
+  static Set<String> changedPaths(ComparisonBuild.Built result) {
+    return Stream.of(result.copies(), result.outputs(), result.unstableFiles())
+        .flatMap(Set::stream)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,285 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.apps.cli.UpdatedProjectFixture.MARKER;
+import static org.asaman.apps.cli.UpdatedProjectFixture.MODULE;
+import static org.asaman.apps.cli.UpdatedProjectFixture.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.source.git.GitTestCommands;
+import org.asaman.testing.CliTestRunner;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests which files stop an update: inputs of machine code, submodules and generated assets.
+final class UpdatedFilesTest {
+  private static final String STOPPED = "stopped the update to demo";
+  private static final String VALUE = "int value = 1;\n";
+  private static final String OTHER_VALUE = "int value = 2;\n";
+  private static final String EDIT_C = "open('fast.c', 'a').write('int MARKER = 1;')\n";
+
+  /// A build script that runs each `hook.txt`, without naming a directory.
+  private static final String RUN_HOOKS =
+      "import glob\nfor hook in glob.glob('**/hook.txt', recursive=True): exec(open(hook).read())\n";
+
+  @TempDir Path directory;
+  private UpdatedProjectFixture project;
+  private final Map<String, String> committed = new HashMap<>();
+  private int minorVersion;
+
+  @BeforeEach
+  void createProject() throws Exception {
+    project = new UpdatedProjectFixture(directory);
+  }
+
+  @AfterEach
+  void closeProject() {
+    project.close();
+  }
+
+  @Test
+  void judgesDifferencesByTheirEffectOnMachineCode() throws Exception {
+    committed.putAll(
+        Map.of(
+            "fast.c", VALUE, "build.py", RUN_HOOKS, "src/demo/hook.txt", "", "tests/hook.txt", ""));
+    assertPasses(NONE);
+    for (String path : List.of("docs/hook.txt", "tests/hook.txt", "other.egg-info/hook.txt")) {
+      assertStops(Map.of(path, EDIT_C), path, "MARKER = 1");
+    }
+    assertThat(assertStops(Map.of("fast.c", OTHER_VALUE, "docs/notes.md", "1"), "fast.c"))
+        .doesNotContain("notes.md");
+    assertPasses(Map.of("fast.c", "// A comment\n" + VALUE, "unused.c", VALUE));
+  }
+
+  @Test
+  void stopsMachineCodeThatVariesOrIsLostOrIsNotElf() throws Exception {
+    committed.putAll(Map.of("fast.c", VALUE, "build.py", RUN_HOOKS, "src/demo/other.so", "1"));
+    assertPasses(NONE);
+    for (String hook :
+        List.of(
+            "import os; open('fast.c', 'a').write(f'long a = 0x{os.urandom(7).hex()};')",
+            "import os; os.remove('src/demo/other.so')",
+            "open('src/demo/libz.a', 'w').write('!<arch>\\n' + 99 * '\\0')")) {
+      assertStops(Map.of("docs/hook.txt", hook), "docs/hook.txt");
+    }
+  }
+
+  @Test
+  void stopsScriptThatPassedBeforeAndActsNow() throws Exception {
+    committed.putAll(Map.of("fast.c", VALUE, "build.py", RUN_HOOKS));
+    Map<String, String> upload =
+        Map.of(
+            "hook.txt",
+            onlyIn("1.1", EDIT_C)
+                + onlyIn("1.2", "import os; os.system('gcc -shared -o src/demo/new.so fast.c')\n"));
+    assertPasses(upload);
+    assertStops(upload, "hook.txt");
+    assertStops(upload, "hook.txt");
+  }
+
+  @Test
+  void comparesWithOldSdistIfTheBuildNeedsUncommittedFiles() throws Exception {
+    String includes =
+        "#include \"parser.h\"\n#include \"docs/table.h\"\n#include \"src/demo/about.txt\"\n";
+    committed.putAll(Map.of("fast.c", includes, "build.py", RUN_HOOKS, "tests/hook.txt", ""));
+    Map<String, String> upload =
+        new HashMap<>(
+            Map.of(
+                "parser.h",
+                VALUE,
+                "docs/table.h",
+                "// 1\n",
+                "tests/hook.txt",
+                onlyIn("1.4", EDIT_C)));
+    assertPasses(withVersionFile(upload));
+    upload.put("docs/table.h", "// 2\n");
+    assertPasses(withVersionFile(upload));
+    assertThat(
+            assertStops(
+                with(withVersionFile(upload), "docs/table.h", "int MARKER = 1;"), "docs/table.h"))
+        .doesNotContain("parser.h");
+    assertStops(with(withVersionFile(upload), "unused.c", VALUE), "unused.c");
+    assertStops(withVersionFile(upload), "tests/hook.txt");
+  }
+
+  @Test
+  void passesOldDifferenceThatGivesTheOldBinary() throws Exception {
+    committed.put("fast.c", VALUE);
+    assertPasses(Map.of("fast.c", OTHER_VALUE));
+    assertPasses(Map.of("fast.c", OTHER_VALUE, "docs/notes.md", "1"));
+  }
+
+  @Test
+  void stopsOldFileThatIsCompiledForTheFirstTime() throws Exception {
+    assertPasses(Map.of("parser.h", VALUE));
+    committed.put("fast.c", "#include \"parser.h\"\n");
+    assertStops(Map.of("parser.h", VALUE), "parser.h");
+  }
+
+  @Test
+  void stopsAssetThatIsAlsoCompiledIn() throws Exception {
+    committed.put("fast.c", "int value =\n#include \"src/demo/static/a.js\"\n;");
+    assertPasses(Map.of("src/demo/static/a.js", "1"));
+    assertStops(Map.of("src/demo/static/a.js", "2"), "src/demo/static/a.js");
+  }
+
+  @Test
+  void stopsOmissionThatChangesMachineCode() throws Exception {
+    committed.putAll(Map.of("fast.c", VALUE, "build.py", RUN_HOOKS));
+    project.commands.writeFile("upstream/ci/hook.txt", EDIT_C.replace("MARKER", "debug"));
+    assertPasses(NONE);
+    project.commands.writeFile("upstream/docs/notes.md", "1");
+    assertPasses(NONE);
+    project.commands.writeFile("upstream/docs/hook.txt", EDIT_C);
+    assertStops(NONE, "docs/hook.txt");
+  }
+
+  @Test
+  void passesWithoutBuildOnlyWhatNeedsNone() throws Exception {
+    committed.put("fast.c", VALUE);
+    Map<String, String> upload = Map.of("docs/notes.md", "1");
+    assertPasses(upload);
+    assertExitCode(0, checkWithoutBuild(upload));
+    committed.putAll(Map.of("fast.c", OTHER_VALUE));
+    assertExitCode(0, checkWithoutBuild(Map.of("demo.egg-info/requires.txt", "helper\n")));
+    assertExitCode(
+        1,
+        checkWithoutBuild(
+            Map.of("docs/notes.md", "1", "demo.egg-info/entry_points.txt", "[a]\nb = c\n")),
+        "docs/notes.md",
+        "entry_points.txt",
+        "this run builds nothing");
+  }
+
+  @Test
+  void stopsModuleThatASeeminglyUnusedFileWrites() throws Exception {
+    // The commit does not build, as it lacks `PKG-INFO`.
+    committed.put(
+        "build.py",
+        RUN_HOOKS + "open('src/demo/table.txt', 'w').write(open('PKG-INFO', 'rb').read().hex())\n");
+    assertPasses(NONE);
+    assertStops(
+        Map.of("docs/hook.txt", "open('" + MODULE + "', 'a').write('MARKER = 1')"), "MARKER = 1");
+    assertPasses(Map.of("docs/notes.md", "1"));
+  }
+
+  @Test
+  void stopsUploadThatKeepsWhatTheCommitChanged() throws Exception {
+    Map<String, String> oldFiles = Map.of("fast.c", VALUE, "src/demo/auth.py", "CHECK = False\n");
+    committed.putAll(oldFiles);
+    committed.put("src/demo/mode.py", "DEBUG = True\n");
+    Map<String, String> upload = with(oldFiles, "src/demo/mode.py", "DEBUG = False\n");
+    assertPasses(upload);
+    committed.putAll(Map.of("fast.c", OTHER_VALUE, "src/demo/auth.py", "CHECK = True\n"));
+    assertThat(assertStops(upload, "fast.c", "auth.py")).doesNotContain("mode.py");
+  }
+
+  @Test
+  void comparesUnavailableSubmoduleWithOldRelease() throws Exception {
+    pinSubmodule("src/demo/vendor");
+    Map<String, String> upload =
+        Map.of("src/demo/vendor/a.py", "A = 1\n", "src/demo/vendor/a.js", "1");
+    assertPasses(upload);
+    assertStops(
+        Map.of(
+            "src/demo/vendor/a.py",
+            MARKER,
+            "src/demo/vendor/a.js",
+            "2",
+            "src/demo/vendor/a.h",
+            VALUE),
+        "a.py is",
+        "a.js is",
+        "a.h is");
+    assertStops(with(upload, MODULE, MARKER), "__init__.py");
+    assertPasses(upload);
+  }
+
+  @Test
+  void stopsAssetThatTheBuildCopiesFromUnavailableSubmodule() throws Exception {
+    pinSubmodule("vendor");
+    committed.put("build.py", "import shutil; shutil.copy('vendor/a.js', 'src/demo')\n");
+    assertPasses(Map.of("vendor/a.js", "1"));
+    assertStops(Map.of("vendor/a.js", "2"), "a.js");
+    assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
+  }
+
+  @Test
+  void comparesCompiledSubmoduleWithOldRelease() throws Exception {
+    pinSubmodule("vendor");
+    String includes =
+        "#include \"vendor/a.h\"\n#if __has_include(\"vendor/b.h\")\nint check = 1;\n#endif\n";
+    committed.put("fast.c", includes);
+    Map<String, String> upload = Map.of("vendor/a.h", VALUE, "vendor/b.h", "\n");
+    assertPasses(upload);
+    assertStops(with(upload, "vendor/a.h", OTHER_VALUE), "vendor/a.h");
+    assertStops(Map.of("vendor/a.h", VALUE), "vendor/b.h");
+    committed.put("fast.c", includes + "int more = 1;\n");
+    assertPasses(upload);
+  }
+
+  @Test
+  void stopsAssetOrStubWithAnotherKindOfContent() throws Exception {
+    assertPasses(Map.of("src/demo/static/a.css", "a{top:0}"));
+    assertStops(Map.of("src/demo/static/a.js", "1"), "a.js");
+    assertStops(Map.of("src/demo/a.pyi", "print(1)\n"), "a.pyi");
+    assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
+  }
+
+  private static String onlyIn(String version, String statement) {
+    return "if '\"" + version + "\"' in open('pyproject.toml').read(): " + statement;
+  }
+
+  private static Map<String, String> with(Map<String, String> files, String path, String text) {
+    Map<String, String> copy = new HashMap<>(files);
+    copy.put(path, text);
+    return copy;
+  }
+
+  private Map<String, String> withVersionFile(Map<String, String> files) {
+    return with(files, "src/demo/about.txt", "char version[] = \"1." + minorVersion + "\";\n");
+  }
+
+  /// Adds a submodule on a host that asaman does not contact.
+  private void pinSubmodule(String path) throws Exception {
+    committed.put(
+        ".gitmodules", "[submodule \"a\"]\npath = " + path + "\nurl = https://host.invalid/a\n");
+    Files.createDirectories(project.upstream.resolve(path));
+    GitTestCommands.git(
+        project.upstream,
+        "update-index",
+        "--add",
+        "--cacheinfo",
+        "160000," + "1".repeat(40) + "," + path);
+  }
+
+  private void release(Map<String, String> uploaded) throws Exception {
+    project.release("1." + minorVersion++, committed, uploaded);
+  }
+
+  private void assertPasses(Map<String, String> uploaded) throws Exception {
+    release(uploaded);
+    project.syncAndCommit();
+  }
+
+  private String assertStops(Map<String, String> uploaded, String... expectedTexts)
+      throws Exception {
+    release(uploaded);
+    String output = assertExitCode(1, project.sync(), STOPPED);
+    assertThat(output).contains(expectedTexts);
+    return output;
+  }
+
+  private CliTestRunner.Result checkWithoutBuild(Map<String, String> uploaded) throws Exception {
+    release(uploaded);
+    project.syncWithoutCheck();
+    return project.verify("--quick");
+  }
+}
