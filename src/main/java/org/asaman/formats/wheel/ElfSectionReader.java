@@ -76,6 +76,23 @@ public final class ElfSectionReader {
     }
   }
 
+  /// Returns the entry point and the program headers. The loader follows these, and ignores the
+  /// table of sections.
+  public static byte[] readLoaderHeaders(byte[] content) throws IOException {
+    try {
+      return new ElfSectionReader(content).readLoaderHeaders();
+    } catch (IndexOutOfBoundsException | ArithmeticException e) {
+      throw new IOException("points past its end", e);
+    }
+  }
+
+  private byte[] readLoaderHeaders() {
+    int tableSize =
+        Math.multiplyExact(file.getChar(is64Bit ? 54 : 42), file.getChar(is64Bit ? 56 : 44));
+    ByteBuffer table = file.slice(readWord(is64Bit ? 32 : 28), tableSize);
+    return ByteBuffer.allocate(Integer.BYTES + tableSize).putInt(readWord(24)).put(table).array();
+  }
+
   private Map<String, Section> readSections() throws IOException {
     int sectionTableOffset = readWord(is64Bit ? 40 : 32);
     int headerSize = Short.toUnsignedInt(file.getShort(is64Bit ? 58 : 46));

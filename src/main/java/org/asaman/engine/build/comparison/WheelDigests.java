@@ -49,18 +49,26 @@ public record WheelDigests(SortedMap<String, Digest> files, SortedMap<String, Di
   private static Digest hashLoadedSections(ValidatedWheel wheel, ZipMember member)
       throws IOException {
     try (InputStream in = wheel.read(member)) {
+      byte[] content = in.readAllBytes();
+      Digest sections =
+          Digest.ofLines(
+              ElfSectionReader.readSections(content).entrySet().stream()
+                  .filter(section ->
+                      (section.getValue().flags & SHF_ALLOC) != 0
+                          && !section.getKey().equals(".note.gnu.build-id"))
+                  .map(section ->
+                      section.getKey()
+                          + " "
+                          + section.getValue().offset
+                          + " "
+                          + section.getValue().flags
+                          + " "
+                          + section.getValue().size
+                          + " "
+                          + Digest.of(section.getValue().content))
+                  .toArray(String[]::new));
       return Digest.ofLines(
-          ElfSectionReader.readSections(in.readAllBytes()).entrySet().stream()
-              .filter(section ->
-                  (section.getValue().flags & SHF_ALLOC) != 0
-                      && !section.getKey().equals(".note.gnu.build-id"))
-              .map(section ->
-                  section.getKey()
-                      + " "
-                      + section.getValue().size
-                      + " "
-                      + Digest.of(section.getValue().content))
-              .toArray(String[]::new));
+          sections.hash(), Digest.of(ElfSectionReader.readLoaderHeaders(content)).hash());
     }
   }
 
