@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.source.git.GitTestCommands;
-import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +24,9 @@ final class UpdatedFilesTest {
   private static final String VALUE = "int value = 1;\n";
   private static final String OTHER_VALUE = "int value = 2;\n";
   private static final String EDIT_C = "open('fast.c', 'a').write('int MARKER = 1;')\n";
+
+  private static final String RANDOMIZE_C =
+      "import os; open('fast.c', 'a').write(f'long a = 0x{os.urandom(7).hex()};')";
 
   /// A build script that runs each `hook.txt`, without naming a directory.
   private static final String RUN_HOOKS =
@@ -59,12 +62,14 @@ final class UpdatedFilesTest {
   }
 
   @Test
-  void stopsMachineCodeThatVariesOrIsLostOrIsNotElf() throws Exception {
+  void stopsEveryKindOfChangeToBinaries() throws Exception {
     committed.putAll(Map.of("fast.c", VALUE, "build.py", RUN_HOOKS, "src/demo/other.so", "1"));
     assertPasses(NONE);
     for (String hook :
         List.of(
-            "import os; open('fast.c', 'a').write(f'long a = 0x{os.urandom(7).hex()};')",
+            RANDOMIZE_C,
+            "import subprocess; run = subprocess.check_call\n"
+                + "subprocess.check_call = lambda words, run=run: run(words + ['-zexecstack'])",
             "import os; os.remove('src/demo/other.so')",
             "open('src/demo/libz.a', 'w').write('!<arch>\\n' + 99 * '\\0')")) {
       assertStops(Map.of("docs/hook.txt", hook), "docs/hook.txt");
@@ -142,20 +147,51 @@ final class UpdatedFilesTest {
   }
 
   @Test
-  void passesWithoutBuildOnlyWhatNeedsNone() throws Exception {
-    committed.put("fast.c", VALUE);
-    Map<String, String> upload = Map.of("docs/notes.md", "1");
+  void needsNoSecondBuildForMetadata() throws Exception {
+    // A second build would give another binary, and so stop the update.
+    committed.putAll(Map.of("fast.c", VALUE, "build.py", RANDOMIZE_C));
+    assertPasses(NONE);
+    assertPasses(Map.of("demo.egg-info/requires.txt", "helper\n"));
+    assertStops(Map.of("demo.egg-info/entry_points.txt", "[a]\nb = c\n"), "entry_points.txt");
+  }
+
+  @Test
+  void stopsIfTheSecondBuildWouldUndoAPatchWithANetwork() throws Exception {
+    committed.putAll(Map.of("fast.c", VALUE, "src/demo/a.txt", "1\n"));
+    project.commands.writeFile(
+        "app/a.patch", "--- a/src/demo/a.txt\n+++ b/src/demo/a.txt\n@@ -1 +1 @@\n-2\n+3\n");
+    project.edit(
+        "asaman.toml",
+        "[verify]",
+        "[packages.demo]\nallow-network = true\npatches = ['a.patch']\n[verify]");
+    Map<String, String> upload = Map.of("src/demo/a.txt", "2\n");
     assertPasses(upload);
-    assertExitCode(0, checkWithoutBuild(upload));
-    committed.putAll(Map.of("fast.c", OTHER_VALUE));
-    assertExitCode(0, checkWithoutBuild(Map.of("demo.egg-info/requires.txt", "helper\n")));
-    assertExitCode(
-        1,
-        checkWithoutBuild(
-            Map.of("docs/notes.md", "1", "demo.egg-info/entry_points.txt", "[a]\nb = c\n")),
-        "docs/notes.md",
-        "entry_points.txt",
-        "this run builds nothing");
+    assertPasses(upload);
+    assertStops(with(upload, "docs/notes.md", "1"), "docs/notes.md", "a build without your patch");
+  }
+
+  @Test
+  void judgesSourceOfPublishedBinaryWithoutBuild() throws Exception {
+    pinSubmodule("vendor");
+    committed.put("src/demo/tool", "!<arch>\n" + "\0".repeat(99));
+    release(Map.of("old.c", VALUE));
+    project.publishWheel("1.0", NONE);
+    project.syncAndCommit("--only-binary", "demo");
+    release(
+        Map.of(
+            "old.c",
+            VALUE,
+            "new.c",
+            VALUE,
+            "vendor/a.c",
+            VALUE,
+            "testing/check.c",
+            VALUE,
+            "ci/run.sh",
+            "1"));
+    project.publishWheel("1.1", NONE);
+    assertThat(assertExitCode(1, project.sync(), STOPPED, "new.c", "vendor/a.c"))
+        .doesNotContain("old.c", "check.c", "run.sh");
   }
 
   @Test
@@ -179,6 +215,9 @@ final class UpdatedFilesTest {
     assertPasses(upload);
     committed.putAll(Map.of("fast.c", OTHER_VALUE, "src/demo/auth.py", "CHECK = True\n"));
     assertThat(assertStops(upload, "fast.c", "auth.py")).doesNotContain("mode.py");
+    FakeIndex _ = project.commands.index.remove("demo");
+    committed.put("fast.c", VALUE);
+    assertStops(upload, "auth.py");
   }
 
   @Test
@@ -208,7 +247,8 @@ final class UpdatedFilesTest {
     committed.put("build.py", "import shutil; shutil.copy('vendor/a.js', 'src/demo')\n");
     assertPasses(Map.of("vendor/a.js", "1"));
     assertStops(Map.of("vendor/a.js", "2"), "a.js");
-    assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
+    assertThat(project.sync("--accept", "--reason", "reviewed").err())
+        .contains("added 1 accepted finding");
   }
 
   @Test
@@ -275,11 +315,5 @@ final class UpdatedFilesTest {
     String output = assertExitCode(1, project.sync(), STOPPED);
     assertThat(output).contains(expectedTexts);
     return output;
-  }
-
-  private CliTestRunner.Result checkWithoutBuild(Map<String, String> uploaded) throws Exception {
-    release(uploaded);
-    project.syncWithoutCheck();
-    return project.verify("--quick");
   }
 }

@@ -33,6 +33,7 @@ enum AssetKind {
   UNKNOWN;
 
   private static final int MAX_BYTES = 128 << 20;
+  private static final int ZIP_END_SEARCH_BYTES = 128 << 10;
 
   /// Matches the magic numbers of PNG, JPEG, GIF, ICO, WebP, AVIF, WOFF, OpenType, TrueType and
   /// EOT.
@@ -68,7 +69,7 @@ enum AssetKind {
   static Optional<AssetKind> of(String path, byte[] content) {
     String text = FileContentClassifier.decodeLatin1(content);
     String extension = path.substring(path.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-    if (ZIP_END_PATTERN.matcher(text).find()) {
+    if (ZIP_END_PATTERN.matcher(text).find(Math.max(0, text.length() - ZIP_END_SEARCH_BYTES))) {
       return Optional.empty();
     }
     if (text.startsWith("\0asm")) {

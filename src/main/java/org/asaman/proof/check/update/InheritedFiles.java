@@ -77,10 +77,14 @@ final class InheritedFiles {
     if (!old.fingerprint(path).equalsIgnoringLineEndings(installed.fingerprint(path))) {
       return differsOnlyInVersion(old.readBytes(path), installed.readBytes(path));
     }
-    return !finding.isModifiedFile()
-        || oldWheelDifferences.get().stream()
-            .allMatch(differences ->
-                differences.unexplainedFiles().findings().containsKey(old.originalPath(path)));
+    return !finding.isModifiedFile() || mayHaveDifferedBefore(old.originalPath(path));
+  }
+
+  /// Returns false if the previous release was deleted, because an uploader can cause that.
+  private boolean mayHaveDifferedBefore(String pathInWheel) {
+    return previous.findSource().isPresent()
+        && oldWheelDifferences.get().stream()
+            .allMatch(old -> old.unexplainedFiles().findings().containsKey(pathInWheel));
   }
 
   /// Like [#hasInstalledFile], but for the sdists, and without the exception for version numbers.

@@ -20,6 +20,7 @@ final class PythonContent {
           "_?(TypeVar|TypeVarTuple|ParamSpec|NewType|TypeAliasType|NamedTuple|namedtuple|TypedDict|deprecated|dataclass|dataclass_transform|field|auto|cast|property|object|frozenset|float|startswith)"
               + "|import|if|elif|and|or|not|in");
 
+  private static final int MAX_PARSED_CHARS = 32 << 10;
   private static final int MAX_TYPE_PARAMETER_TOKENS = 500;
   private static final Set<String> STATEMENT_KEYWORDS = Set.of("for", "while", "with");
   private static final Set<String> CODE_RUNNING_NAMES =
@@ -63,7 +64,12 @@ final class PythonContent {
 
   /// Whether the text parses as Python, and has something that sets it apart from JavaScript.
   static boolean isModule(String text) {
-    return PythonParser.parse(text).stream()
+    // Parse only the first lines, because a JavaScript bundle can have many megabytes.
+    String firstLines =
+        text.length() <= MAX_PARSED_CHARS
+            ? text
+            : text.substring(0, text.lastIndexOf('\n', MAX_PARSED_CHARS) + 1);
+    return PythonParser.parse(firstLines).stream()
         .flatMap(module -> module.walk().stream())
         .anyMatch(node ->
             switch (node.kind()) {
