@@ -122,6 +122,27 @@ final class UpdatedFilesTest {
   }
 
   @Test
+  void passesOldUncommittedSourceOfOptionalExtension() throws Exception {
+    Map<String, String> upload = Map.of("fast.c", "#include \"value.h\"\n");
+    committed.put("value.h", VALUE);
+    assertPasses(upload);
+    committed.put("value.h", OTHER_VALUE);
+    assertPasses(upload);
+  }
+
+  @Test
+  void passesPatchedFileOnlyIfItsSourceIsCommitted() throws Exception {
+    committed.put("src/demo/a.py", "A = 1\nB = 1\n");
+    assertPasses(NONE);
+    project.commands.writeFile(
+        "app/a.patch",
+        "--- a/src/demo/a.py\n+++ b/src/demo/a.py\n@@ -1,2 +1,2 @@\n-A = 1\n+A = 2\n B = 1\n");
+    project.edit("asaman.toml", "[verify]", "[packages.demo]\npatches = ['a.patch']\n[verify]");
+    assertStops(Map.of("src/demo/a.py", "A = 1\nB = 1\n" + MARKER), "MARKER = 1");
+    assertPasses(Map.of("release.py", "1\n"));
+  }
+
+  @Test
   void stopsOldFileThatIsCompiledForTheFirstTime() throws Exception {
     assertPasses(Map.of("parser.h", VALUE));
     committed.put("fast.c", "#include \"parser.h\"\n");
@@ -174,7 +195,7 @@ final class UpdatedFilesTest {
   void judgesSourceOfPublishedBinaryWithoutBuild() throws Exception {
     pinSubmodule("vendor");
     committed.put("src/demo/tool", "!<arch>\n" + "\0".repeat(99));
-    release(Map.of("old.c", VALUE));
+    release(Map.of("old.c", VALUE, "new.c", "float a = 1.0;"));
     project.publishWheel("1.0", NONE);
     project.syncAndCommit("--only-binary", "demo");
     release(
@@ -182,15 +203,17 @@ final class UpdatedFilesTest {
             "old.c",
             VALUE,
             "new.c",
-            VALUE,
+            "float a = 1.1;",
             "vendor/a.c",
             VALUE,
             "testing/check.c",
             VALUE,
             "ci/run.sh",
-            "1"));
+            "1",
+            "ci/prebuilt.a",
+            "!<arch>\n" + "\0".repeat(98)));
     project.publishWheel("1.1", NONE);
-    assertThat(assertExitCode(1, project.sync(), STOPPED, "new.c", "vendor/a.c"))
+    assertThat(assertExitCode(1, project.sync(), STOPPED, "new.c", "vendor/a.c", "prebuilt.a"))
         .doesNotContain("old.c", "check.c", "run.sh");
   }
 
@@ -267,10 +290,37 @@ final class UpdatedFilesTest {
 
   @Test
   void stopsAssetOrStubWithAnotherKindOfContent() throws Exception {
-    assertPasses(Map.of("src/demo/static/a.css", "a{top:0}"));
-    assertStops(Map.of("src/demo/static/a.js", "1"), "a.js");
-    assertStops(Map.of("src/demo/a.pyi", "print(1)\n"), "a.pyi");
+    committed.putAll(Map.of("src/demo/static/own.css", "", "src/demo/static/own.js", ""));
+    assertPasses(Map.of("src/demo/static/a.css", "a{top:0}", "src/demo/static/own.js", "1"));
+    assertStops(
+        Map.of(
+            "src/demo/static/a.js",
+            "1",
+            "src/demo/static/own.css",
+            "a{top:0}",
+            "src/demo/static/a.txt",
+            "b{}",
+            "src/demo/a.pyi",
+            "print(1)\n"),
+        "a.js",
+        "own.css",
+        "a.txt",
+        "a.pyi");
     assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
+  }
+
+  @Test
+  void stopsFileThatOnlyLooksLikeTheMetadata() throws Exception {
+    release(NONE);
+    project.publishWheel("1.0", NONE);
+    GitTestCommands.commitAll(project.app);
+    release(NONE);
+    project.publishWheel("1.1", Map.of("src/.dist-info/METADATA", MARKER));
+    String lock = project.app.resolve("requirements.txt").toString();
+    assertExitCode(
+        1,
+        project.run(List.of("verify", lock, "--since", "HEAD", "--quick", "--check-updates")),
+        ".dist-info/METADATA is not in the commit");
   }
 
   private static String onlyIn(String version, String statement) {
