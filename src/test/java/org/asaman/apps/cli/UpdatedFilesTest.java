@@ -6,6 +6,9 @@ import static org.asaman.apps.cli.UpdatedProjectFixture.MODULE;
 import static org.asaman.apps.cli.UpdatedProjectFixture.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -51,7 +54,14 @@ final class UpdatedFilesTest {
   void judgesDifferencesByTheirEffectOnMachineCode() throws Exception {
     committed.putAll(
         Map.of(
-            "fast.c", VALUE, "build.py", RUN_HOOKS, "src/demo/hook.txt", "", "tests/hook.txt", ""));
+            "fast.c",
+            VALUE,
+            "build.py",
+            RUN_HOOKS,
+            "other.egg-info/hook.txt",
+            "",
+            "tests/hook.txt",
+            ""));
     assertPasses(NONE);
     for (String path : List.of("docs/hook.txt", "tests/hook.txt", "other.egg-info/hook.txt")) {
       assertStops(Map.of(path, EDIT_C), path, "MARKER = 1");
@@ -165,6 +175,8 @@ final class UpdatedFilesTest {
     assertPasses(NONE);
     project.commands.writeFile("upstream/docs/hook.txt", EDIT_C);
     assertStops(NONE, "docs/hook.txt");
+    FakeIndex _ = project.commands.index.remove("demo");
+    assertStops(NONE, "docs/hook.txt");
   }
 
   @Test
@@ -204,8 +216,10 @@ final class UpdatedFilesTest {
             VALUE,
             "new.c",
             "float a = 1.1;",
-            "vendor/a.c",
+            "vendor/tests/a.c",
             VALUE,
+            "demo.egg-info/requires.txt",
+            "helper",
             "testing/check.c",
             VALUE,
             "ci/run.sh",
@@ -213,8 +227,8 @@ final class UpdatedFilesTest {
             "ci/prebuilt.a",
             "!<arch>\n" + "\0".repeat(98)));
     project.publishWheel("1.1", NONE);
-    assertThat(assertExitCode(1, project.sync(), STOPPED, "new.c", "vendor/a.c", "prebuilt.a"))
-        .doesNotContain("old.c", "check.c", "run.sh");
+    assertExitCode(
+        1, project.sync(), "new.c", "vendor/tests/a.c", "prebuilt.a", "(and 2 more files)");
   }
 
   @Test
@@ -246,6 +260,7 @@ final class UpdatedFilesTest {
   @Test
   void comparesUnavailableSubmoduleWithOldRelease() throws Exception {
     pinSubmodule("src/demo/vendor");
+    committed.put("build.py", "open('src/demo/vendor/a.js', 'a').write(';')");
     Map<String, String> upload =
         Map.of("src/demo/vendor/a.py", "A = 1\n", "src/demo/vendor/a.js", "1");
     assertPasses(upload);
@@ -270,8 +285,7 @@ final class UpdatedFilesTest {
     committed.put("build.py", "import shutil; shutil.copy('vendor/a.js', 'src/demo')\n");
     assertPasses(Map.of("vendor/a.js", "1"));
     assertStops(Map.of("vendor/a.js", "2"), "a.js");
-    assertThat(project.sync("--accept", "--reason", "reviewed").err())
-        .contains("added 1 accepted finding");
+    assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
   }
 
   @Test
@@ -280,10 +294,11 @@ final class UpdatedFilesTest {
     String includes =
         "#include \"vendor/a.h\"\n#if __has_include(\"vendor/b.h\")\nint check = 1;\n#endif\n";
     committed.put("fast.c", includes);
-    Map<String, String> upload = Map.of("vendor/a.h", VALUE, "vendor/b.h", "\n");
-    assertPasses(upload);
+    Map<String, String> upload =
+        Map.of("vendor/a.h", VALUE, "vendor/b.h", "\n", "vendor/tests/a.c", VALUE);
+    assertPasses(with(upload, "docs/old.md", "1"));
     assertStops(with(upload, "vendor/a.h", OTHER_VALUE), "vendor/a.h");
-    assertStops(Map.of("vendor/a.h", VALUE), "vendor/b.h");
+    assertThat(assertStops(Map.of("vendor/a.h", VALUE), "vendor/b.h")).doesNotContain("old.md");
     committed.put("fast.c", includes + "int more = 1;\n");
     assertPasses(upload);
   }
@@ -305,7 +320,7 @@ final class UpdatedFilesTest {
         "a.js",
         "own.css",
         "a.txt",
-        "a.pyi");
+        "(and 3 more files)");
     assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
   }
 
@@ -321,6 +336,43 @@ final class UpdatedFilesTest {
         1,
         project.run(List.of("verify", lock, "--since", "HEAD", "--quick", "--check-updates")),
         ".dist-info/METADATA is not in the commit");
+  }
+
+  @Test
+  void treatsOnlyTextWithANewVersionAsVersionFile() throws Exception {
+    committed.putAll(Map.of("fast.c", VALUE, "build.py", RUN_HOOKS, "tests/hook.txt", EDIT_C));
+    assertPasses(Map.of("src/demo/a.dat", "\0 1.0"));
+    committed.put("tests/hook.txt", "");
+    assertStops(Map.of("src/demo/a.dat", "\0 1.1"), "a.dat");
+    assertStops(Map.of("tests/hook.txt", EDIT_C), "tests/hook.txt");
+  }
+
+  @Test
+  void stopsCodeThatTheBuildWritesForAMissingModule() throws Exception {
+    committed.putAll(
+        Map.of(
+            "src/demo/a.py",
+            "A = 1\n",
+            "build.py",
+            "import os\nif not os.path.exists('src/demo/a.py'): open('src/demo/b.py', 'w').write('MARKER = 1')"));
+    assertPasses(NONE);
+    committed.remove("src/demo/a.py");
+    assertStops(NONE, "b.py");
+  }
+
+  @Test
+  void stopsDifferenceIfTheSyncMayNotBuild() throws Exception {
+    committed.put("fast.c", VALUE);
+    assertPasses(NONE);
+    // A host that does not answer leaves the check to the next sync.
+    try (Socket closedPort = new Socket()) {
+      closedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String url = "http://127.0.0.1:" + closedPort.getLocalPort() + "/demo";
+      project.edit("asaman.toml", "../upstream", url);
+      assertPasses(Map.of("docs/notes.md", "1"));
+      project.edit("asaman.toml", url, "../upstream");
+    }
+    assertExitCode(1, project.sync("--no-build"), "docs/notes.md", "this run builds nothing");
   }
 
   private static String onlyIn(String version, String statement) {

@@ -50,6 +50,11 @@ public final class ReleaseToCommitComparer {
       FilesKnownToDifferFromCommit knownDifferences,
       Set<String> explainedPaths,
       UnexplainedFiles unexplainedFiles) {
+    /// Whether anything differs, including files that only seem to be unused.
+    public boolean hasDifferences() {
+      return !findings.isEmpty() || !unexplainedFiles.findings().isEmpty();
+    }
+
     public Stream<VerificationFinding> allFindings() {
       return Stream.concat(findings.stream(), uncheckedFindings.stream());
     }

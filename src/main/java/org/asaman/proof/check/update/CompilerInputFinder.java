@@ -95,7 +95,6 @@ final class CompilerInputFinder {
   /// these files for the version number, and the wheel's own requirements are checked anyway.
   private static boolean isRequirementList(VerificationFinding finding) {
     return !finding.path().endsWith("/entry_points.txt")
-        && GeneratedSourceFileVerifier.isMetadata(finding.path())
         && finding.differences().stream()
             .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.METADATA);
   }

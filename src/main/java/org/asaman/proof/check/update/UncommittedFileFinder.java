@@ -177,9 +177,7 @@ final class UncommittedFileFinder {
 
   /// Whether asaman has built the wheel from an sdist that has nothing but the commit's files.
   private boolean explainsWheel(ComparisonResult sourceDifferences) {
-    return isBuilt()
-        && sourceDifferences.findings().isEmpty()
-        && sourceDifferences.unexplainedFiles().findings().isEmpty();
+    return isBuilt() && !sourceDifferences.hasDifferences();
   }
 
   private static boolean areNotes(List<VerificationFinding> findings) {
