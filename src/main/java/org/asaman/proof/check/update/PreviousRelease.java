@@ -6,11 +6,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -18,7 +16,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -241,14 +238,6 @@ final class PreviousRelease implements AutoCloseable {
                 replaced.orElseThrow().release(),
                 source.get(),
                 repositories().orElse(RepositoryClaims.NONE)));
-  }
-
-  /// Returns the SHA-256 of each file of the sdist, by path.
-  Map<String, String> sourceHashes() {
-    return findSdist().stream()
-        .map(file -> SdistFileListing.read(file.filename(), download(file), resources.store()))
-        .flatMap(listing -> listing.files().entrySet().stream())
-        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().sha256()));
   }
 
   /// Returns the files that the release installs.

@@ -124,10 +124,7 @@ public final class UpdateCheck {
                       .filter(finding -> !reportedPaths.contains(finding.path()))
                       .toList()),
           repository.findObstacle(),
-          comparison.differences().stream()
-              .flatMap(ComparisonResult::allFindings)
-              .findAny()
-              .isPresent());
+          comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences));
     }
   }
 
