@@ -19,11 +19,15 @@ public enum PatchLocking {
   /// The patch is parsed strictly. A sync only warns if one of its changes is not in the wheel.
   APPLIED,
 
+  /// Like [#REQUIRED], but the entry lacks the line `patch-check 2`. Its wheels passed an older
+  /// check that could overlook a missing change, so they must be checked again.
+  WEAKLY_CHECKED,
   /// The patch is parsed strictly, and a sync adds a wheel to the lock only if it has every change.
   /// The entry has a line such as `require-patch fix.patch except ["src/windows.c"]`.
   REQUIRED;
 
   private static final String RULES_LINE = "patch-rules 2";
+  private static final String CHECK_LINE = "patch-check 2";
 
   static Stream<String> toLockLines(List<Patch> patches) {
     return Stream.of(
@@ -33,8 +37,12 @@ public enum PatchLocking {
                 .limit(1)
                 .map(_ -> RULES_LINE),
             patches.stream()
+                .filter(patch -> patch.locking() == REQUIRED || patch.locking() == WEAKLY_CHECKED)
+                .map(PatchLocking::requirementLine),
+            patches.stream()
                 .filter(patch -> patch.locking() == REQUIRED)
-                .map(PatchLocking::requirementLine))
+                .limit(1)
+                .map(_ -> CHECK_LINE))
         .flatMap(Function.identity());
   }
 
@@ -44,9 +52,10 @@ public enum PatchLocking {
     if (!lockLines.contains(RULES_LINE)) {
       return LENIENT;
     }
-    return !patch.fixes().isEmpty() && lockLines.contains(requirementLine(patch))
-        ? REQUIRED
-        : APPLIED;
+    if (patch.fixes().isEmpty() || !lockLines.contains(requirementLine(patch))) {
+      return APPLIED;
+    }
+    return lockLines.contains(CHECK_LINE) ? REQUIRED : WEAKLY_CHECKED;
   }
 
   private static String requirementLine(Patch patch) {

@@ -5,6 +5,7 @@ import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckReporter.Purpose;
 import org.asaman.engine.build.patch.PatchCheckResult;
+import org.asaman.formats.config.PatchLocking;
 import org.asaman.formats.problem.Problem;
 import org.asaman.sync.build.PatchCheckRunner;
 import org.asaman.sync.build.PlannedWheelChecker;
@@ -45,11 +46,25 @@ record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<Plan
     boolean mayBuild =
         request.sources().mayBuild()
             && (mayFix || planned.patches().stream().anyMatch(patch -> !patch.fixes().isEmpty()));
+    // `asaman sbom` calls a listed wheel fixed if its lock entry requires the patch. So a wheel
+    // whose
+    // check cannot finish must not get listed.
+    if (!request.locked()
+        && !runner.isListed(planned)
+        && hasPatch(planned, PatchLocking.REQUIRED)) {
+      return reporter.report(runner.run(planned, mayBuild), purpose);
+    }
     Optional<PatchCheckResult> result =
         request.locked() ? runner.findCached(planned) : runner.run(planned, mayBuild).value();
-    if (result.isEmpty() && (!request.locked() || planned.hasUncheckedFixes())) {
+    if (result.isEmpty()
+        && (!request.locked()
+            || (planned.hasUncheckedFixes() && !hasPatch(planned, PatchLocking.WEAKLY_CHECKED)))) {
       reporter.noteUnchecked(request.output());
     }
     return result.flatMap(findings -> reporter.report(findings, purpose));
+  }
+
+  private static boolean hasPatch(PlannedWheel planned, PatchLocking locking) {
+    return planned.patches().stream().anyMatch(patch -> patch.locking() == locking);
   }
 }

@@ -229,7 +229,8 @@ final class PatchCheckTest {
 
       // A lock that falsely says that the fix was required does not pass either.
       project.commands.editLock(
-          "\"patch-rules 2\",", "\"patch-rules 2\", \"require-patch fix.patch\",");
+          "\"patch-rules 2\",",
+          "\"patch-rules 2\", \"require-patch fix.patch\", \"patch-check 2\",");
       assertExitCode(1, project.verify("--since", "HEAD"));
       assertExitCode(1, project.sync(), LACKS);
     }

@@ -95,7 +95,7 @@ final class PatchedProjectFixture implements AutoCloseable {
     assertExitCode(0, commands.lock());
     commands.writeFile(
         SyncedProjectFixture.LOCK_FILE,
-        commands.readLockFile().replaceAll(" *\"(patch-rules|require-patch) .*\n", ""));
+        commands.readLockFile().replaceAll(" *\"(patch-rules|patch-check|require-patch) .*\n", ""));
     return assertExitCode(0, sync());
   }
 

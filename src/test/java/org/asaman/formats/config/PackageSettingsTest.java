@@ -103,7 +103,7 @@ final class PackageSettingsTest {
         .containsExactly(
             List.of("CVE-2025-27516", "GHSA-cpwx-vrp4-4pq7", "RUSTSEC-2025-0020"), List.of());
     assertThat(config.lockLines())
-        .endsWith("patch-rules 2", "require-patch a.patch")
+        .endsWith("patch-rules 2", "require-patch a.patch", "patch-check 2")
         .noneMatch(line -> line.contains("CVE"));
   }
 
@@ -113,7 +113,7 @@ final class PackageSettingsTest {
         parsePatches("{ path = 'a.patch', fixes = ['CVE-2025-1'], allow-unused = ['win/'] }");
     List<String> lines = config.lockLines();
 
-    assertThat(lines).endsWith("require-patch a.patch except [\"win\"]");
+    assertThat(lines).endsWith("require-patch a.patch except [\"win\"]", "patch-check 2");
     for (int count = 1; count <= lines.size(); count++) {
       List<String> lockLines = lines.subList(0, count);
       assertThat(config.withPatchesAsLockedIn(lockLines).lockLines()).isEqualTo(lockLines);

@@ -102,6 +102,9 @@ public final class ComparisonBuild {
   }
 
   private Result buildAndCompare(SourceTree tree) throws InterruptedException {
+    if (tree.equals(source())) {
+      return new Built(wheel(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+    }
     Optional<WheelDigests> cachedWheel = isConfined() ? builder.findCached(tree) : Optional.empty();
     Optional<WheelDigests> result = cachedWheel.isPresent() ? cachedWheel : buildWithRetries(tree);
     if (result.isEmpty()) {

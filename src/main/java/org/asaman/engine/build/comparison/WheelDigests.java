@@ -2,7 +2,9 @@ package org.asaman.engine.build.comparison;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,7 +27,11 @@ import org.asaman.formats.wheel.WheelName;
 ///   information, which changes whenever lines move
 import org.jspecify.annotations.Nullable;
 
-public record WheelDigests(SortedMap<String, Digest> files, SortedMap<String, Digest> machineCode) {
+/// @param requirements the `Requires-` lines of `METADATA`
+public record WheelDigests(
+    SortedMap<String, Digest> files,
+    SortedMap<String, Digest> machineCode,
+    List<String> requirements) {
   private static final int SHF_ALLOC = 2;
 
   /// A larger binary is compared by its file hash, so that it need not be loaded into memory.
@@ -42,7 +48,11 @@ public record WheelDigests(SortedMap<String, Digest> files, SortedMap<String, Di
               .ifPresent(digest -> machineCode.put(member.name(), digest));
         }
       }
-      return new WheelDigests(files, machineCode);
+      String metadata = new String(wheel.readDistInfoFile("METADATA"), StandardCharsets.UTF_8);
+      return new WheelDigests(
+          files,
+          machineCode,
+          metadata.lines().filter(line -> line.startsWith("Requires-")).toList());
     }
   }
 
@@ -77,7 +87,7 @@ public record WheelDigests(SortedMap<String, Digest> files, SortedMap<String, Di
   }
 
   /// Returns the paths at which the two wheels differ.
-  SortedSet<String> changesFrom(WheelDigests other) {
+  public SortedSet<String> changesFrom(WheelDigests other) {
     return Stream.concat(files.keySet().stream(), other.files.keySet().stream())
         .filter(path -> !Objects.equals(effectiveContent(path), other.effectiveContent(path)))
         .collect(Collectors.toCollection(TreeSet::new));

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.patch.PatchCheckResult.Finding;
-import org.asaman.engine.build.patch.PatchCheckResult.Reason;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.crates.RegistryCrate;
@@ -34,7 +34,7 @@ public record PatchCheck(
 
   private static Digest cacheKey(Digest wheel, String sdistSha256, PackageBuildConfig config) {
     return Digest.ofLines(
-        "patch check 1",
+        "patch check 2",
         wheel.toString(),
         sdistSha256,
         config.sourceLockLines().toString(),
@@ -48,7 +48,7 @@ public record PatchCheck(
   ///
   /// @param comparison runs builds without the patches; empty if building is not allowed
   /// @return empty if the check needs such a build, but `comparison` is empty
-  public Optional<PatchCheckResult> run(Optional<UnpatchedComparison> comparison)
+  public Optional<PatchCheckResult> run(Optional<ComparisonBuild> comparison)
       throws InterruptedException {
     PatchedSource patched = fetcher.readPatched(source);
     WheelFiles wheel = WheelFiles.read(wheelFile, name);
@@ -56,16 +56,23 @@ public record PatchCheck(
     for (PatchedSource.Step step : patched.steps()) {
       SinglePatchCheck check =
           new SinglePatchCheck(
-              patched,
-              new PatchEvidence(step, patched.tree(), source, crates, wheel, fetcher.store()));
+              new PatchEvidence(
+                  step,
+                  patched.tree(),
+                  source.cargo(),
+                  source.cythonFiles(),
+                  crates,
+                  wheel,
+                  fetcher.store()),
+              new WheelTextReader(wheelFile, name));
       if (!check.run(comparison)) {
         return Optional.empty();
       }
       findings.addAll(check.findings());
     }
     PatchCheckResult result = new PatchCheckResult(findings);
-    // Do not cache a check that was skipped as unsafe, because a later run may have a sandbox.
-    if (findings.stream().noneMatch(finding -> finding.reason() == Reason.UNSAFE)) {
+    // A finding of builds without a sandbox, or with a network, may be gone in a later run.
+    if (findings.isEmpty() || comparison.map(ComparisonBuild::isConfined).orElse(true)) {
       JsonCache.put(
           fetcher.store(),
           cacheKey(wheelDigest, source.sdist().digest().hash(), source.config()),

@@ -41,8 +41,8 @@ public record PatchCheckReporter(
 
   /// Why the wheel is checked. This decides whether a missing change is an error or a warning.
   public enum Purpose {
-    /// A missing change is an error if its patch has `fixes`. Lock entries from before this check
-    /// existed are exempt, because an old lock must keep producing its wheel.
+    /// A missing change is an error if its patch has `fixes`. Lock entries that predate the current
+    /// check are exempt, because an old lock must keep producing its wheel.
     BUILD,
     /// Like [#BUILD], but also an error if a setting can fix it, so that `--fix` tries the setting.
     FIX,
@@ -70,7 +70,9 @@ public record PatchCheckReporter(
   private static boolean isRequired(Patch patch, Purpose purpose) {
     return !patch.fixes().isEmpty()
         && switch (purpose) {
-          case BUILD, FIX -> patch.locking() != PatchLocking.LENIENT;
+          case BUILD, FIX ->
+              patch.locking() != PatchLocking.LENIENT
+                  && patch.locking() != PatchLocking.WEAKLY_CHECKED;
           case VERIFY -> true;
           case DESCRIBE -> false;
         };
@@ -107,6 +109,10 @@ public record PatchCheckReporter(
                           + "' changes nothing in this wheel, so no VEX statement calls it fixed")
                   .at(release.displayName()));
         }
+        continue;
+      }
+      if (findings.stream().allMatch(finding -> finding.reason() == Reason.ALLOWED_OLD_COPY)) {
+        listener.note(describe(patch, findings).at(release.displayName()));
         continue;
       }
       Optional<SuggestedBuildSettings> suggestion = suggestCython(findings);
@@ -153,7 +159,10 @@ public record PatchCheckReporter(
                   .map(file -> "the build compiles the old " + file.path() + " instead")
                   .orElse("the build gives the same code without this change");
           case REVERTED -> "a later patch undoes this change";
-          case SKIPPED -> "this change does not fit, but the wheel installs the file";
+          case SKIPPED -> "this change does not fit, and the wheel may need it";
+          case NOT_REPRODUCIBLE -> "not checked, as two builds of the same source differ";
+          case OLD_COPY, ALLOWED_OLD_COPY ->
+              "this file of the wheel lacks the change, and may run instead:";
           case BREAKS_EXTENSION -> "with this change, the build leaves out an extension module";
           case UNSAFE -> "not checked, as the unpatched build script would run with a network";
           case TOO_MANY ->
@@ -217,7 +226,11 @@ public record PatchCheckReporter(
                         + file.path()
                         + " as the package's authors do, and add its change to the patch")));
     if (!hasOutdatedFile) {
-      hints.add(Hint.of("check that the patch is the right one, and adapt it to this version"));
+      findings.stream()
+          .map(finding -> advise(finding.reason()))
+          .distinct()
+          .map(Hint::of)
+          .forEach(hints::add);
     }
     List<String> unusedPaths =
         findings.stream()
@@ -236,6 +249,17 @@ public record PatchCheckReporter(
               List.of(formatEntry(patch, unusedPaths))));
     }
     return hints;
+  }
+
+  private static String advise(Reason reason) {
+    return switch (reason) {
+      case OLD_COPY, ALLOWED_OLD_COPY -> "make the patch update or delete that file too";
+      case SKIPPED ->
+          "adapt that part of the patch to this version, or remove it if the fix does not need it";
+      case REVERTED -> "if the later patch improves the fix, join both in one patch file";
+      case NOT_REPRODUCIBLE -> "make the build reproducible; `asaman stress` shows what differs";
+      default -> "check that the patch is the right one, and adapt it to this version";
+    };
   }
 
   private static String formatEntry(Patch patch, List<String> unusedPaths) {

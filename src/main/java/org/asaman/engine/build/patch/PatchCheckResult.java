@@ -24,9 +24,16 @@ public record PatchCheckResult(List<Finding> findings) {
   public enum Reason {
     /// The build gives the same wheel without the change.
     UNUSED,
-    /// A later patch has restored the file.
+    /// The build gives other bytes each time, which hides whether it uses the change.
+    NOT_REPRODUCIBLE,
+    /// The wheel has a file without the change that may run in place of the patched one.
+    OLD_COPY,
+    /// Like [#OLD_COPY], but `allow-unused` names the patched file. The wheel passes, but no VEX
+    /// statement reports the advisories as fixed.
+    ALLOWED_OLD_COPY,
+    /// A later patch has undone some of the change.
     REVERTED,
-    /// The change did not apply and was skipped, but the wheel installs the file.
+    /// The change did not apply and was skipped, but the wheel depends on the file.
     SKIPPED,
     /// With the change, the build leaves out an extension module that it otherwise produces.
     BREAKS_EXTENSION,

@@ -3,22 +3,18 @@ package org.asaman.engine.build.patch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.fetch.PatchedSource;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.patch.OutdatedCythonFiles;
+import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.python.CythonOutput;
+import org.asaman.formats.wheel.WheelPath;
 
 /// Inspects a wheel to decide, without another build, whether one patch's changes have reached it.
 ///
@@ -27,88 +23,112 @@ import org.asaman.formats.python.CythonOutput;
 record PatchEvidence(
     PatchedSource.Step step,
     SourceTree tree,
-    SourcePackage source,
+    CargoFilePaths cargo,
+    OutdatedCythonFiles cythonFiles,
     List<RegistryCrate> crates,
     WheelFiles wheel,
     DiskCacheStore store) {
-  private static final Pattern HEADER_PATTERN = Pattern.compile("(?i).*\\.(h|hh|hpp|hxx)");
+  private static final Pattern PREPROCESSOR_PATTERN =
+      Pattern.compile("(?m)^#(include *[<\"]|define \\w|ifn?def \\w|pragma once)");
+
+  /// Matches the entry point of a program, or a test case of a framework for C, C++ or Rust.
+  private static final Pattern TEST_CODE_PATTERN =
+      Pattern.compile(
+          "\\b(main|LLVMFuzzerTestOneInput|(START_)?TEST\\w*|test_\\w+)\\s*\\(|#\\[(\\w+::)?(test|bench)\\b|fuzz_target!");
 
   /// The templates and grammars from which builds generate C or Cython code.
   private static final Pattern GENERATOR_INPUT_PATTERN =
-      Pattern.compile(".*\\.(y|yy|l|rl|re|inl|(c|cpp|pyx|px[di])\\.(tp|src|j2))");
+      Pattern.compile(".*\\.(y|yy|l|rl|re|inl|[it]pp|tcc|(c|cpp|pyx|px[di])\\.(tp|src|j2))");
 
-  /// Whether the change to one file has reached the wheel, or what a comparison build must show.
+  /// Whether the change to one file has reached the wheel.
   enum Kind {
     /// The wheel has the patched file, or the build must have used it, as with a `Cargo.lock`.
     REACHED,
     /// The change need not reach the wheel. It affects only tests, documentation or text such as
     /// comments, or it deletes a file that the wheel lacks.
     NOT_NEEDED,
-    /// A later patch has restored the file.
+    /// A later patch has undone some of the change.
     REVERTED,
-    /// The wheel must differ in some way from a wheel built without the change.
-    NEEDS_ANY_EFFECT,
-    /// The wheel's machine code must differ from that of the build without the change.
-    NEEDS_MACHINE_CODE
+    /// Only a build without the change can tell.
+    NEEDS_BUILD
   }
 
   Kind classify(String path) {
-    Optional<Digest> before = step.before().findFile(path);
-    Optional<Digest> after = tree.findFile(path);
-    if (isUndone(path)) {
-      return Kind.REVERTED;
-    }
+    PatchedFile file = read(path);
     Optional<String> copy = wheel.findCopy(path, tree);
-    if (copy.isPresent() && !isOnlySource(path, copy.get())) {
+    boolean isDeleted = tree.findFile(path).isEmpty();
+    boolean isAbsent =
+        copy.isEmpty()
+            && step.before()
+                .findFile(path)
+                .or(() -> tree.findFile(path))
+                .flatMap(content -> wheel.findCounterpart(path, content))
+                .isEmpty();
+    if (hasOnlyPatchedCrates(path)) {
       return Kind.REACHED;
     }
-    if (hasOnlyPatchedCrates(path)) {
+    if (isAbsent && !isDeleted && isForDevelopers(file)) {
+      return Kind.NOT_NEEDED;
+    }
+    if (file.isUndone()) {
+      return Kind.REVERTED;
+    }
+    if (copy.isPresent() && !wheel.isShadowed(copy.get()) && !mayBeCompiledIn(path)) {
       return Kind.REACHED;
     }
     // Only deleted code can be judged by its absence from the wheel. A deleted data file may have
     // been merged into another file, which the sdist then contains too.
-    boolean isDeletedCode =
-        after.isEmpty() && (AuxiliaryFiles.isPython(path) || AuxiliaryFiles.isCompiled(path));
-    if ((isDeletedCode || AuxiliaryFiles.isOutsideWheels(path))
-        && before
-            .or(() -> after)
-            .flatMap(content -> wheel.findCounterpart(path, content))
-            .isEmpty()) {
-      return after.isEmpty() && hasInstalledSibling(path) ? Kind.REACHED : Kind.NOT_NEEDED;
+    if (isAbsent
+        && isDeleted
+        && (AuxiliaryFiles.isPython(path)
+            || AuxiliaryFiles.isCompiled(path)
+            || isForDevelopers(file))) {
+      return hasInstalledSibling(path) ? Kind.REACHED : Kind.NOT_NEEDED;
     }
-    if (after.isPresent()
-        && EffectiveText.isSame(
-            path, readText(step.before(), path), readText(step.after(), path))) {
-      return Kind.NOT_NEEDED;
-    }
-    return AuxiliaryFiles.isCython(path) || copy.filter(wheel::isShadowed).isPresent()
-        ? Kind.NEEDS_MACHINE_CODE
-        : Kind.NEEDS_ANY_EFFECT;
+    return EffectiveText.isSame(path, file.before(), file.after())
+        ? Kind.NOT_NEEDED
+        : Kind.NEEDS_BUILD;
   }
 
-  /// Whether the wheel's `copy` of a file is only source for the code that actually runs. For
-  /// example, many wheels ship their `.pyx` files beside the extension modules.
-  private boolean isOnlySource(String path, String copy) {
-    return wheel.isShadowed(copy)
-        || wheel.hasOutputOfTemplate(copy)
-        || (!wheel.machineCode().isEmpty() && isCompilerInput(path) && !isHeaderForOthers(path));
+  PatchedFile read(String path) {
+    return new PatchedFile(
+        path, readText(step.before(), path), readText(step.after(), path), readText(tree, path));
+  }
+
+  /// Whether this is a test, a document or the like. Machine code does not show which files it came
+  /// from, so a compiler's input must be a test by its content too.
+  private boolean isForDevelopers(PatchedFile file) {
+    return AuxiliaryFiles.isOutsideWheels(file.path())
+        && (!mayBeCompiledIn(file.path()) || TEST_CODE_PATTERN.matcher(file.finalText()).find());
+  }
+
+  /// Whether the wheel has machine code, and this is a compiler's input. A copy in the wheel then
+  /// shows nothing: many wheels ship headers and `.pyx` files beside their extension modules.
+  private boolean mayBeCompiledIn(String path) {
+    return !wheel.machineCode().isEmpty()
+        && (isCompilerInput(path)
+            || (!AuxiliaryFiles.isPython(path)
+                && !AuxiliaryFiles.isDocument(path)
+                && PREPROCESSOR_PATTERN.matcher(readText(tree, path)).find()));
   }
 
   private static boolean isCompilerInput(String path) {
     return AuxiliaryFiles.isCompiled(path) || GENERATOR_INPUT_PATTERN.matcher(path).matches();
   }
 
-  /// Whether this is a header that the wheel ships for other packages to compile against. A `.pxd`
-  /// file does not count if a generated C file may still hold its old content.
-  private boolean isHeaderForOthers(String path) {
-    return HEADER_PATTERN.matcher(path).matches()
-        || (path.endsWith(".pxd") && source.cythonFiles().findOutputOf(path).isEmpty());
+  /// Whether a change to the source file `path` can take effect through `wheelPath`, which is not
+  /// machine code.
+  boolean mayRunAs(String path, String wheelPath) {
+    return !AuxiliaryFiles.isCython(path)
+        && wheel.findCopy(path, tree).filter(wheel::isShadowed).isEmpty()
+        && (!mayBeCompiledIn(path)
+            || !(isCompilerInput(wheelPath) || WheelPath.isInDistInfo(wheelPath)));
   }
 
   /// Whether `path` is a `Cargo.lock` that the build used, and the build had none of the crates
   /// that the patch removes from it. A build has no network, so it cannot download other crates.
   private boolean hasOnlyPatchedCrates(String path) {
-    if (crates.isEmpty() || !source.cargo().locks().contains(path)) {
+    if (crates.isEmpty() || !cargo.locks().contains(path)) {
       return false;
     }
     String before = readText(step.before(), path);
@@ -125,25 +145,6 @@ record PatchEvidence(
             .filter(sibling ->
                 sibling.endsWith(".py") && ArchiveMemberPaths.parent(sibling).equals(directory))
             .anyMatch(sibling -> wheel.findCopy(sibling, tree).isPresent());
-  }
-
-  /// Whether a later patch has reverted every line that this one added or removed.
-  private boolean isUndone(String path) {
-    if (Objects.equals(step.after().entries().get(path), tree.entries().get(path))) {
-      return false;
-    }
-    Set<String> before = readLines(step.before(), path);
-    Set<String> after = readLines(step.after(), path);
-    Set<String> finalLines = readLines(tree, path);
-    return Objects.equals(step.before().entries().get(path), tree.entries().get(path))
-        || (!before.equals(after)
-            && Stream.concat(before.stream(), after.stream())
-                .filter(line -> before.contains(line) != after.contains(line))
-                .allMatch(line -> before.contains(line) == finalLines.contains(line)));
-  }
-
-  private Set<String> readLines(SourceTree files, String path) {
-    return readText(files, path).lines().collect(Collectors.toSet());
   }
 
   /// Returns the Cython sources of a generated file that this patch changes along with that file.
@@ -169,7 +170,7 @@ record PatchEvidence(
                     .filter(_ -> !sourcePath.endsWith(".pyx")))
             .orElse(false);
     return isCurrent
-        && source.cythonFiles().outputs().stream()
+        && cythonFiles.outputs().stream()
             .allMatch(output -> matchesQuotes(output.path(), sourcePath).orElse(true));
   }
 

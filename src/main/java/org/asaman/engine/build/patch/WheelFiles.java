@@ -1,10 +1,14 @@
 package org.asaman.engine.build.patch;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.WheelDigests;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.patch.PatchReport;
@@ -53,10 +57,33 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
                     .equals(withoutExtension(installedPath(path))));
   }
 
-  /// Whether this is a template such as `rules.py.in`, and the wheel has `rules.py` too.
-  boolean hasOutputOfTemplate(String path) {
-    String output = path.replaceFirst("\\.(in|j2|jinja2?|tpl|tmpl|template)$", "");
-    return !output.equals(path) && files.containsKey(output);
+  /// Returns the `__init__` file of a package that Python would import instead of this module.
+  Optional<String> findHidingPackage(String path) {
+    String initModule = installedPath(path).replaceFirst("\\.py$", "/__init__");
+    return installedFiles()
+        .filter(name ->
+            path.endsWith(".py") && withoutExtension(installedPath(name)).equals(initModule))
+        .findFirst();
+  }
+
+  /// Whether this file of the wheel has the content of one of these source files.
+  boolean isCopyOfAny(String wheelPath, Collection<String> paths, SourceTree source) {
+    return paths.stream()
+        .flatMap(path -> source.findFile(path).stream())
+        .anyMatch(content -> content.equals(files.get(wheelPath)));
+  }
+
+  boolean hasOnlyCopiesFrom(SourceTree source) {
+    Set<Digest> contents =
+        source.entries().keySet().stream()
+            .flatMap(path -> source.findFile(path).stream())
+            .collect(Collectors.toSet());
+    return installedFiles().allMatch(name -> contents.contains(files.get(name)));
+  }
+
+  /// Returns the paths in the wheel, except those of its metadata.
+  Stream<String> installedFiles() {
+    return files.keySet().stream().filter(name -> !WheelPath.isInDistInfo(name));
   }
 
   /// Returns the wheel's file that may come from the source file `path`. That is a module with the
@@ -86,10 +113,7 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
   }
 
   private Optional<String> findInstalled(Predicate<String> filter) {
-    return files.keySet().stream()
-        .filter(name -> !WheelPath.isInDistInfo(name) && filter.test(name))
-        .map(WheelFiles::installedPath)
-        .findFirst();
+    return installedFiles().filter(filter).map(WheelFiles::installedPath).findFirst();
   }
 
   private static String installedPath(String path) {

@@ -16,7 +16,6 @@ import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.patch.PatchCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckResult;
-import org.asaman.engine.build.patch.UnpatchedComparison;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -83,9 +82,20 @@ public record WheelBuilder(
                 .toList(),
             !plan.installer().config().syncConfigs().isEmpty(),
             listener);
+    Optional<PatchCheckResult> cachedResult =
+        plan.isVerification()
+            ? Optional.empty()
+            : PatchCheck.findCached(
+                wheel.digest(),
+                wheel.source().sdist().digest().hash(),
+                wheel.source().config(),
+                resources.store());
     Optional<Problem> error =
         reporter.report(
-            ValueOrProblem.capture(wheel.subject(), _ -> {}, () -> checkPatches(wheel)),
+            ValueOrProblem.capture(
+                wheel.subject(),
+                _ -> {},
+                () -> cachedResult.isPresent() ? cachedResult.get() : checkPatches(wheel)),
             plan.isVerification()
                 ? PatchCheckReporter.Purpose.VERIFY
                 : PatchCheckReporter.Purpose.BUILD);
@@ -103,7 +113,7 @@ public record WheelBuilder(
             WheelName.parse(wheel.fileName()),
             resources.store().verifiedPath(wheel.digest()),
             wheel.digest())
-        .run(Optional.of(new UnpatchedComparison(newComparison(wheel))))
+        .run(Optional.of(newComparison(wheel)))
         .orElseThrow();
   }
 

@@ -10,7 +10,7 @@ import org.asaman.formats.wheel.TestFiles;
 /// file does not apply, asaman may skip the change. It never skips changes to other files.
 ///
 /// A path can mislead: `django/test/client.py` is library code. So asaman also checks whether the
-/// built wheel contains any of the skipped files.
+/// built wheel depends on any of the skipped files.
 public final class AuxiliaryFiles {
   private static final Pattern DOCUMENT_PATTERN =
       Pattern.compile(
@@ -49,10 +49,12 @@ public final class AuxiliaryFiles {
     return CYTHON_PATTERN.matcher(path).matches();
   }
 
+  public static boolean isDocument(String path) {
+    return DOCUMENT_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches();
+  }
+
   static boolean contains(String path) {
-    return DOCUMENT_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches()
-        || TestFiles.hasTestSuiteName(path)
-        || isInAuxiliaryDirectory(path);
+    return isDocument(path) || TestFiles.hasTestSuiteName(path) || isInAuxiliaryDirectory(path);
   }
 
   /// Whether a file must be treated as code until the wheel is built: it is not auxiliary, or it is

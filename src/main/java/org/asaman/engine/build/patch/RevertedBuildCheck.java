@@ -1,0 +1,96 @@
+package org.asaman.engine.build.patch;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.build.patch.PatchCheckResult.Reason;
+import org.asaman.engine.source.patch.AuxiliaryFiles;
+
+/// Finds out whether the build uses a patch's changes, by building the package without them.
+record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
+  /// Returns the problem with each of `paths` whose change does not reach the wheel.
+  SortedMap<String, Reason> checkEach(List<String> paths) throws InterruptedException {
+    // A patch may change both a Cython source and the C file generated from it. Reverting only one
+    // could leave the change in the wheel through the other, so revert them together.
+    Set<String> remainingPaths = new TreeSet<>(paths);
+    for (String path : paths) {
+      List<String> sources = evidence.findPatchedSources(path);
+      if (!sources.isEmpty()
+          && check(path, Stream.concat(Stream.of(path), sources.stream()).toList(), paths)
+              .isEmpty()) {
+        remainingPaths.remove(path);
+        sources.stream()
+            .filter(source -> evidence.isGeneratedFrom(path, source))
+            .forEach(remainingPaths::remove);
+      }
+    }
+    SortedMap<String, Reason> problems = new TreeMap<>();
+    for (String path : remainingPaths) {
+      check(path, List.of(path), paths).ifPresent(reason -> problems.put(path, reason));
+    }
+    return problems;
+  }
+
+  private Optional<Reason> check(String path, List<String> revertedPaths, List<String> allPaths)
+      throws InterruptedException {
+    if (!revertedPaths.stream().allMatch(this::mayRevert)) {
+      return Optional.of(Reason.UNSAFE);
+    }
+    if (!(revert(revertedPaths) instanceof ComparisonBuild.Built built)) {
+      // The other changes may need this one, as a C file needs its header. They must then have an
+      // effect together, because a build can compile a library and never link it.
+      List<String> safePaths = allPaths.stream().filter(this::mayRevert).toList();
+      return revertedPaths.equals(safePaths) ? Optional.empty() : check(path, safePaths, allPaths);
+    }
+    Set<String> changes = findChanges(revertedPaths, built);
+    if (changes.stream().anyMatch(comparison.wheel().machineCode()::containsKey)) {
+      return Optional.empty();
+    }
+    if (AuxiliaryFiles.isCompiled(path)
+        && changes.stream().anyMatch(built.wheel().machineCode()::containsKey)) {
+      return Optional.of(Reason.BREAKS_EXTENSION);
+    }
+    if (changes.stream().anyMatch(wheelPath -> evidence.mayRunAs(path, wheelPath))) {
+      return Optional.empty();
+    }
+    return Optional.of(built.unstableFiles().isEmpty() ? Reason.UNUSED : Reason.NOT_REPRODUCIBLE);
+  }
+
+  /// Whether the changes to `paths` affect a file of the wheel that matches `filter`.
+  boolean affects(List<String> paths, Predicate<String> filter) throws InterruptedException {
+    List<String> safePaths = paths.stream().filter(this::mayRevert).toList();
+    return revert(safePaths) instanceof ComparisonBuild.Built built
+        && findChanges(safePaths, built).stream().anyMatch(filter);
+  }
+
+  /// A patch may remove harmful code from a build script, so scripts are reverted only in a sandbox
+  /// without a network.
+  private boolean mayRevert(String path) {
+    return comparison.isConfined() || !path.matches("(?s).*(\\.py|build\\.rs|\\.sh)");
+  }
+
+  private ComparisonBuild.Result revert(List<String> paths) throws InterruptedException {
+    return comparison.compare(evidence.tree().revert(paths, evidence.step().before()));
+  }
+
+  /// Returns the wheel's files that this patch changes through `paths`, except their known copies.
+  private Set<String> findChanges(List<String> paths, ComparisonBuild.Built built)
+      throws InterruptedException {
+    Set<String> changes = new TreeSet<>(built.outputs());
+    changes.addAll(built.copies());
+    paths.forEach(
+        path -> evidence.wheel().findCopy(path, evidence.tree()).ifPresent(changes::remove));
+    // Reverting a file also reverts what later patches do to it. That is no effect of this patch.
+    if (comparison.compare(evidence.tree().revert(paths, evidence.step().after()))
+        instanceof ComparisonBuild.Built withThisPatch) {
+      changes.retainAll(built.wheel().changesFrom(withThisPatch.wheel()));
+    }
+    return changes;
+  }
+}

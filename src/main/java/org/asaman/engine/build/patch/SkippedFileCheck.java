@@ -1,0 +1,53 @@
+package org.asaman.engine.build.patch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.engine.source.sdist.SourceTree;
+/// Finds out whether the wheel depends on files whose changes were skipped, by building without
+/// those files.
+import org.asaman.formats.wheel.FileKind;
+
+record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
+  /// Returns those of `paths` that may affect the wheel. One build suffices if none does.
+  List<String> findUsed(List<String> paths) throws InterruptedException {
+    if (isUnused(paths)) {
+      return List.of();
+    }
+    List<String> usedPaths = new ArrayList<>();
+    for (String path : paths.stream().limit(SinglePatchCheck.MAX_COMPARED_FILES).toList()) {
+      if (!isUnused(List.of(path))) {
+        usedPaths.add(path);
+      }
+    }
+    return usedPaths.isEmpty() ? paths : usedPaths;
+  }
+
+  private boolean isUnused(List<String> paths) throws InterruptedException {
+    // Many builds put a changelog into the package's description, and fail if it is missing. So a
+    // document loses only its content.
+    SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(comparison.source().entries());
+    paths.forEach(entries::remove);
+    paths.stream()
+        .filter(AuxiliaryFiles::isDocument)
+        .forEach(
+            path -> entries.put(path, new SourceTree.Entry.File(store.put(new byte[] {'\n'}))));
+    if (comparison.compare(new SourceTree(entries)) instanceof ComparisonBuild.Built result) {
+      return result.wheel().requirements().equals(comparison.wheel().requirements())
+          && comparison.wheel().changesFrom(result.wheel()).stream()
+              .allMatch(path -> FileKind.of(path) == FileKind.METADATA);
+    }
+    // A build that parses a document fails on an empty one. No installed file is made from that
+    // document if each is a copy of another source file.
+    List<String> otherPaths =
+        paths.stream().filter(path -> !AuxiliaryFiles.isDocument(path)).toList();
+    WheelFiles wheel = new WheelFiles(comparison.wheel().files(), comparison.wheel().machineCode());
+    return !otherPaths.equals(paths)
+        && wheel.hasOnlyCopiesFrom(new SourceTree(entries))
+        && isUnused(otherPaths);
+  }
+}
