@@ -272,4 +272,53 @@ final class PatchCheckTest {
       assertThat(project.commands.readLockFile()).doesNotContain("patch-rules");
     }
   }
+
+  @Test
+  void judgesFixAgainThatPassedOlderCheck() throws Exception {
+    try (PatchedProjectFixture project =
+        new PatchedProjectFixture(
+            directory, Map.of("src/demo/app.js", "old();\n", "src/demo/app.min.js", "old()"))) {
+      project.writePatch(Map.of("src/demo/app.js", "fixed();\n"));
+      assertExitCode(1, project.sync(), LACKS, "demo/app.min.js");
+      String olderLock = project.commands.readLockFile().replaceAll(" *\"patch-check .*\n", "");
+      project.commands.writeFile(SyncedProjectFixture.LOCK_FILE, olderLock);
+      assertExitCode(0, project.sync(), LACKS);
+      assertThat(project.commands.readLockFile()).isEqualTo(olderLock);
+      project.commit();
+
+      assertThat(assertExitCode(0, project.syncWithCache("production", "--locked")))
+          .doesNotContain("cannot confirm", LACKS);
+      assertExitCode(0, project.syncWithCache("colleague"), LACKS);
+      assertThat(project.claimsFix("scanner")).isFalse();
+      assertExitCode(1, project.verify("--since", "HEAD"), LACKS);
+
+      project.configure(FIX.replace(" }", ", allow-unused = ['src/demo/app.js'] }"));
+      assertExitCode(0, project.sync(), "note: demo 1.0: " + LACKS);
+      assertThat(project.claimsFix("store")).isFalse();
+    }
+  }
+
+  @Test
+  void listsNoWheelWhileItsBuildFailsForOtherReason() throws Exception {
+    Path trace = directory.resolve("trace");
+    try (PatchedProjectFixture project =
+        new PatchedProjectFixture(
+            directory, Map.of("build.py", "open('" + trace + "', 'x')\n", "unused.c", OLD_C))) {
+      project.writePatch(Map.of("unused.c", NEW_C));
+      assertExitCode(1, project.sync("--sandbox", "none"), "a build that passed before now fails");
+      assertExitCode(1, project.sync("--sandbox", "none"), "a build that passed before now fails");
+      assertThat(directory.resolve(SyncedProjectFixture.VERIFIED_REQUIREMENTS)).doesNotExist();
+    }
+  }
+
+  @Test
+  void takesNoBuildOnFullDiskForEvidence() throws Exception {
+    String script =
+        "import sys\nif 'old' in open('unused.c').read(): sys.exit('No space left on device')\n";
+    try (PatchedProjectFixture project =
+        new PatchedProjectFixture(directory, Map.of("build.py", script, "unused.c", OLD_C))) {
+      project.writePatch(Map.of("unused.c", NEW_C));
+      assertExitCode(1, project.sync(), "was stopped");
+    }
+  }
 }

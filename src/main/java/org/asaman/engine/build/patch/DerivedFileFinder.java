@@ -49,6 +49,9 @@ record DerivedFileFinder(
         .findCopy(path, tree)
         .flatMap(wheel::findHidingPackage)
         .ifPresent(file -> versions.put(file, Version.OLD));
+    if (tree.findFile(path).isEmpty()) {
+      wheel.findCompiledModule(path).ifPresent(file -> versions.putIfAbsent(file, Version.UNKNOWN));
+    }
     List<DerivedFile> files = new ArrayList<>();
     versions.forEach((wheelPath, version) -> {
       if (version != Version.PATCHED && !isUpdatedByPatch(wheelPath, version)) {

@@ -57,6 +57,14 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
                     .equals(withoutExtension(installedPath(path))));
   }
 
+  /// Returns the extension module that has the name of this source file.
+  Optional<String> findCompiledModule(String sourcePath) {
+    return machineCode.keySet().stream()
+        .filter(binary ->
+            endsWith(withoutExtension(sourcePath), withoutExtension(installedPath(binary))))
+        .findFirst();
+  }
+
   /// Returns the `__init__` file of a package that Python would import instead of this module.
   Optional<String> findHidingPackage(String path) {
     String initModule = installedPath(path).replaceFirst("\\.py$", "/__init__");
