@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.source.patch.PatchWriter;
 import org.junit.jupiter.api.Test;
@@ -171,6 +172,7 @@ final class PatchCheckTest {
         new PatchedProjectFixture(
             directory, Map.of("core.py.in", "limit = 1\n", "build.py", script.formatted(1)))) {
       project.writePatch(Map.of("core.py.in", "limit = 2\n", "build.py", script.formatted(2)));
+      assertExitCode(1, project.sync("--sandbox", "none"), "build.py: not checked");
       assertExitCode(0, project.sync());
       assertThat(project.readFromWheel("demo/core.py")).isEqualTo("limit = 2\nmode = 2");
     }
@@ -188,13 +190,19 @@ final class PatchCheckTest {
   }
 
   @Test
-  void runsNoUnpatchedBuildScriptOutsideSandbox() {
+  void runsNoUnpatchedBuildScriptOutsideSandbox() throws Exception {
     Path trace = directory.resolve("trace");
     try (PatchedProjectFixture project =
         new PatchedProjectFixture(directory, Map.of("build.py", "open('" + trace + "', 'w')\n"))) {
       project.writePatch(Map.of("build.py", "pass\n"));
       assertExitCode(1, project.sync("--sandbox", "none"), "build.py: not checked");
       assertThat(trace).doesNotExist();
+
+      project.commands.writeFile(
+          "asaman.toml",
+          Files.readString(directory.resolve("asaman.toml"))
+              .replace("patches =", "allow-network = true\npatches ="));
+      assertExitCode(1, project.sync(), "build.py: not checked");
     }
   }
 
@@ -319,6 +327,29 @@ final class PatchCheckTest {
         new PatchedProjectFixture(directory, Map.of("build.py", script, "unused.c", OLD_C))) {
       project.writePatch(Map.of("unused.c", NEW_C));
       assertExitCode(1, project.sync(), "was stopped");
+    }
+  }
+
+  @Test
+  void claimsNoFixFromBuildsThatGiveAnotherWheel() throws Exception {
+    Map<String, String> files = new TreeMap<>(FILES);
+    files.put("build.py", "import os; open('src/demo/id.txt', 'w').write(os.urandom(8).hex())");
+    try (PatchedProjectFixture project = new PatchedProjectFixture(directory, files)) {
+      project.writePatch(Map.of("fast.c", NEW_C));
+      assertThat(project.syncFromOlderLock()).doesNotContain(LACKS);
+      assertThat(project.claimsFix("scanner")).isFalse();
+    }
+  }
+
+  @Test
+  void acceptsChangeOfBuildSystem() throws Exception {
+    String settings =
+        "[build-system]\nrequires = []\nbuild-backend = \"own\"\nbackend-path = [\"backend\"]\n";
+    try (PatchedProjectFixture project =
+        new PatchedProjectFixture(directory, Map.of("pyproject.toml", settings))) {
+      project.writePatch(
+          Map.of("pyproject.toml", settings.replace("\"backend\"", "\"backend\", \".\"")));
+      assertExitCode(0, project.sync());
     }
   }
 }

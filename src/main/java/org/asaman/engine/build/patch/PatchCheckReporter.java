@@ -161,8 +161,7 @@ public record PatchCheckReporter(
           case REVERTED -> "a later patch undoes this change";
           case SKIPPED -> "this change does not fit, and the wheel may need it";
           case NOT_REPRODUCIBLE -> "not checked, as two builds of the same source differ";
-          case OLD_COPY, ALLOWED_OLD_COPY ->
-              "this file of the wheel lacks the change, and may run instead:";
+          case OLD_COPY, ALLOWED_OLD_COPY -> "these files lack the change, and may run instead:";
           case BREAKS_EXTENSION -> "with this change, the build leaves out an extension module";
           case UNSAFE -> "not checked, as the unpatched build script would run with a network";
           case TOO_MANY ->
@@ -253,7 +252,7 @@ public record PatchCheckReporter(
 
   private static String advise(Reason reason) {
     return switch (reason) {
-      case OLD_COPY, ALLOWED_OLD_COPY -> "make the patch update or delete that file too";
+      case OLD_COPY, ALLOWED_OLD_COPY -> "make the patch update or delete those files too";
       case SKIPPED ->
           "adapt that part of the patch to this version, or remove it if the fix does not need it";
       case REVERTED -> "if the later patch improves the fix, join both in one patch file";

@@ -21,9 +21,7 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
     Set<String> remainingPaths = new TreeSet<>(paths);
     for (String path : paths) {
       List<String> sources = evidence.findPatchedSources(path);
-      if (!sources.isEmpty()
-          && check(path, Stream.concat(Stream.of(path), sources.stream()).toList(), paths)
-              .isEmpty()) {
+      if (check(path, Stream.concat(Stream.of(path), sources.stream()).toList(), paths).isEmpty()) {
         remainingPaths.remove(path);
         sources.stream()
             .filter(source -> evidence.isGeneratedFrom(path, source))

@@ -108,20 +108,21 @@ final class SinglePatchCheck {
             .map(evidence::read)
             .filter(PatchedFile::changesCode)
             .toList();
+    SortedMap<String, List<String>> oldCopies = new TreeMap<>();
     for (DerivedFile file : finder.find(files)) {
       if (!file.isOutdated() && builds.isEmpty()) {
         return false;
       }
       if (file.isOutdated()
           || !builds.orElseThrow().affects(List.of(file.sourcePath()), file.wheelPath()::equals)) {
-        add(
-            step.patch().allowsUnused(file.sourcePath())
-                ? Reason.ALLOWED_OLD_COPY
-                : Reason.OLD_COPY,
-            file.sourcePath(),
-            List.of(file.wheelPath()));
+        oldCopies.computeIfAbsent(file.sourcePath(), _ -> new ArrayList<>()).add(file.wheelPath());
       }
     }
+    oldCopies.forEach((path, copies) ->
+        add(
+            step.patch().allowsUnused(path) ? Reason.ALLOWED_OLD_COPY : Reason.OLD_COPY,
+            path,
+            copies));
     return true;
   }
 

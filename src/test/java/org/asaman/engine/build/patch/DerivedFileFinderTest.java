@@ -196,4 +196,34 @@ final class DerivedFileFinderTest extends PatchCheckFixture {
     sdist.put("src/demo-1.0.dist-info/example.py", OLD);
     assertThat(check(Map.of(CORE, NEW))).isEmpty();
   }
+
+  @Test
+  void allowsOldCopyOfUnusedFile() throws Exception {
+    sdist.put(CORE, "limit = 1\n");
+    sdist.put("src/demo/twin.py", "limit = 1 # copied\n");
+    allowUnused = List.of(CORE);
+    assertThat(check(Map.of(CORE, NEW))).containsExactly("ALLOWED_OLD_COPY " + CORE);
+  }
+
+  @Test
+  void ignoresOutputIfOnlyCommentsChange() throws Exception {
+    sdist.put(APP, OLD_JS);
+    sdist.put("src/demo/app.min.js", "old");
+    assertThat(check(Map.of(APP, "// More.\n" + OLD_JS))).isEmpty();
+  }
+
+  @Test
+  void needsNoBuildForOutputWithPatchedCode() throws Exception {
+    sdist.put(APP, OLD_JS);
+    generate("src/demo/app.min.js", APP);
+    assertThat(check(Map.of(APP, NEW_JS))).isEmpty();
+    assertThat(buildCount).isZero();
+  }
+
+  @Test
+  void searchesBundleThatStartsWithImport() throws Exception {
+    sdist.put(APP, OLD_JS);
+    sdist.put("src/demo/all.js", "import a from 'a';function check(){return'old'}");
+    assertThat(check(Map.of(APP, NEW_JS))).containsExactly("OLD_COPY " + APP);
+  }
 }

@@ -27,6 +27,8 @@ final class PatchedFileTest {
           a.c  | f(1);             | f(2);                | /* f(2); */ f(1); // again | true
           a.c  | # define A 1      | # define A 2         | # define A 1~int b;        | true
           a.sh | a 1               | a 2 # CVE            | a 1 # CVE                  | true
+          a.py | a = 1             | 'CVE'~a = 2          | a = 2                      | false
+          a.pyx| a = 1             | # CVE~a = 2          | a = 2                      | false
           a.py | a = 1             | a = 2                | a = 3                      | false
           a.py | a = 1~b           | a = 2~b              | a = 2~c                    | false
           a.py | run()             | check(x)~run()       | check(x, strict)~run()     | false

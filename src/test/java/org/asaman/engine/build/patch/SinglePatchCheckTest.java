@@ -247,4 +247,38 @@ final class SinglePatchCheckTest extends PatchCheckFixture {
     sdist.put("b.c", oldOutput);
     assertThat(check(Map.of("a.pyx", "a = 2\n", "a.c", output))).containsExactly("UNUSED a.pyx");
   }
+
+  @Test
+  void acceptsSharedLibraryBehindModuleStub() throws Exception {
+    generate(BINARY);
+    generate("src/shared__mypyc.so", "src/demo/_fast.py");
+    assertThat(check(Map.of("src/demo/_fast.py", NEW))).isEmpty();
+  }
+
+  @Test
+  void checksTestThatBuildInstallsUnderOtherName() throws Exception {
+    script = files -> files.put("src/demo/client.py", files.getOrDefault("tests/a.py", ""));
+    sdist.put("tests/a.py", "a = 1\n");
+    laterPatch = Map.of("tests/a.py", "a = 1 # again\n");
+    assertThat(check(Map.of(CORE, NEW, "tests/a.py", "a = 2\n")))
+        .containsExactly("REVERTED tests/a.py");
+  }
+
+  @Test
+  void refusesDeletionOfModuleThatBuildRestores() throws Exception {
+    sdist.put("src/demo/a.py", "a");
+    script = files -> files.put("src/demo/a.py", "restored");
+    assertThat(check(Map.of("src/demo/a.py", DELETED))).containsExactly("UNUSED src/demo/a.py");
+  }
+
+  @Test
+  void takesOnlyInstalledModuleForSibling() throws Exception {
+    sdist.putAll(
+        Map.of(
+            "a.py", "a", "LICENSE", "text", "src/demo/test/a.py", "b", "src/demo/test/b.py", "c"));
+    script = files -> files.put("src/demo-1.0.dist-info/LICENSE", "text");
+    assertThat(check(Map.of("a.py", DELETED))).containsExactly("NO_CODE");
+    assertThat(check(Map.of("src/demo/test/a.py", DELETED))).isEmpty();
+    assertThat(buildCount).isZero();
+  }
 }

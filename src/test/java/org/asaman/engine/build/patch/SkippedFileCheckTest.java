@@ -72,4 +72,15 @@ final class SkippedFileCheckTest extends PatchCheckFixture {
     skippedPaths = List.of("src/demo/testing/client.py.in");
     assertThat(check(Map.of(CORE, NEW))).containsExactly("SKIPPED src/demo/testing/client.py.in");
   }
+
+  @Test
+  void refusesFileWhoseCopyTheSdistHasInThePackage() throws Exception {
+    sdist.put("src/demo/table.txt", "other\n");
+    assertThat(check(Map.of(CORE, NEW))).isEmpty();
+    sdist.put("src/demo/table.txt", "Requires-Dist: a\n");
+    assertThat(check(Map.of(CORE, NEW))).containsExactly("SKIPPED " + TABLE);
+    sdist.put("src/demo/table.txt", "");
+    sdist.put(TABLE, "");
+    assertThat(check(Map.of(CORE, NEW))).isEmpty();
+  }
 }

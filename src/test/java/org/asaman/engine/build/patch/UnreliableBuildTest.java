@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
 import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 
@@ -68,5 +69,14 @@ final class UnreliableBuildTest extends PatchCheckFixture {
   void buildsNoSourceThatNeedsOtherTools() throws Exception {
     assertThat(newComparison(sourceWith(Map.of())).compare(sourceWith(Map.of("other-tools", ""))))
         .isEqualTo(new ComparisonBuild.NeedsOtherTools());
+  }
+
+  @Test
+  void buildsEachSourceOnce() throws Exception {
+    ComparisonBuild comparison = newComparison(sourceWith(Map.of()));
+    SourceTree tree = sourceWith(Map.of(CORE, NEW));
+    ComparisonBuild.Result result = comparison.compare(tree);
+    assertThat(comparison.compare(tree)).isEqualTo(result);
+    assertThat(buildCount).isEqualTo(1);
   }
 }
