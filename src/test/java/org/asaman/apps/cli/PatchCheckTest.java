@@ -313,7 +313,7 @@ final class PatchCheckTest {
         new PatchedProjectFixture(
             directory, Map.of("build.py", "open('" + trace + "', 'x')\n", "unused.c", OLD_C))) {
       project.writePatch(Map.of("unused.c", NEW_C));
-      assertExitCode(1, project.sync("--sandbox", "none"), "a build that passed before now fails");
+
       assertExitCode(1, project.sync("--sandbox", "none"), "a build that passed before now fails");
       assertThat(directory.resolve(SyncedProjectFixture.VERIFIED_REQUIREMENTS)).doesNotExist();
     }
@@ -338,6 +338,10 @@ final class PatchCheckTest {
       project.writePatch(Map.of("fast.c", NEW_C));
       assertThat(project.syncFromOlderLock()).doesNotContain(LACKS);
       assertThat(project.claimsFix("scanner")).isFalse();
+
+      // The repeated build has not replaced the listed wheel in the cache.
+      Files.delete(project.wheel());
+      assertExitCode(0, project.sync("--locked"));
     }
   }
 
@@ -350,6 +354,28 @@ final class PatchCheckTest {
       project.writePatch(
           Map.of("pyproject.toml", settings.replace("\"backend\"", "\"backend\", \".\"")));
       assertExitCode(0, project.sync());
+    }
+  }
+
+  @Test
+  void trustsNoUnlistedWheelThatCannotBeChecked() throws Exception {
+    Path outage = directory.resolve("outage");
+    Map<String, String> files = new TreeMap<>(FILES);
+    files.put("build.py", "import os; assert not os.path.exists('" + outage + "')");
+    try (PatchedProjectFixture project = new PatchedProjectFixture(directory, files)) {
+      project.writePatch(Map.of("fast.c", NEW_C));
+      assertExitCode(0, project.sync("--sandbox", "none"));
+      Files.createFile(outage);
+      // Without its notes, the verified file no longer ties the wheel to the lock entry.
+      Path verifiedFile = directory.resolve(SyncedProjectFixture.VERIFIED_REQUIREMENTS);
+      Files.writeString(
+          verifiedFile, Files.readString(verifiedFile).replaceAll("(?m)^ *#.*\\.whl.*\n", ""));
+      assertExitCode(
+          1,
+          project.syncWithCache("colleague", "--sandbox", "none"),
+          "cannot confirm that the wheel has its patches");
+      project.commands.index.close();
+      assertThat(project.claimsFix("scanner")).isFalse();
     }
   }
 }

@@ -105,6 +105,11 @@ final class PackageSettingsTest {
     assertThat(config.lockLines())
         .endsWith("patch-rules 2", "require-patch a.patch", "patch-check 2")
         .noneMatch(line -> line.contains("CVE"));
+    assertThat(
+            parsePatches("'a.patch', 'b.patch'")
+                .withPatchesAsLockedIn(config.lockLines())
+                .lockLines())
+        .endsWith("patch-rules 2");
   }
 
   @Test

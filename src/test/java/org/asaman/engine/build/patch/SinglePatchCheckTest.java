@@ -281,4 +281,9 @@ final class SinglePatchCheckTest extends PatchCheckFixture {
     assertThat(check(Map.of("src/demo/test/a.py", DELETED))).isEmpty();
     assertThat(buildCount).isZero();
   }
+
+  @Test
+  void acceptsReplacedBinary() throws Exception {
+    assertThat(check(Map.of(BINARY, "fixed"))).isEmpty();
+  }
 }

@@ -83,4 +83,11 @@ final class SkippedFileCheckTest extends PatchCheckFixture {
     sdist.put(TABLE, "");
     assertThat(check(Map.of(CORE, NEW))).isEmpty();
   }
+
+  @Test
+  void takesNoUnrelatedFileForSkippedOne() throws Exception {
+    sdist.put("src/single.py", "Requires-Dist: a\n");
+    skippedPaths = List.of(TABLE, "test_single.py");
+    assertThat(check(Map.of(CORE, NEW))).isEmpty();
+  }
 }
