@@ -15,7 +15,8 @@ from harness.index import Index
 
 SETTINGS = '[sync."requirements.txt"]\n'
 OLD_WHEEL, NEW_WHEEL = "web-1-py3-none-any.whl", "web-2-py3-none-any.whl"
-NEW_PIN = f"web==2 --hash=sha256:{hashlib.sha256(b'new').hexdigest()}\n"
+OLD_PIN = f"web==1 --hash=sha256:{hashlib.sha256(b'old').hexdigest()}\n"
+NEW_PIN = f"web==2 --hash=sha256:{hashlib.sha256(b'new').hexdigest()}\n    # A comment lists no wheel: {OLD_PIN}"
 RESULTS = {"0/build-lock.toml": "new lock", "0/verified.txt": NEW_PIN, f"0/{NEW_WHEEL}": "new"}
 # A build could add these files to its results. None of them may reach the repository.
 EXTRA_FILES = [".github/workflows/a.yml", ".git/hooks/pre-push", "0/asaman.toml", "0/sitecustomize.py", "0/x-1-py3-none-any.whl", "1/verified.txt"]
@@ -26,8 +27,8 @@ SHOW_CHANGES = "git -C ../origin.git diff --name-status --no-renames main update
 @pytest.fixture
 def pull_request(project):
     """Returns the checkout of a pull request's branch `update`, as the job `commit` has it."""
-    files = ["requirements.txt", "requirements.build.toml", "verified-requirements.txt", f"wheels/{OLD_WHEEL}"]
-    project.write(dict.fromkeys(files, "old") | {"asaman.toml": SETTINGS}).commit()
+    files = ["requirements.txt", "requirements.build.toml", f"wheels/{OLD_WHEEL}"]
+    project.write(dict.fromkeys(files, "old") | {"asaman.toml": SETTINGS, "verified-requirements.txt": OLD_PIN}).commit()
     project.run("git branch update; git clone -q --bare . ../origin.git; git checkout -q --detach")
     variables = {"GITHUB_OUTPUT": None, "RUNNER_TEMP": project.at("../temp"), "ASAMAN_CI_PUSH_TOKEN": "made-up"}
     return project.at(ASAMAN_CI_BRANCH="update", ASAMAN_CI_REMOTE="../origin.git", **variables)
@@ -70,6 +71,45 @@ def test_commit_takes_only_generated_files_and_listed_wheels(pull_request):
     assert pull_request.run(SHOW_CHANGES) == EXPECTED_CHANGES
     assert "100755" not in pull_request.run("git ls-tree -r HEAD; git log -1", "[dependabot skip]")
     commit_results(pull_request, "up to date")
+
+
+def push_files(checkout, files):
+    checkout.write(files).commit()
+    checkout.run("git push -q ../origin.git HEAD:update")
+
+
+@pytest.mark.parametrize(
+    "committed, results",
+    [
+        pytest.param({f"wheels/{OLD_WHEEL}": "vendored", "verified-requirements.txt": f"# wheel: {OLD_WHEEL}"}, {}, id="never-listed"),
+        pytest.param({"verified-requirements.txt": ""}, {}, id="once-supplied"),
+        pytest.param({"requirements.build.toml": f'only-binary = [{{ path = "wheels/{OLD_WHEEL}" }}]'}, {}, id="supplied"),
+        pytest.param({"requirements.build.toml": f'only-binary = [{{ path = "{OLD_WHEEL}" }}]'}, {}, id="find-links"),
+        pytest.param({"requirements.txt": "new"}, {"0/kept.txt": OLD_WHEEL}, id="kept-by-sync"),
+        pytest.param({"requirements.txt": "new"}, {"0/verified.txt": OLD_PIN}, id="still-listed"),
+    ],
+)
+def test_commit_keeps_wheel_that_a_sync_keeps(pull_request, committed, results):
+    push_files(pull_request, committed)
+    pull_request.at("../results").write(RESULTS | results)
+    commit_results(pull_request)
+    pull_request.run("git ls-tree -r HEAD", OLD_WHEEL)
+
+
+@pytest.mark.parametrize("file, prefix", [("verified-requirements.txt", "# wheel: "), ("requirements.build.toml", "https://example.org/")])
+def test_commit_removes_wheel_that_only_an_earlier_commit_lists(pull_request, file, prefix):
+    push_files(pull_request, {file: prefix + OLD_WHEEL})
+    push_files(pull_request, {"verified-requirements.txt": ""})
+    pull_request.at("../results").write(RESULTS)
+    commit_results(pull_request)
+    assert pull_request.run(SHOW_CHANGES) == EXPECTED_CHANGES
+
+
+@pytest.mark.parametrize("content, code", [("vendored", 2), ("old", 0), ("new", 0)])
+def test_commit_replaces_only_wheel_that_asaman_wrote(pull_request, content, code):
+    push_files(pull_request, {f"wheels/{NEW_WHEEL}": content})
+    pull_request.at("../results").write(RESULTS)
+    assert ("refusing to replace" in commit_results(pull_request, code=code)) == bool(code)
 
 
 @pytest.mark.parametrize("tracked", [False, True])

@@ -1,6 +1,6 @@
 """Writes and reads the artifact in which the job `complete` passes its results to the later jobs.
 
-The artifact has a directory for each lock file, named by its index: 0/build-lock.toml, 0/verified.txt and 0/NAME.whl.
+The artifact has a directory for each lock file, named by its index: 0/build-lock.toml, 0/verified.txt, 0/kept.txt and 0/NAME.whl.
 A build may have taken over that job. So a reader never takes a path from the artifact, and ignores all files that it does not expect.
 """
 
@@ -15,6 +15,8 @@ from runner import JobError
 from verified_file import decode_utf8, parse_hashes
 
 BUILD_LOCK, VERIFIED_FILE = "build-lock.toml", "verified.txt"
+# The names of the wheels that are in the wheel directory after the sync. This list can prevent a removal, but never allow one.
+KEPT_WHEELS = "kept.txt"
 RECORD_SUFFIX = ".build.json"
 WHEEL_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.+!-]{,230}\.whl")
 MAX_FILE_BYTES = 1 << 30
@@ -69,9 +71,19 @@ def write_artifact(project: Project, artifact: Path, wanted_files: set[Path]) ->
         directory.mkdir(parents=True)
         shutil.copyfile(lock.build_lock, directory / BUILD_LOCK)
         shutil.copyfile(lock.verified_file, directory / VERIFIED_FILE)
+        (directory / KEPT_WHEELS).write_text("".join(f"{wheel.name}\n" for wheel in lock.output.glob("*.whl")), errors="replace")
         for wheel in find_wheels(lock.output, read_listed_hashes(lock.verified_file)):
             for file in wanted_files & {wheel, get_record_path(wheel)}:
                 shutil.copyfile(file, directory / file.name)
+
+
+def read_kept_wheels(project: Project, artifact: Path) -> set[Path]:
+    return {
+        lock.output / name
+        for lock, directory in list_locks_with_directories(project, artifact)
+        if (directory / KEPT_WHEELS).exists()
+        for name in require_plain_file(directory / KEPT_WHEELS).read_text(errors="replace").splitlines()
+    }
 
 
 def list_artifact_wheels(project: Project, artifact: Path) -> Iterator[tuple[Lock, Path]]:

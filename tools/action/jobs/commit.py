@@ -15,10 +15,13 @@ from artifact import (
     copy_into_repository,
     find_wheels,
     get_record_path,
+    hash_file,
     list_locks_with_directories,
+    read_kept_wheels,
     read_listed_hashes,
 )
 from layout import Project
+from ownership import find_own_wheels
 from runner import SECRETS, JobError, Secret, get_input, list_git_files, run_git, set_output
 
 # Dependabot stops updating a pull request that has other people's commits, unless their messages have this mark.
@@ -34,27 +37,29 @@ def copy_generated_files(project: Project, artifact: Path) -> list[Path]:
     ]
 
 
-def copy_new_wheels(project: Project, artifact: Path) -> list[Path]:
+def copy_new_wheels(project: Project, artifact: Path, own_wheels: set[Path]) -> list[Path]:
     """Copies the wheels that the verified files list, and their build records if the project commits those."""
     copies = []
     for lock, directory in list_locks_with_directories(project, artifact):
         tracks_records = any(file.name.endswith(RECORD_SUFFIX) for file in list_git_files(lock.output))
         for wheel in find_wheels(directory, read_listed_hashes(lock.verified_file)):
+            old_wheel = lock.output / wheel.name
+            if old_wheel.exists() and old_wheel not in own_wheels and hash_file(old_wheel) != hash_file(wheel):
+                raise JobError(f"refusing to replace {old_wheel}, which asaman did not write", "run `asaman sync` yourself, and commit its files")
             files = [wheel, get_record_path(wheel)] if tracks_records and get_record_path(wheel).exists() else [wheel]
             copies += [copy_into_repository(file, lock.output / file.name) for file in files]
     return copies
 
 
-def list_outdated_wheels(project: Project) -> list[Path]:
-    """Returns the committed wheels that no verified file lists any more, with their build records."""
-    outdated_files = []
+def list_outdated_files(project: Project, artifact: Path, own_wheels: set[Path]) -> set[Path]:
+    """Returns those of asaman's wheels that the sync removed and no verified file lists any more, with their build records."""
+    kept_wheels = read_kept_wheels(project, artifact)
+    outdated_files = set()
     for output in project.outputs:
         hashes = {digest for lock in project.locks if lock.output == output for digest in read_listed_hashes(lock.verified_file)}
-        current_names = {wheel.name for wheel in find_wheels(output, hashes)}
-        for file in list_git_files(output):
-            wheel_name = file.name.removesuffix(RECORD_SUFFIX)
-            if file.parent == output and wheel_name.endswith(".whl") and wheel_name not in current_names:
-                outdated_files.append(file)
+        for wheel in own_wheels - kept_wheels:
+            if wheel.parent == output and hash_file(wheel) not in hashes:
+                outdated_files |= {wheel, get_record_path(wheel)} & list_git_files(output)
     return outdated_files
 
 
@@ -75,10 +80,11 @@ def push(remote: str, parent: str) -> None:
 
 def commit_and_push(project: Project, artifact: Path) -> None:
     parent = run_git("rev-parse", "HEAD").strip()
+    own_wheels = find_own_wheels(project)
     files = copy_generated_files(project, artifact)
     if not get_input("WHEELHOUSE"):
-        files += copy_new_wheels(project, artifact)
-        if outdated_files := list_outdated_wheels(project):
+        files += copy_new_wheels(project, artifact, own_wheels)
+        if outdated_files := list_outdated_files(project, artifact, own_wheels):
             run_git("rm", "--quiet", "--force", "--", *outdated_files)
     run_git("add", "--", *files)
     if changes := run_git("diff", "--cached", "--name-status", "--no-renames"):
