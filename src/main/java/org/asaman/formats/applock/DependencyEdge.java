@@ -60,4 +60,15 @@ record DependencyEdge(
         || TomlLockEntryParser.evaluateMarker(
             table, TomlLockEntryParser.ignoreVariable("extra", marker.get()), markers, Map.of());
   }
+
+  /// Creates a dependency on any version, for every platform.
+  static DependencyEdge of(TomlTableReader table, String name, Collection<String> extras) {
+    return new DependencyEdge(
+        table,
+        table.parseValue("name", name, ProjectName::of),
+        extras,
+        _ -> true,
+        _ -> true,
+        /* optional= */ false);
+  }
 }

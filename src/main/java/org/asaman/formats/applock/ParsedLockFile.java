@@ -27,4 +27,9 @@ interface ParsedLockFile {
   /// Compares the lock with its manifest, such as `pyproject.toml`, and records the differences in
   /// `lockCheck`.
   void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck);
+
+  /// Returns what the project itself requires. By default, `pyproject.toml` declares that.
+  default DirectDependencies directDependencies(Path lockFile) {
+    return DirectDependencies.ofPyproject(lockFile, allEntries());
+  }
 }

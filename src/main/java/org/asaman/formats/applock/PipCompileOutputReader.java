@@ -2,9 +2,14 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +30,11 @@ record PipCompileOutputReader(Path file, String text) {
   /// Matches a pinned requirement, its hashes, and a `# via` comment with exactly one entry.
   private static final Pattern SINGLE_VIA_PATTERN =
       Pattern.compile("(?m)^(\\w[\\w.-]*+).*+\\n(?: ++--hash.*+\\n)*+ ++# via (.++)$");
+
+  /// Matches a requirement, its hashes, and a `# via` comment of one or more lines.
+  private static final Pattern VIA_PATTERN =
+      Pattern.compile(
+          "(?m)^(\\w[\\w.-]*+)[^#\\n]*+(?:\\n ++--hash[^#\\n]*+)*+(?:\\n ++)?# via\\b(.*+(?:\\R ++#   .*+)*+)");
 
   static PipCompileOutputReader read(Path file) {
     return new PipCompileOutputReader(file, ProjectDependencyFiles.readText(file));
@@ -79,5 +89,21 @@ record PipCompileOutputReader(Path file, String text) {
                 .anyMatch(pin.group(2)::endsWith))
         .flatMap(pin -> ProjectName.tryParse(pin.group(1)).stream())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Returns the entries of each package's `# via` comment, such as `flask` or `-r
+  /// requirements.in`. Leaves out constraints files, which require nothing.
+  Map<ProjectName, List<String>> readViaComments() {
+    Map<ProjectName, List<String>> sourcesByName = new HashMap<>();
+    for (MatchResult pin : VIA_PATTERN.matcher(text).results().toList()) {
+      for (String source : Stream.of(pin.group(2).split("[#,]")).map(String::strip).toList()) {
+        if (!source.isEmpty() && !source.startsWith("-c ")) {
+          ProjectName.tryParse(pin.group(1))
+              .ifPresent(
+                  name -> sourcesByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(source));
+        }
+      }
+    }
+    return sourcesByName;
   }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -60,6 +61,22 @@ record Pipfile(TomlTableReader root) {
         .map(key ->
             DependencyEdge.parse(packages, key + packages.string(key).replaceFirst("^\\*$", "")))
         .toList();
+  }
+
+  /// Returns the packages of all categories, without their versions and markers.
+  Stream<DependencyEdge> allDependencies() {
+    return root.keys().stream()
+        .filter(key -> !NON_CATEGORY_KEYS.contains(key))
+        .map(root::table)
+        .flatMap(packages ->
+            packages.keys().stream()
+                .map(name ->
+                    DependencyEdge.of(
+                        packages,
+                        name,
+                        packages.isTable(name)
+                            ? packages.table(name).strings("extras")
+                            : List.of())));
   }
 
   /// Returns the hashes that Pipenv may have recorded for this `Pipfile`. There are two, because

@@ -343,4 +343,11 @@ final class PipfileLock implements ParsedLockFile {
           }
         });
   }
+
+  @Override
+  public DirectDependencies directDependencies(Path lockFile) {
+    return Pipfile.readNextTo(lockFile)
+        .map(pipfile -> DirectDependencies.ofManifest(pipfile.allDependencies(), allEntries()))
+        .orElseGet(() -> DirectDependencies.partial(Stream.empty(), allEntries()));
+  }
 }

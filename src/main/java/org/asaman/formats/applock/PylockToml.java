@@ -210,4 +210,13 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
       lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
     }
   }
+
+  /// The file does not say what it was locked from, which may be more than `pyproject.toml`.
+  @Override
+  public DirectDependencies directDependencies(Path lockFile) {
+    return DirectDependencies.partial(
+        PyprojectDependencies.readNextTo(lockFile).stream()
+            .flatMap(project -> project.allDependencies().stream()),
+        allEntries());
+  }
 }

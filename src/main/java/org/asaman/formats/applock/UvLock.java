@@ -292,4 +292,31 @@ record UvLock(
   public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
     new UvOutdatedLockCheck(this, lockCheck).run(lockFile);
   }
+
+  /// Also counts the user's `override-dependencies` and `dependency-metadata`, which replace what a
+  /// package requires.
+  @Override
+  public DirectDependencies directDependencies(Path lockFile) {
+    TomlTableReader manifest = root.tableOrEmpty("manifest");
+    List<TomlTableReader> dependencies = new ArrayList<>(scriptRequirements());
+    dependencies.addAll(manifest.tables("overrides"));
+    List<TomlTableReader> groupTables = new ArrayList<>(List.of(rootGroups));
+    for (TomlTableReader project : entries.stream().filter(UvLock::hasFolderSource).toList()) {
+      dependencies.addAll(project.tables("dependencies"));
+      groupTables.add(project.tableOrEmpty("optional-dependencies"));
+      groupTables.add(groupDependencies(project));
+    }
+    groupTables.forEach(
+        groups -> groups.keys().forEach(key -> dependencies.addAll(groups.tables(key))));
+    return DirectDependencies.complete(
+        Stream.concat(
+            dependencies.stream()
+                .map(table ->
+                    DependencyEdge.of(
+                        table,
+                        table.string("name"),
+                        table.stringOrStrings(table.has("extra") ? "extra" : "extras"))),
+            manifest.tables("dependency-metadata").stream()
+                .flatMap(table -> DependencyEdge.parseAll(table, "requires-dist").stream())));
+  }
 }

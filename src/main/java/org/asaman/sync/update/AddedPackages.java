@@ -1,15 +1,14 @@
 package org.asaman.sync.update;
 
-import java.util.List;
 import java.util.Set;
 /// Collects what [HiddenRequirementFinder] needs to judge the packages that are new to a project.
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import org.asaman.formats.applock.DirectDependencies;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 final class AddedPackages {
@@ -20,23 +19,19 @@ final class AddedPackages {
   static HiddenRequirementFinder createFinder(
       ProjectUpdateCheck check, Set<ProjectName> previousNames, Predicate<PlannedWheel> isKnown) {
     SyncPlan plan = check.plan();
-    List<PlannedWheel> present =
-        plan.wheels().stream()
-            .filter(planned -> planned.wheel().filter(WheelFile::exists).isPresent())
-            .toList();
     return new HiddenRequirementFinder(
         plan.wheels().stream()
-            .map(planned -> planned.lockedRelease().name())
-            .filter(name -> !previousNames.contains(name))
-            .collect(Collectors.toSet()),
-        present.stream().map(planned -> planned.chosenWheel().file()).distinct().toList(),
-        present.stream()
-            .filter(planned ->
-                !previousNames.isEmpty()
-                    && isKnown.test(planned)
-                    && planned.line().target() instanceof RequirementTarget.Named)
-            .map(PlannedWheel::lockedRelease)
-            .distinct()
-            .toList());
+            .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
+            .map(planned ->
+                new HiddenRequirementFinder.Dependency(
+                    planned.lockedRelease(),
+                    planned.line(),
+                    planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist()),
+                    planned.wheel().filter(WheelFile::exists).map(WheelFile::file),
+                    planned.wheel().filter(WheelFile::exists).isEmpty() || isKnown.test(planned)))
+            .toList(),
+        previousNames,
+        DirectDependencies.of(plan.project().input()),
+        plan.project().targets().stream().map(SyncTarget::markers).toList());
   }
 }

@@ -1,12 +1,9 @@
 package org.asaman.proof.check.update;
 
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,109 +13,237 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.source.git.GitHostAllowlist;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.applock.DirectDependencies;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
-import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.proof.check.update.RequirementGraph.Node;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Finds the packages that entered a project's lock only because a release's published metadata
-/// requires them. A resolver reads that metadata, which may differ from the `METADATA` file of the
-/// wheel that gets installed.
+/// Finds the new packages of a lock to which no chain of requirements leads from the project.
+///
+/// A resolver reads a release's published metadata, where an uploader can add a requirement that
+/// the installed wheel lacks. So a chain follows only the installed wheels. It starts at a direct
+/// dependency, or at a package that the project already had.
+///
+/// Some locks do not say which dependencies are direct. A new package then counts as direct, unless
+/// the published metadata may have added it.
 public final class HiddenRequirementFinder {
   public static final HiddenRequirementFinder NONE =
-      new HiddenRequirementFinder(Set.of(), List.of(), List.of());
+      new HiddenRequirementFinder(
+          List.of(), Set.of(), new DirectDependencies(Map.of(), Set.of(), true), List.of());
 
-  /// A resolver may have read the requirements from any wheel of a release. This limit is enough,
-  /// because most wheels of a release have the same requirements.
-  private static final int MAX_READ_WHEELS = 50;
-
-  private final List<Release> keptReleases;
-
-  /// The names of the added packages that no wheel of the project requires.
-  private final Supplier<Set<String>> unrequiredNames;
-
-  /// @param addedPackages the packages that the project did not have in any version
-  /// @param wheels the wheels that the project is about to install
-  /// @param keptReleases the releases of those wheels that the project already used
-  public HiddenRequirementFinder(
-      Set<ProjectName> addedPackages, List<Path> wheels, List<Release> keptReleases) {
-    this.keptReleases = keptReleases;
-    this.unrequiredNames =
-        new Lazy<>(() -> {
-          Set<String> names =
-              addedPackages.stream()
-                  .map(ProjectName::value)
-                  .collect(Collectors.toCollection(HashSet::new));
-          wheels.stream()
-              .takeWhile(_ -> !names.isEmpty())
-              .flatMap(HiddenRequirementFinder::readRequiredNames)
-              .forEach(names::remove);
-          return names;
-        });
-  }
-
-  private static Stream<String> readRequiredNames(Path file) {
-    WheelName name = WheelName.of(file);
-    try (WheelFileTree wheel = new WheelFileTree(name.fileName(), file)) {
-      return parseRequiredNames(
-          wheel
-              .readMetadataFile(wheel.findDistInfoDirectory(name.release()) + "METADATA")
-              .orElse(new byte[0]));
+  /// A locked release that the project is about to install.
+  ///
+  /// @param file the locked sdist or published wheel
+  /// @param wheel empty if the wheel is stored elsewhere, or failed to build
+  /// @param isKnown true if the release is no update, so that nobody asks for its findings
+  public record Dependency(
+      Release release,
+      RequirementLine line,
+      DistributionFile file,
+      Optional<Path> wheel,
+      boolean isKnown) {
+    ProjectName name() {
+      return release.name();
     }
   }
 
-  private static Stream<String> parseRequiredNames(byte[] metadata) {
-    return WheelDeclarations.parseRequirements(metadata)
-        .map(requirement -> requirement.requiredPackage().name());
+  /// A requirement that only the published metadata of `parent` has.
+  private record HiddenRequirement(Dependency parent, Node required) {}
+
+  private final List<Dependency> dependencies;
+  private final Set<ProjectName> previousNames;
+  private final DirectDependencies direct;
+  private final Supplier<RequirementGraph> graph;
+  private Optional<List<HiddenRequirement>> hiddenRequirements = Optional.empty();
+
+  /// @param previousNames the packages that the project has had wheels of; empty for a new project
+  /// @param environments the marker values of each target
+  public HiddenRequirementFinder(
+      List<Dependency> dependencies,
+      Set<ProjectName> previousNames,
+      DirectDependencies direct,
+      List<Map<String, String>> environments) {
+    this.dependencies = dependencies;
+    this.previousNames = previousNames;
+    this.direct = direct;
+    this.graph = new Lazy<>(() -> new RequirementGraph(readWheels(dependencies), environments));
+  }
+
+  private static Map<ProjectName, List<Requirement>> readWheels(List<Dependency> dependencies) {
+    return dependencies.stream()
+        .collect(
+            Collectors.groupingBy(
+                Dependency::name,
+                Collectors.flatMapping(
+                    dependency ->
+                        dependency.wheel().stream().flatMap(RequirementMetadataReader::readWheel),
+                    Collectors.toList())));
   }
 
   List<VerificationFinding> find(PackageUpdate update, PublishedDistributionFetcher fetcher)
       throws InterruptedException {
-    Release release = update.release();
-    String name = release.name().value();
+    return find(update.release(), fetcher);
+  }
+
+  /// Returns the findings of one updated release. A hidden requirement belongs to the release that
+  /// has it, or to the new package if that release is no update.
+  List<VerificationFinding> find(Release release, PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    Set<ProjectName> unrequired =
+        names()
+            .filter(name -> !previousNames.contains(name))
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (!unrequired.isEmpty()) {
+      unrequired.removeAll(graph.get().findRequired(roots(Stream.empty())));
+    }
+    if (unrequired.isEmpty()) {
+      return List.of();
+    }
+    List<HiddenRequirement> hidden = readAllHidden(fetcher);
+    Set<ProjectName> suspects =
+        graph.get().findRequired(hidden.stream().map(HiddenRequirement::required));
+    List<ProjectName> presumedDirect =
+        unrequired.stream()
+            .filter(name -> direct.undetermined().contains(name) && !suspects.contains(name))
+            .toList();
+    unrequired.removeAll(graph.get().findRequired(roots(presumedDirect.stream())));
+
     List<VerificationFinding> findings = new ArrayList<>();
-    if (unrequiredNames.get().stream().anyMatch(other -> !other.equals(name))) {
-      List<DistributionFile> files =
-          Stream.concat(Stream.of(update.source()), listWheels(release, fetcher)).toList();
-      readPublishedNames(release, files, fetcher).stream()
-          .filter(other -> !other.equals(name) && unrequiredNames.get().contains(other))
-          .map(other ->
+    hidden.forEach(requirement ->
+        findAdded(requirement, unrequired)
+            .forEach(
+                name -> describe(release, requirement.parent(), name).ifPresent(findings::add)));
+    if (hasDeletedFile(release, fetcher)) {
+      presumedDirect.forEach(name ->
+          findings.add(
               createFinding(
                   release,
-                  other,
-                  "requires " + other + " in its published metadata, but not in its wheel"))
-          .forEach(findings::add);
+                  name.value(),
+                  "may require " + name + " in a locked file that the index no longer lists")));
     }
-    // The requirement may also come from a wheel that was uploaded later, to a release that the
-    // project already uses.
-    if (unrequiredNames.get().contains(name)) {
-      ParallelTasks.mapIo(
-              keptReleases,
-              kept ->
-                  Optional.of(kept)
-                      .filter(_ ->
-                          mayHaveGainedWheel(fetcher.index().listFiles(kept))
-                              && readPublishedNames(
-                                      kept, listWheels(kept, fetcher).toList(), fetcher)
-                                  .contains(name)))
-          .stream()
-          .flatMap(Optional::stream)
-          .map(kept ->
-              createFinding(
-                  release,
-                  kept.toString(),
-                  "is required by the published metadata of "
-                      + kept.displayName()
-                      + ", but not by its wheel"))
-          .forEach(findings::add);
+    if (!mayBeRequired(release.name(), presumedDirect, hidden)) {
+      findings.add(
+          createFinding(
+              release,
+              release.name().value(),
+              "is in your lock file, but neither your project nor a wheel that it needs requires it"));
     }
-    return findings;
+    return findings.stream().distinct().toList();
+  }
+
+  private Stream<ProjectName> names() {
+    return dependencies.stream().map(Dependency::name);
+  }
+
+  private Stream<Node> roots(Stream<ProjectName> moreNames) {
+    return Stream.concat(
+        direct.extrasByName().entrySet().stream()
+            .flatMap(entry -> Node.of(entry.getKey(), entry.getValue())),
+        Stream.concat(previousNames.stream(), moreNames).map(name -> new Node(name, "")));
+  }
+
+  private synchronized List<HiddenRequirement> readAllHidden(PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    if (hiddenRequirements.isEmpty()) {
+      hiddenRequirements =
+          Optional.of(
+              ParallelTasks.mapIo(dependencies, parent -> readHidden(parent, fetcher)).stream()
+                  .flatMap(List::stream)
+                  .toList());
+    }
+    return hiddenRequirements.orElseThrow();
+  }
+
+  private List<HiddenRequirement> readHidden(
+      Dependency parent, PublishedDistributionFetcher fetcher) {
+    if (!(parent.line().target() instanceof RequirementTarget.Named)
+        || (parent.isKnown() && previousNames.isEmpty())) {
+      return List.of();
+    }
+    List<DistributionFile> files = fetcher.index().listFiles(parent.release());
+    // An uploader can add a wheel to a release that the project already uses.
+    if (parent.isKnown() && !RequirementMetadataReader.mayHaveGainedWheel(files)) {
+      return List.of();
+    }
+    RequirementMetadataReader reader = new RequirementMetadataReader(fetcher, parent.release());
+    return graph
+        .get()
+        .findAdditions(
+            reader.read(files.stream().filter(file -> file.isWheel() || !parent.isKnown())),
+            parent.wheel().isPresent()
+                ? graph.get().requirementsOf(parent.name())
+                : reader.read(Stream.of(parent.file())))
+        .map(required -> new HiddenRequirement(parent, required))
+        .toList();
+  }
+
+  /// Returns the required package if it is among `unrequired`, and otherwise those that its extra
+  /// adds.
+  private Stream<ProjectName> findAdded(HiddenRequirement hidden, Set<ProjectName> unrequired) {
+    ProjectName name = hidden.required().name();
+    return unrequired.contains(name)
+        ? Stream.of(name)
+        : graph.get().findRequired(Stream.of(hidden.required())).stream()
+            .filter(unrequired::contains)
+            .sorted();
+  }
+
+  private static Optional<VerificationFinding> describe(
+      Release release, Dependency parent, ProjectName added) {
+    if (!release.name().equals(parent.isKnown() ? added : parent.name())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        parent.isKnown()
+            ? createFinding(
+                release,
+                parent.release().toString(),
+                "is required by the published metadata of "
+                    + parent.release().displayName()
+                    + ", but not by its wheel")
+            : createFinding(
+                release,
+                added.value(),
+                "requires " + added + " in its published metadata, but not in its wheel"));
+  }
+
+  /// Whether an updated package has a locked hash that the index does not list. The uploader may
+  /// have deleted the file after the resolver read it.
+  private boolean hasDeletedFile(Release release, PublishedDistributionFetcher fetcher) {
+    return previousNames.contains(release.name())
+        && dependencies.stream()
+            .filter(dependency -> release.isBuildOf(dependency.release()))
+            .anyMatch(dependency -> {
+              List<DistributionFile> files =
+                  fetcher.index().listFilesFromAllIndexes(release.name());
+              return Stream.concat(
+                      dependency.line().hashes().stream(), dependency.line().wheelHashes().stream())
+                  .anyMatch(
+                      hash -> files.stream().noneMatch(file -> file.mayHaveAnyHash(List.of(hash))));
+            });
+  }
+
+  /// Whether a chain may lead to the package through something that this check cannot see: an
+  /// absent wheel, an unknown extra or another machine's markers. A hidden requirement counts too,
+  /// because it has its own finding.
+  private boolean mayBeRequired(
+      ProjectName name, List<ProjectName> presumedDirect, List<HiddenRequirement> hidden) {
+    RequirementGraph widened = graph.get().withCommonEnvironments();
+    Stream<Node> roots =
+        Stream.concat(
+            roots(presumedDirect.stream()), hidden.stream().map(HiddenRequirement::required));
+    Set<ProjectName> required =
+        direct.knowsAllExtras()
+            ? widened.findRequired(roots)
+            : widened.findRequiredWithAllExtras(roots);
+    return required.contains(name)
+        || dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty());
   }
 
   private static VerificationFinding createFinding(
@@ -127,55 +252,5 @@ public final class HiddenRequirementFinder {
         release,
         "",
         new RiskyWheelCapabilities.Ability(ReasonCode.DEPENDENCY.with(other), description));
-  }
-
-  /// Whether a release's files have different upload days, or include several pure wheels.
-  private static boolean mayHaveGainedWheel(List<DistributionFile> files) {
-    return files.stream()
-                .flatMap(file -> file.uploadTime().stream())
-                .map(time -> time.truncatedTo(ChronoUnit.DAYS))
-                .distinct()
-                .count()
-            > 1
-        || files.stream().filter(HiddenRequirementFinder::isPure).count() > 1;
-  }
-
-  private static boolean isPure(DistributionFile file) {
-    return file.filename().endsWith("-any.whl");
-  }
-
-  /// Returns the wheels whose metadata to read. If the index has no separate metadata file for a
-  /// wheel, the whole wheel must be downloaded. So of the platform wheels without such a file, this
-  /// returns only the newest.
-  private static Stream<DistributionFile> listWheels(
-      Release release, PublishedDistributionFetcher fetcher) {
-    Set<Object> seenKeys = new HashSet<>();
-    return fetcher.index().listFiles(release).stream()
-        .filter(DistributionFile::isWheel)
-        .sorted(
-            Comparator.comparing((DistributionFile file) -> file.uploadTime().orElse(Instant.MIN))
-                .reversed())
-        .filter(file ->
-            file.metadataHash().isPresent()
-                ? seenKeys.add(file.metadataHash().get())
-                : isPure(file) || seenKeys.add("machine code"))
-        .limit(MAX_READ_WHEELS);
-  }
-
-  private static Set<String> readPublishedNames(
-      Release release, List<DistributionFile> files, PublishedDistributionFetcher fetcher) {
-    ReleaseRepositoryFinder reader =
-        new ReleaseRepositoryFinder(
-            fetcher.index(), fetcher.store(), new GitHostAllowlist(List.of()));
-    Set<String> names = new TreeSet<>();
-    for (DistributionFile file : files) {
-      try {
-        parseRequiredNames(reader.fetchMetadata(release.name(), file)).forEach(names::add);
-      } catch (AsamanException e) {
-        // A resolver cannot have used a file that is unreadable.
-        e.rethrowIfTransient();
-      }
-    }
-    return names;
   }
 }

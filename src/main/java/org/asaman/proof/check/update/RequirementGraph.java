@@ -1,0 +1,133 @@
+package org.asaman.proof.check.update;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+/// Follows the `Requires-Dist` fields of packages, as an installer does.
+///
+/// @param environments the marker values of each Python and platform. A requirement counts if it
+// applies to one of them
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.graph.Graphs;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+
+record RequirementGraph(
+    Map<ProjectName, List<Requirement>> requirements, List<Map<String, String>> environments) {
+  private static final int OLDEST_PYTHON_MINOR = 7;
+  private static final int NEWEST_PYTHON_MINOR = 20;
+  private static final List<Map<String, String>> COMMON_PLATFORMS =
+      List.of(
+          platform("posix", "linux", "Linux", "x86_64"),
+          platform("posix", "linux", "Linux", "aarch64"),
+          platform("posix", "darwin", "Darwin", "x86_64"),
+          platform("posix", "darwin", "Darwin", "arm64"),
+          platform("nt", "win32", "Windows", "AMD64"));
+
+  /// A package with one of its extras, or with `""` for none.
+  record Node(ProjectName name, String extra) {
+    static Stream<Node> of(ProjectName name, Collection<String> extras) {
+      return Stream.concat(Stream.of(""), extras.stream())
+          .map(extra -> new Node(name, ProjectName.normalize(extra)));
+    }
+  }
+
+  /// Returns the packages of `roots`, and all that they require directly or indirectly.
+  Set<ProjectName> findRequired(Stream<Node> roots) {
+    return Graphs.findReachable(roots, node -> select(requirementsOf(node.name()), node.extra()))
+        .stream()
+        .map(Node::name)
+        .collect(Collectors.toSet());
+  }
+
+  /// Like [#findRequired], but as if every extra of every package were requested.
+  Set<ProjectName> findRequiredWithAllExtras(Stream<Node> roots) {
+    return Graphs.findReachable(
+        roots.map(Node::name),
+        name ->
+            listExtras(requirementsOf(name))
+                .flatMap(extra -> select(requirementsOf(name), extra))
+                .map(Node::name));
+  }
+
+  /// Returns what `published` requires and `installed` does not, for the same requested extra. A
+  /// package that `installed` never names counts whatever its marker is, as a resolver may evaluate
+  /// that differently.
+  Stream<Node> findAdditions(List<Requirement> published, List<Requirement> installed) {
+    Set<ProjectName> names = installed.stream().map(Requirement::name).collect(Collectors.toSet());
+    Stream<Node> unnamed =
+        published.stream()
+            .filter(requirement -> !names.contains(requirement.name()))
+            .map(requirement -> new Node(requirement.name(), ""));
+    return Stream.concat(
+            unnamed,
+            listExtras(published)
+                .flatMap(extra -> {
+                  Set<Node> expected = select(installed, extra).collect(Collectors.toSet());
+                  return select(published, extra).filter(node -> !expected.contains(node));
+                }))
+        .distinct();
+  }
+
+  /// Adds the other machines on which the lock may have been resolved. A tool such as pip-compile
+  /// locks what its own machine needs, and drops the markers.
+  RequirementGraph withCommonEnvironments() {
+    List<Map<String, String>> widened = new ArrayList<>(environments);
+    for (Map<String, String> platform : COMMON_PLATFORMS) {
+      for (int minor = OLDEST_PYTHON_MINOR; minor <= NEWEST_PYTHON_MINOR; minor++) {
+        Map<String, String> markers = new HashMap<>(environments.getFirst());
+        markers.putAll(platform);
+        markers.put("python_version", "3." + minor);
+        markers.put("python_full_version", "3." + minor + ".0");
+        widened.add(markers);
+      }
+    }
+    return new RequirementGraph(requirements, widened);
+  }
+
+  List<Requirement> requirementsOf(ProjectName name) {
+    return requirements.getOrDefault(name, List.of());
+  }
+
+  private Stream<Node> select(List<Requirement> candidates, String extra) {
+    return candidates.stream()
+        .filter(requirement ->
+            environments.stream().anyMatch(markers -> mayApply(requirement, markers, extra)))
+        .flatMap(requirement -> Node.of(requirement.name(), requirement.extras()));
+  }
+
+  /// Resolvers disagree on an invalid comparison in a marker, so such a requirement counts.
+  private static boolean mayApply(
+      Requirement requirement, Map<String, String> markers, String extra) {
+    return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, Set.of(extra)))
+        .orElse(true);
+  }
+
+  private static Stream<String> listExtras(List<Requirement> candidates) {
+    return Stream.concat(
+            Stream.of(""),
+            candidates.stream()
+                .flatMap(requirement ->
+                    DeclaredRequirement.parse(requirement.toString()).findExtraNames()))
+        .distinct();
+  }
+
+  private static Map<String, String> platform(
+      String osName, String platform, String system, String machine) {
+    return Map.of(
+        "os_name",
+        osName,
+        "sys_platform",
+        platform,
+        "platform_system",
+        system,
+        "platform_machine",
+        machine);
+  }
+}

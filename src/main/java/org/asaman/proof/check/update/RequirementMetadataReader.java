@@ -1,0 +1,109 @@
+package org.asaman.proof.check.update;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+/// Reads the requirements that a resolver may have seen for a release. It may have taken them from
+/// the sdist or from any wheel.
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+
+record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release release) {
+  /// Matches the version specifiers of a requirement. Resolvers accept some invalid ones, such as
+  /// `>=1.*`.
+  private static final Pattern SPECIFIERS_PATTERN = Pattern.compile("^([^;@(<>=!~]*+)[^;]*+");
+
+  /// Reads the requirements of a local wheel.
+  static Stream<Requirement> readWheel(Path file) {
+    WheelName name = WheelName.of(file);
+    try (WheelFileTree wheel = new WheelFileTree(name.fileName(), file)) {
+      return parseMetadata(
+          wheel
+              .readMetadataFile(wheel.findDistInfoDirectory(name.release()) + "METADATA")
+              .orElse(new byte[0]));
+    }
+  }
+
+  /// Returns the requirements of all these files together. If the index serves no metadata files,
+  /// only the newest platform wheel is downloaded in full, and of the others only the end.
+  List<Requirement> read(Stream<DistributionFile> files) {
+    ReleaseRepositoryFinder reader =
+        new ReleaseRepositoryFinder(
+            fetcher.index(), fetcher.store(), new GitHostAllowlist(List.of()));
+    Set<Hash> seenMetadata = new HashSet<>();
+    Set<Requirement> requirements = new LinkedHashSet<>();
+    int platformWheels = 0;
+    for (DistributionFile file :
+        files
+            .sorted(
+                Comparator.comparing(
+                        (DistributionFile listed) -> listed.uploadTime().orElse(Instant.MIN))
+                    .reversed())
+            .toList()) {
+      try {
+        if (file.metadataHash().isEmpty()
+            && file.isWheel()
+            && !isPure(file)
+            && ++platformWheels > 1) {
+          fetcher
+              .index()
+              .summarizeWheel(file, fetcher.store())
+              .flatMap(WheelContents::metadata)
+              .ifPresent(
+                  metadata -> parse(metadata.requirements().stream()).forEach(requirements::add));
+        } else if (file.metadataHash().map(seenMetadata::add).orElse(true)) {
+          parseMetadata(reader.fetchMetadata(release.name(), file)).forEach(requirements::add);
+        }
+      } catch (AsamanException e) {
+        // A resolver cannot have used a file that is unreadable.
+        e.rethrowIfTransient();
+      }
+    }
+    return List.copyOf(requirements);
+  }
+
+  /// Whether a release's files have different upload days, or include several pure wheels.
+  static boolean mayHaveGainedWheel(List<DistributionFile> files) {
+    return files.stream()
+                .flatMap(file -> file.uploadTime().stream())
+                .map(time -> time.truncatedTo(ChronoUnit.DAYS))
+                .distinct()
+                .count()
+            > 1
+        || files.stream().filter(RequirementMetadataReader::isPure).count() > 1;
+  }
+
+  private static boolean isPure(DistributionFile file) {
+    return file.filename().endsWith("-any.whl");
+  }
+
+  private static Stream<Requirement> parseMetadata(byte[] metadata) {
+    return parse(WheelDeclarations.parseRequirements(metadata).map(DeclaredRequirement::text));
+  }
+
+  private static Stream<Requirement> parse(Stream<String> lines) {
+    return lines
+        .map(line -> SPECIFIERS_PATTERN.matcher(line).replaceFirst("$1"))
+        .flatMap(line ->
+            Requirement.tryParse(line)
+                .or(() -> Requirement.tryParse(line.split(";", 2)[0]))
+                .stream());
+  }
+}
