@@ -51,6 +51,11 @@ public final class PredictedWheelContents {
               .map(Map.Entry::getValue)
               .collect(Collectors.toSet()));
   private boolean isIncomplete;
+
+  /// True if the build settings do not say which packages there are or where, so that the
+  /// prediction goes by directory names.
+  boolean isLayoutGuessed;
+
   final Set<String> legacyNamespacePackages = new TreeSet<>();
   final Set<String> versionFiles = new TreeSet<>();
   private final Map<String, String> versionTemplates = new HashMap<>();
@@ -174,6 +179,10 @@ public final class PredictedWheelContents {
   /// custom build script runs.
   public boolean isIncomplete() {
     return isIncomplete;
+  }
+
+  public boolean isLayoutGuessed() {
+    return isLayoutGuessed;
   }
 
   /// Returns true if a path in the wheel, such as `pkg/a.py`, is inside one of the project's Python

@@ -26,6 +26,7 @@ final class PythonPackageAutoDiscovery {
   ///
   /// @param sourceRoots the directories to search, such as `src`
   static void addDiscoveredPackages(BuildSimulationContext context, List<String> sourceRoots) {
+    context.predictedContents().isLayoutGuessed = true;
     ProjectFileReader projectFiles = context.projectFiles();
     String projectNameWithDash = projectFiles.release.name().value() + "-";
     Predicate<String> matchesProjectName =

@@ -64,6 +64,7 @@ final class SetuptoolsFileSelector {
       packageNames = PartiallyKnownList.of(discoveryResult.packages());
       modules = PartiallyKnownList.of(discoveryResult.modules());
     }
+    predictedContents.isLayoutGuessed |= packageDirEntries.mayHaveUnknownItems();
     if (packageDirEntries.mayHaveUnknownItems()
         && !packageDirs.containsKey("")
         && packageNames.possibleItems().stream()

@@ -2,7 +2,6 @@ package org.asaman.proof.result;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 
 /// The result of `verify --quick`, which compares a wheel's files with its sdist without building.
@@ -12,6 +11,8 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// @param hasDynamicFileList true if a build script decides which files go into the wheel, so the
 ///   list cannot be predicted exactly
 /// @param buildHook the build script or plugin that may generate files
+/// @param ambiguousModule a module of the sdist of which only a build can tell whether it belongs
+///   in the wheel
 /// @param failedRebuild the failed attempt to rebuild the wheel, if this result is used instead
 public record QuickVerificationResult(
     List<VerificationFinding> findings,
@@ -19,6 +20,7 @@ public record QuickVerificationResult(
     boolean hasMachineCode,
     boolean hasDynamicFileList,
     Optional<String> buildHook,
+    Optional<String> ambiguousModule,
     Optional<VerificationNotRunResult> failedRebuild)
     implements WheelToSdistComparisonResult {
   public QuickVerificationResult(
@@ -27,7 +29,14 @@ public record QuickVerificationResult(
       boolean hasMachineCode,
       boolean hasDynamicFileList,
       Optional<String> buildHook) {
-    this(findings, memberSources, hasMachineCode, hasDynamicFileList, buildHook, Optional.empty());
+    this(
+        findings,
+        memberSources,
+        hasMachineCode,
+        hasDynamicFileList,
+        buildHook,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public QuickVerificationResult(
@@ -45,7 +54,13 @@ public record QuickVerificationResult(
 
   public QuickVerificationResult withBuildHook(Optional<String> newBuildHook) {
     return new QuickVerificationResult(
-        findings, memberSources, hasMachineCode, hasDynamicFileList, newBuildHook, failedRebuild);
+        findings,
+        memberSources,
+        hasMachineCode,
+        hasDynamicFileList,
+        newBuildHook,
+        ambiguousModule,
+        failedRebuild);
   }
 
   public QuickVerificationResult withFailedRebuild(VerificationNotRunResult failure) {
@@ -55,25 +70,19 @@ public record QuickVerificationResult(
         hasMachineCode,
         hasDynamicFileList,
         buildHook,
+        ambiguousModule,
         Optional.of(failure));
   }
 
-  /// Returns true if a Python module matches the sdist only at another path, from where a build
-  /// script could have copied it. Only a build shows whether the script really does. Returns false
-  /// if all modules come from one standard directory, such as `src`.
-  public boolean hasRelocatedModule() {
-    List<WheelFileOrigin> modules =
-        memberSources.stream()
-            .filter(origin ->
-                origin.kind() == WheelFileOrigin.Kind.COPIED && origin.path().endsWith(".py"))
-            .toList();
-    return modules.stream()
-            .anyMatch(origin ->
-                origin.explainedBy().equals(Optional.of(WheelFileOrigin.COPIED_FILE_RULE)))
-        && Stream.of("", "src/", "lib/", "python/")
-            .noneMatch(root ->
-                modules.stream()
-                    .allMatch(origin -> origin.source().equals(Optional.of(root + origin.path()))));
+  public QuickVerificationResult withAmbiguousModule(Optional<String> sdistPath) {
+    return new QuickVerificationResult(
+        findings,
+        memberSources,
+        hasMachineCode,
+        hasDynamicFileList,
+        buildHook,
+        sdistPath,
+        failedRebuild);
   }
 
   /// Returns true if the wheel has at most harmless differences from the sdist. The content of
@@ -114,6 +123,12 @@ public record QuickVerificationResult(
   @Override
   public QuickVerificationResult withFindings(List<VerificationFinding> newFindings) {
     return new QuickVerificationResult(
-        newFindings, memberSources, hasMachineCode, hasDynamicFileList, buildHook, failedRebuild);
+        newFindings,
+        memberSources,
+        hasMachineCode,
+        hasDynamicFileList,
+        buildHook,
+        ambiguousModule,
+        failedRebuild);
   }
 }

@@ -24,8 +24,8 @@ import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 ///
 /// Users often choose `only-binary` because the sdist does not build. After a failed build, the
 /// comparison of files decides, provided that the user's settings name the package and the user's
-/// lock file pins the wheel's hash. The build must still succeed if a module of the wheel is at
-/// another path in the sdist.
+/// lock file pins the wheel's hash. The build must still succeed if nothing else shows that the
+/// wheel's modules are the package's own.
 final class DownloadedWheelRebuildPolicy {
   private final Set<String> packageNames = new HashSet<>();
   private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
@@ -70,7 +70,7 @@ final class DownloadedWheelRebuildPolicy {
     PublishedWheelScreening.Rebuild rebuild = rebuildOf(screened.artifact().filename());
     return rebuild == PublishedWheelScreening.Rebuild.ATTEMPTED
             && screened.wheelComparison() instanceof QuickVerificationResult quickCheck
-            && quickCheck.hasRelocatedModule()
+            && quickCheck.ambiguousModule().isPresent()
         ? PublishedWheelScreening.Rebuild.REQUIRED
         : rebuild;
   }

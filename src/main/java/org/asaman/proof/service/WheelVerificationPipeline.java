@@ -29,6 +29,7 @@ import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 
@@ -296,13 +297,28 @@ record WheelVerificationPipeline(
   /// instead. It never replaces a rebuild that differs, or a failure that the user has waived.
   private WheelVerificationResult screenIfBuildFailed(
       WheelVerificationResult result, QuickVerificationResult screening) {
-    return result.wheelComparison() instanceof VerificationNotRunResult failure
-            && failure.causes().stream().anyMatch(BUILD_FAILURE_CAUSES::contains)
-            && !result.isAltered()
-            && !screening.hasRelocatedModule()
-            && failsPolicy(result)
-        ? result.withWheelComparison(screening.withFailedRebuild(failure))
-        : result;
+    if (result.wheelComparison() instanceof VerificationNotRunResult failure
+        && failure.causes().stream().anyMatch(BUILD_FAILURE_CAUSES::contains)
+        && !result.isAltered()
+        && failsPolicy(result)) {
+      return result.withWheelComparison(
+          screening
+              .ambiguousModule()
+              .map(module -> explainRequiredBuild(failure, module))
+              .orElseGet(() -> screening.withFailedRebuild(failure)));
+    }
+    return result;
+  }
+
+  private static WheelToSdistComparisonResult explainRequiredBuild(
+      VerificationNotRunResult failure, String module) {
+    return WheelToSdistComparisonResult.ofFailure(
+            WheelMatchLevel.UNKNOWN,
+            Message.of("only a build can show whether " + module + " belongs in the wheel")
+                .withCause(failure.explanation().orElse(Message.of(failure.summary()))),
+            failure.causes(),
+            failure.remarks())
+        .withFindings(failure.findings());
   }
 
   /// Rebuilds the wheel from its Git commit after the sdist failed to build. Returns `failedResult`

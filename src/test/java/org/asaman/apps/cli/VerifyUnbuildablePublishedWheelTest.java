@@ -114,7 +114,11 @@ py-modules = ["plain"]
     publish(sdist, Map.of("plain/__init__.py", "", "plain/extra.py", "MARKER = 1\n"));
 
     assertExitCode(0, sync(), "it fails if the build fails");
-    assertExitCode(1, verify(), "failed to install the build dependencies");
+    assertExitCode(
+        1,
+        verify(),
+        "whether " + original + " belongs in the wheel",
+        "failed to install the build dependencies");
   }
 
   @Test

@@ -116,10 +116,15 @@ public final class WheelToSdistComparer {
     List<VerificationFinding> findings =
         SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
             findingCollector.sortedFindings(), wheel);
+    Map<String, WheelFileOrigin> origins = new TreeMap<>();
+    sourcesByMember.forEach(
+        (member, origin) -> origins.put(installPathsByMember.getOrDefault(member, member), origin));
     return new QuickVerificationResult(
             findings,
             List.copyOf(sourcesByMember.values()),
             source.predictedContents().isIncomplete() || source.buildScripts().mayWriteFiles())
+        .withAmbiguousModule(
+            new AmbiguousModuleFinder(source, origins).find().map(FindingCollector::sanitizeDetail))
         .withBuildHook(
             findings.stream().allMatch(VerificationFinding::isNote)
                 ? Optional.empty()

@@ -4,4 +4,5 @@
 ///
 /// Every file of the wheel must get an origin. `PredictedWheelContents` says which file of the
 /// sdist belongs at each path, and `HarmlessDifferenceRuleRegistry` judges what differs.
+/// [AmbiguousModuleFinder] says whether this comparison can take the place of a failed build.
 package org.asaman.proof.check.quick;

@@ -19,15 +19,17 @@ public record WheelToSdistComparisonCache(DiskCacheStore store, String asamanVer
       boolean machineCode,
       boolean openPlan,
       Optional<String> buildHook,
+      Optional<String> ambiguousModule,
       int files,
       String origins) {
     QuickVerificationResult toResult() {
       return new QuickVerificationResult(
-          VerificationFindingJson.toFindings(List.of(findings, notes)),
-          new CompactListOfWheelFileOrigins(origins, files),
-          machineCode,
-          openPlan,
-          buildHook);
+              VerificationFindingJson.toFindings(List.of(findings, notes)),
+              new CompactListOfWheelFileOrigins(origins, files),
+              machineCode,
+              openPlan,
+              buildHook)
+          .withAmbiguousModule(ambiguousModule);
     }
   }
 
@@ -47,6 +49,7 @@ public record WheelToSdistComparisonCache(DiskCacheStore store, String asamanVer
             result.hasMachineCode(),
             result.hasDynamicFileList(),
             result.buildHook(),
+            result.ambiguousModule(),
             result.memberSources().size(),
             CompactListOfWheelFileOrigins.compress(result.memberSources()));
     store.putValue(createCacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
@@ -56,7 +59,7 @@ public record WheelToSdistComparisonCache(DiskCacheStore store, String asamanVer
   private Digest createCacheKey(WheelToVerify.Published wheel) {
     // A result depends only on the wheel, the sdist and the version of asaman's comparison rules.
     return Digest.ofLines(
-        "contents by rules " + FindingType.RULES_VERSION,
+        "contents 2 by rules " + FindingType.RULES_VERSION,
         asamanVersion,
         wheel.filename(),
         wheel.sha256(),

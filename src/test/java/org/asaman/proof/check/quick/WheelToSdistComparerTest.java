@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -28,8 +29,11 @@ import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.WheelFileOrigin;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests `verify --quick`, which compares a wheel with its sdist without a build. Harmless
 /// differences must pass, and malicious code disguised as such a difference must be reported.
@@ -102,6 +106,55 @@ class WheelToSdistComparerTest {
                 .messageDetail()
                 .map(VerificationFindingDetail::text))
         .contains(INJECTED_CODE.strip());
+  }
+
+  /// @param shipped the sdist's files that the wheel has. A colon ends the directory that the
+  ///   wheel's path lacks
+  /// @param omitted the other files of the sdist
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          src/:tool/__init__.py | tests/__init__.py docs/conf.py tools/x.py versioneer.py x.txt |
+          src/:tool/__init__.py | src/tool/data/generate.py own.py |
+          code/:tool/__init__.py code/:tool/a.py | setup.py |
+          :tool/impl/a.py | setup.py |
+          src/:one/__init__.py src/:two/__init__.py | setup.py |
+          lib/:tool/__init__.py | tool/impl/a.py | tool/impl/a.py
+          lib/:tool/__init__.py | real/__init__.py | real/__init__.py
+          lib/:tool/__init__.py | real.py | real.py
+          lib/:tool/__init__.py | tools/__init__.py | tools/__init__.py
+          lib/:tool/__init__.py | tools/tool/a.py | tools/tool/a.py
+          :tool/__init__.py | code/tool/__init__.py | code/tool/__init__.py
+          :tool/__init__.py lib/:tool/a.py | setup.py | lib/tool/a.py
+          :tool/__init__.py :other/__init__.py | setup.py | other/__init__.py
+          """)
+  void findsModuleThatOnlyABuildCanPlace(String shipped, String omitted, @Nullable String expected)
+      throws IOException {
+    sdistFiles.remove("src/tool/__init__.py");
+    wheelFiles.remove("tool/__init__.py");
+    sdistFiles.put("pyproject.toml", CUSTOM_BACKEND_PYPROJECT + "backend-path = ['.']\n");
+    for (String path : shipped.split(" ", -1)) {
+      sdistFiles.put(path.replace(":", ""), "# " + path);
+      wheelFiles.put(path.substring(path.indexOf(':') + 1), "# " + path);
+    }
+    Stream.of(omitted.split(" ")).forEach(path -> sdistFiles.put(path, "# " + path));
+    assertThat(compare().ambiguousModule()).isEqualTo(Optional.ofNullable(expected));
+  }
+
+  @Test
+  void ignoresOtherModulesOnlyIfSettingsPlaceThePackage() throws IOException {
+    String setup =
+        "import setuptools, absent\nsetuptools.setup(packages=['tool'], cmdclass=absent.commands, package_dir=%s)\n";
+    sdistFiles.remove("pyproject.toml");
+    sdistFiles.put("code/tool/more.py", "# other\n");
+    sdistFiles.put("setup.py", setup.formatted("absent.directories"));
+    assertThat(compare().ambiguousModule()).contains("code/tool/more.py");
+    sdistFiles.put("setup.py", setup.formatted("{'': 'src'}"));
+    assertThat(compare().ambiguousModule()).isEmpty();
+    wheelFiles.put("tool/more.py", "# other\n");
+    assertThat(compare().ambiguousModule()).contains("code/tool/more.py");
   }
 
   @Test

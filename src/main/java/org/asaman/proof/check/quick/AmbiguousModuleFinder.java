@@ -1,0 +1,125 @@
+package org.asaman.proof.check.quick;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+/// Finds a module of which only a build can tell whether it belongs in the wheel.
+///
+/// A build script can take modules from anywhere in the sdist. So a wheel can match the sdist file
+/// by file, and still have other modules than the package's own. Unless the build settings place
+/// every module, the wheel must have the sdist's only candidate for the package.
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.TestFiles;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.result.WheelFileOrigin;
+
+final class AmbiguousModuleFinder {
+  /// Matches the usual development scripts. A wheel may lack them; this never lets it have a file.
+  private static final Pattern DEVELOPMENT_SCRIPT_PATTERN =
+      Pattern.compile(
+          "(\\.[^/]+|bin|ci|scripts|tools)/.*|(\\w*setup|noxfile|fabfile|tasks|(run_?)?tests?|versioneer)\\.py");
+
+  private final StaticallyAnalyzedProject project;
+  private final Set<String> installedPaths;
+
+  /// The source path of each module that the wheel has from the sdist, by its installed path.
+  private final Map<String, String> sources = new TreeMap<>();
+
+  private final List<String> relocatedSources = new ArrayList<>();
+
+  /// @param origins the origin of each file of the wheel, by its installed path
+  AmbiguousModuleFinder(StaticallyAnalyzedProject project, Map<String, WheelFileOrigin> origins) {
+    this.project = project;
+    this.installedPaths = origins.keySet();
+    origins.forEach((path, origin) ->
+        origin
+            .source()
+            .filter(_ -> isModule(path))
+            .ifPresent(source -> {
+              sources.put(path, source);
+              if (origin.explainedBy().equals(Optional.of(WheelFileOrigin.COPIED_FILE_RULE))) {
+                relocatedSources.add(source);
+              }
+            }));
+  }
+
+  /// Returns the module's path in the sdist.
+  Optional<String> find() {
+    if (relocatedSources.isEmpty() && !project.predictedContents().isLayoutGuessed()) {
+      return Optional.empty();
+    }
+    return relocatedSources.stream()
+        .findFirst()
+        .filter(_ -> !hasOneSourceRoot())
+        .or(this::findOmittedModule)
+        .or(this::findModuleOfExtraPackage);
+  }
+
+  private boolean hasOneSourceRoot() {
+    return ArchiveMemberPaths.ancestorDirectories(relocatedSources.getFirst()).stream()
+        .anyMatch(root ->
+            sources.entrySet().stream()
+                .allMatch(entry -> entry.getValue().equals(root + entry.getKey())));
+  }
+
+  /// Finds a module that the wheel lacks, and that may be the real package. The comparison of files
+  /// already covers the inside of the wheel's own packages.
+  private Optional<String> findOmittedModule() {
+    Set<String> shipped = new HashSet<>(sources.values());
+    installedPaths.stream()
+        .filter(path -> !sources.containsKey(path))
+        .forEach(path -> project.predictedContents().findSourcePath(path).ifPresent(shipped::add));
+    Set<String> packages = listTopLevelNames();
+    return project.files().paths().stream()
+        .filter(path -> isModule(path) && !shipped.contains(path))
+        .filter(path ->
+            ArchiveMemberPaths.ancestorDirectories(path).stream()
+                .noneMatch(directory -> shipped.contains(directory + "__init__.py")))
+        .filter(path ->
+            !TestFiles.mayBeTestOrSample(path)
+                && !project.buildScripts().entryScripts().contains(path))
+        .filter(path ->
+            !DEVELOPMENT_SCRIPT_PATTERN.matcher(path).matches()
+                || path.endsWith("/__init__.py")
+                || packages.stream().anyMatch(name -> path.contains("/" + name + "/")))
+        .findFirst();
+  }
+
+  /// If the wheel has several top-level packages, finds a module of one that the prediction only
+  /// tolerates.
+  private Optional<String> findModuleOfExtraPackage() {
+    Set<String> packages = listTopLevelNames();
+    if (packages.size() < 2) {
+      return Optional.empty();
+    }
+    project
+        .predictedContents()
+        .files()
+        .forEach((path, file) -> {
+          if (file.presence().compareTo(PredictedWheelContents.ExpectedPresence.LISTED) <= 0) {
+            packages.remove(ArchiveMemberPaths.topLevelName(path));
+          }
+        });
+    return sources.entrySet().stream()
+        .filter(entry -> packages.contains(ArchiveMemberPaths.topLevelName(entry.getKey())))
+        .map(Map.Entry::getValue)
+        .findFirst();
+  }
+
+  private Set<String> listTopLevelNames() {
+    return sources.keySet().stream()
+        .map(ArchiveMemberPaths::topLevelName)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static boolean isModule(String path) {
+    return path.matches("(?is).*\\.py[cw]?");
+  }
+}
