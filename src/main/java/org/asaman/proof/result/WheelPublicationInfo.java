@@ -34,6 +34,8 @@ public record WheelPublicationInfo(
     ALTERED,
     /// The wheel belongs to the user's own release, which has not been uploaded yet.
     NOT_YET,
+    /// The index no longer lists the locked file from which a synced project got this wheel.
+    WITHDRAWN,
     NOT_ASKED
   }
 

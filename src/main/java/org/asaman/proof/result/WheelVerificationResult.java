@@ -227,6 +227,10 @@ public record WheelVerificationResult(
             artifact.release().map(Release::withoutLocal).map(updates::get).or(() -> update));
   }
 
+  public boolean isWithdrawn() {
+    return publication.status() == WheelPublicationInfo.Status.WITHDRAWN;
+  }
+
   /// Returns true if the wheel has the given status in the project's lock files, such as
   /// `NOT_IN_LOCK`.
   public boolean hasLockStatus(BuildInputOrigin.LockStatus lockStatus) {

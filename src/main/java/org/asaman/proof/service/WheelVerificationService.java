@@ -132,17 +132,23 @@ public record WheelVerificationService(
     wheelsWithoutRecord.forEach(
         wheelWithoutRecord -> results.replaceAll(wheelWithoutRecord::addLockStatus));
     results.addAll(0, targets.unverifiableResults());
-    results.addAll(0, syncOutput.fileFailures());
-    // A quarantined release has already failed, so do not also report a passing result for it.
-    Set<Release> quarantined =
+    results.addAll(
+        0,
         syncOutput.fileFailures().stream()
-            .filter(failure -> failure.hasCause(VerificationResultCause.QUARANTINED))
+            .map(failure ->
+                failure.isWithdrawn() ? failure.withUpdateFrom(syncOutput.updates()) : failure)
+            .toList());
+    // A quarantined or deleted release already has a result, so do not add a passing one.
+    Set<Release> withdrawn =
+        syncOutput.fileFailures().stream()
+            .filter(failure ->
+                failure.isWithdrawn() || failure.hasCause(VerificationResultCause.QUARANTINED))
             .flatMap(failure -> failure.artifact().release().stream())
             .collect(Collectors.toSet());
     verifyLocallyBuiltWheels(targets, syncOutput, expectedInputsFinder).stream()
         .map(result -> result.withUpdateFrom(syncOutput.updates()))
         .filter(result ->
-            result.artifact().release().filter(quarantined::contains).isEmpty()
+            result.artifact().release().filter(withdrawn::contains).isEmpty()
                 || options.policy().evaluate(result).fails())
         .forEach(results::add);
     List<WheelVerificationResult> comparisons = deduplicateResults(results);

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -16,9 +17,12 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.sync.read.WheelFile;
 
-/// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
+/// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them,
+/// except for [#addUnlisted].
 final class GeneratedFileErrors {
 
   private final List<WheelVerificationResult> results = new ArrayList<>();
@@ -58,6 +62,23 @@ final class GeneratedFileErrors {
     results.add(
         result.withWheelComparison(
             result.wheelComparison().mapExplanation(message -> message.withDetails(details))));
+  }
+
+  /// Records that the index does not list the file that a wheel comes from. The user can accept
+  /// this only for the wheel's exact hash, because nothing else may be left to vouch for the wheel.
+  void addUnlisted(WheelFile wheel, DistributionFile lockedFile) {
+    results.add(
+        WheelVerificationResult.ofFailure(
+                DistributionFileId.of(wheel.name(), wheel.digest().hash()),
+                WheelMatchLevel.UNKNOWN,
+                Message.of("the index no longer lists " + lockedFile.filename())
+                    .withDetail("it may have been quarantined as malware, or deleted")
+                    .withHints(
+                        Hint.of("find out why, and lock another version"),
+                        Hint.of(
+                            "accept only a wheel that you verified before, as asaman may be unable to rebuild it")),
+                VerificationResultCause.NOT_IN_INDEX)
+            .withPublicationStatus(WheelPublicationInfo.Status.WITHDRAWN));
   }
 
   /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the

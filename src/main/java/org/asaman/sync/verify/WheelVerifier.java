@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
@@ -20,6 +23,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -53,19 +57,27 @@ final class WheelVerifier {
   private final WheelStorage storage;
   private final TrustedRevision trusted;
   private final BuildPlanner planner;
+  private final DiskCacheStore store;
   private final GeneratedFileErrors errors;
   private final WheelRebuilds rebuilds;
   private final Lazy<List<PythonInterpreter>> pythons;
   private final Map<ProjectName, Problem> failedDownloads = new HashMap<>();
+  private final Set<DistributionFile> unlistedFiles;
+  private final Map<DistributionFile, Boolean> isDownloadable = new ConcurrentHashMap<>();
   private boolean hasWrongHash;
 
   /// @param committed the plan that a sync would make for the project as it is
+  /// @param unlistedFiles the locked files that fail because the index no longer lists them
   WheelVerifier(
       SyncPlan committed,
       WheelStorage storage,
       TrustedRevision trusted,
       BuildPlanner planner,
-      GeneratedFileErrors errors) {
+      GeneratedFileErrors errors,
+      Set<DistributionFile> unlistedFiles,
+      DiskCacheStore store) {
+    this.store = store;
+    this.unlistedFiles = unlistedFiles;
     this.committed = committed;
     this.project = committed.project();
     this.storage = storage;
@@ -82,7 +94,8 @@ final class WheelVerifier {
   }
 
   /// Plans a sync as if the wheel folder were empty. Everything is rebuilt, except `only-binary`
-  /// wheels, those unchanged since `--since`, and those that a trusted builder may have signed.
+  /// wheels, those unchanged since `--since`, those whose source is gone, and those that a trusted
+  /// builder may have signed.
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
     boolean signed =
         options.trustedBuilders().isPresent()
@@ -92,6 +105,7 @@ final class WheelVerifier {
             storage.isOutsideGit() ? committed.placeholders() : List.of(),
             planned ->
                 isUnchanged(planned)
+                    || lacksSource(planned)
                     || (planned.chosenWheel().exists()
                         && (planned.published().isPresent()
                             || (signed
@@ -128,6 +142,7 @@ final class WheelVerifier {
                     && planned.action() != PlannedWheel.Action.SHARE)
             .anyMatch(planned ->
                 project.request().layout().lacksPin(planned.line())
+                    || isUnlisted(planned)
                     || isMissing(planned)
                     || rebuilds
                         .fileInFolder(planned)
@@ -143,8 +158,43 @@ final class WheelVerifier {
   /// Whether `--since` skips this wheel. Its note in the verified file cannot vouch for another
   /// file in the folder.
   private boolean isUnchanged(PlannedWheel planned) {
-    return trusted.has(planned)
-        && (planned.chosenWheel().exists() || rebuilds.fileInFolder(planned).isEmpty());
+    return trusted.has(planned) && !hidesFileInFolder(planned);
+  }
+
+  private boolean hidesFileInFolder(PlannedWheel planned) {
+    return !planned.chosenWheel().exists() && rebuilds.fileInFolder(planned).isPresent();
+  }
+
+  private static DistributionFile lockedFile(PlannedWheel planned) {
+    return planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist());
+  }
+
+  private boolean isUnlisted(PlannedWheel planned) {
+    return unlistedFiles.contains(lockedFile(planned));
+  }
+
+  /// Whether a release that the index no longer lists leaves nothing to compare the wheel with. A
+  /// rebuild needs a copy of the sdist, and a requirement that says which hash is the sdist's.
+  private boolean lacksSource(PlannedWheel planned) {
+    return isUnlisted(planned)
+        && !hidesFileInFolder(planned)
+        // Accepting a wheel's hash cannot confirm that a patch fixes an advisory.
+        && planned.patches().stream().allMatch(patch -> patch.fixes().isEmpty())
+        && (planned.published().isPresent()
+            || !planned.line().pinsSdist()
+            || !canDownloadSdist(planned));
+  }
+
+  private boolean canDownloadSdist(PlannedWheel planned) {
+    return isDownloadable.computeIfAbsent(
+        lockedFile(planned),
+        sdist ->
+            ExceptionTranslator.tryGet(() ->
+                    project
+                        .indexesOfBuilds(planner)
+                        .sdistIndex()
+                        .downloadPinned(planned.lockedRelease().name(), sdist, store))
+                .isPresent());
   }
 
   /// Returns the comparison result of each wheel, and records an error for a wheel without one.
@@ -181,6 +231,13 @@ final class WheelVerifier {
             .fileInFolder(planned)
             .map(WheelFile::file)
             .ifPresent(GitLfsPointerDetector::rejectPointer);
+        if (isUnlisted(planned) && planned.wheel().isPresent()) {
+          errors.addUnlisted(
+              rebuilds.fileInFolder(planned).orElseGet(planned::chosenWheel), lockedFile(planned));
+          if (planned.action() == PlannedWheel.Action.KEEP && lacksSource(planned)) {
+            continue;
+          }
+        }
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
               new VerificationScope.SkippedItem(

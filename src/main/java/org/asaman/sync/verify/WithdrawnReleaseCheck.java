@@ -2,6 +2,7 @@ package org.asaman.sync.verify;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.YankedRelease;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -27,6 +29,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.plan.PlannedWheel;
@@ -35,8 +38,9 @@ import org.asaman.sync.plan.SyncPlan;
 /// Asks the index whether it has withdrawn a locked package or build dependency. This covers the
 /// wheels that `--since` skips too, as a release can be withdrawn at any time.
 ///
-/// A quarantined project fails. A yanked or deleted release causes a warning, because pip and uv
-/// accept a yanked version that is pinned. But nobody reviews the pins of the build lock, so a
+/// A quarantined project fails, and a deleted release may: see
+/// [VerificationPolicy#rejectsUnlistedRelease]. A yanked release causes a warning, because pip and
+/// uv accept a yanked version that is pinned. But nobody reviews the pins of the build lock, so a
 /// yanked build dependency may fail: see [VerificationPolicy#rejectsYankedBuildDependency].
 final class WithdrawnReleaseCheck {
   private final SyncPlan plan;
@@ -45,6 +49,7 @@ final class WithdrawnReleaseCheck {
   private final VerificationPolicy policy;
   private final GeneratedFileErrors errors;
   private final ProgressListener listener;
+  private final Set<DistributionFile> unlistedFiles = new HashSet<>();
 
   /// True once a request has failed. The check then stops, to avoid one timeout for each package.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
@@ -73,7 +78,8 @@ final class WithdrawnReleaseCheck {
     this.listener = listener;
   }
 
-  void run(PackageIndexClients indexes) throws InterruptedException {
+  /// Returns the locked sdists and published wheels that fail because the index does not list them.
+  Set<DistributionFile> run(PackageIndexClients indexes) throws InterruptedException {
     List<PlannedWheel> wheels =
         plan.wheels().stream()
             .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
@@ -84,6 +90,7 @@ final class WithdrawnReleaseCheck {
     check(
         wheels.stream().flatMap(WithdrawnReleaseCheck::buildDependencyPins).toList(),
         indexes.toolIndex());
+    return unlistedFiles;
   }
 
   private static Stream<Pin> dependencyPin(PlannedWheel planned) {
@@ -130,7 +137,7 @@ final class WithdrawnReleaseCheck {
             .toList();
     for (Pin pin : pins) {
       if (fetchedReleases.contains(pin.release())) {
-        check(pin, index);
+        check(pin, fullIndex, index);
       }
     }
   }
@@ -167,7 +174,7 @@ final class WithdrawnReleaseCheck {
     }
   }
 
-  private void check(Pin pin, PackageIndexClient index) {
+  private void check(Pin pin, PackageIndexClient fullIndex, PackageIndexClient index) {
     Release release = pin.release();
     try {
       index.requireNotQuarantined(release.name());
@@ -182,17 +189,52 @@ final class WithdrawnReleaseCheck {
     List<DistributionFile> releaseFiles =
         projectFiles.stream().filter(file -> file.belongsTo(release)).toList();
     // Do not warn about a missing build dependency here, because the build reports it.
-    if (pin.builtEntry().isEmpty() && releaseFiles.isEmpty() && !projectFiles.isEmpty()) {
-      listener.warn(
-          Message.of(
-              release.displayName() + ": the index does not list this release",
-              Hint.of("if the release was deleted from the index, find out why")));
+    if (pin.builtEntry().isEmpty()
+        && releaseFiles.stream().noneMatch(file -> mayBeLockedFile(pin, file))) {
+      if (policy.rejectsUnlistedRelease() && !comesFromElsewhere(pin, fullIndex, projectFiles)) {
+        unlistedFiles.addAll(pin.files());
+      } else if (!projectFiles.isEmpty()) {
+        listener.warn(
+            Message.of(
+                release.displayName()
+                    + ": the index does not list "
+                    + (releaseFiles.isEmpty() ? "this release" : pin.files().getFirst().filename()),
+                Hint.of("if the release was deleted from the index, find out why")));
+      }
     }
     YankedRelease.find(
             release,
             releaseFiles.stream()
                 .filter(file -> pin.files().stream().anyMatch(locked -> isSameFile(locked, file))))
         .ifPresent(yanked -> report(pin, yanked));
+  }
+
+  /// Whether a listed file has the locked hash, or fits the user's requirement in its place. A
+  /// build lock with a wrong name or hash must fail as such, because the user can accept a deleted
+  /// file.
+  private static boolean mayBeLockedFile(Pin pin, DistributionFile listed) {
+    DistributionFile locked = pin.files().getFirst();
+    RequirementLine line = pin.planned().line();
+    return listed.hasAnyHash(locked.hashes())
+        || ((locked.isWheel() ? listed.filename().equals(locked.filename()) : !listed.isWheel())
+            && listed.mayHaveAnyHash(locked.isWheel() ? line.wheelHashes() : line.sdistHashes()));
+  }
+
+  /// Whether the file may never have been on this index: the user supplies it in a local directory,
+  /// or it is locked from an index that this run does not ask.
+  private static boolean comesFromElsewhere(
+      Pin pin, PackageIndexClient fullIndex, List<DistributionFile> projectFiles) {
+    if (Urls.isFile(pin.files().getFirst().url())) {
+      return projectFiles.isEmpty() || fullIndex.isInFindLinks(pin.release());
+    }
+    return projectFiles.isEmpty()
+        && pin.planned()
+            .line()
+            .index()
+            .filter(locked ->
+                locked.address().isPresent()
+                    && !fullIndex.hasIndexAt(pin.release().name(), locked.toString()))
+            .isPresent();
   }
 
   /// Compares the files by type and hash, but not by name, because the build lock can give an sdist

@@ -8,7 +8,7 @@
 /// judges all the results.
 ///
 /// [WheelRebuilds] compares the wheels, and [GeneratedFileComparer] compares all other files.
-/// [WithdrawnReleaseCheck] looks for locked releases that the index has yanked or quarantined.
+/// [WithdrawnReleaseCheck] looks for locked releases that the index has withdrawn.
 ///
 /// A project without a `[tool.asaman.sync]` table gets a weaker check. Stray files cause only a
 /// warning there, and a file from `asaman-generate` is checked by the build records of its wheels.

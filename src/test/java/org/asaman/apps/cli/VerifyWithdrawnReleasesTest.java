@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,133 @@ final class VerifyWithdrawnReleasesTest {
         fixture.verify("--since", "HEAD", "--strict"),
         "other 1.0: the index has yanked this release\n  reason: compromised",
         "closed 1.0: the index has yanked this release");
+  }
+
+  @Test
+  void failsOnDeletedFilesUntilTheirWheelsAreAccepted() throws Exception {
+    // `other` loses its whole project. `demo` and `closed` keep a file that is not the locked one.
+    FakeIndex _ = fixture.buildFixture.index.remove("other").remove("demo").remove("closed");
+    var _ = fixture.buildFixture.publishWheel("demo", "1.0");
+    var _ = fixture.buildFixture.publishSdist("closed", "1.0");
+    fixture.write(
+        "asaman.toml",
+        fixture.read("asaman.toml")
+            + "[verify]\nallow = [{ package = 'other==1.0', result = 'unknown', reason = 'old' }]\n");
+    assertExitCode(
+        1,
+        fixture.verify("--since", "HEAD"),
+        "no longer lists demo-1.0.tar.gz",
+        "no longer lists other-1.0.tar.gz",
+        "no longer lists closed-1.0-py3",
+        "--accept");
+    assertThat(assertExitCode(1, fixture.verify(), "0 of 3 wheels", "rebuilt other"))
+        .doesNotContain("allowed:");
+    assertExitCode(0, fixture.verify("--accept", "--reason=deleted by mistake"));
+    assertExitCode(
+        0,
+        fixture.buildFixture.runWithCache(
+            "empty", "verify", fixture.projectDir.resolve("wheels").toString(), "--strict"));
+
+    fixture.runShell("echo changed >> " + SyncedProjectFixture.DEMO_WHEEL);
+    assertExitCode(1, fixture.verify("--accept", "--reason=again"));
+  }
+
+  @Test
+  void onlyWarnsOfDeletedReleaseWithoutUpdateCheckOrStrict() throws Exception {
+    fixture.write("asaman.toml", fixture.read("asaman.toml").replace("check-updates = true", ""));
+    fixture.commit();
+    FakeIndex _ = fixture.buildFixture.index.remove("other").remove("tool").remove("closed");
+    var _ = fixture.buildFixture.publishSdist("other", "0.9");
+    assertThat(
+            assertExitCode(
+                0,
+                fixture.verify("--since", "HEAD"),
+                "other 1.0: the index does not list this release"))
+        .doesNotContain("closed 1.0");
+    assertExitCode(1, fixture.verify("--since", "HEAD", "--strict"), "no longer lists other");
+  }
+
+  @Test
+  void cannotAcceptFixOfAdvisoryWithoutRebuild() throws Exception {
+    fixture.write(
+        "fix.patch",
+        "--- a/module.py\n+++ b/module.py\n@@ -1 +1,2 @@\n+FIXED = 1\n "
+            + new SdistBuilder("demo", "1.0").files().get("module.py"));
+    fixture.write(
+        "asaman.toml",
+        fixture.read("asaman.toml")
+            + "[packages.demo]\npatches = [{ path = 'fix.patch', fixes = ['CVE-2000-0001'] }]\n");
+    assertExitCode(0, fixture.sync());
+    FakeIndex _ = fixture.buildFixture.index.remove("demo");
+    assertExitCode(1, fixture.verify("--accept", "--reason=deleted"), "--find-links");
+  }
+
+  @Test
+  void cannotAcceptChangedWheelThatGitIgnores() throws Exception {
+    fixture.runShell(
+        "git rm -qr --cached wheels; echo wheels > .gitignore; echo changed >> "
+            + SyncedProjectFixture.DEMO_WHEEL);
+    FakeIndex _ = fixture.buildFixture.index.remove("demo");
+    assertExitCode(1, fixture.verify("--accept", "--reason=deleted"), "cannot accept demo");
+  }
+
+  @Test
+  void failsOnReplacedFileButNotOnSuppliedOnes() throws Exception {
+    Path wheel = new TestWheelWriter(fixture.projectDir.resolve("wheels")).add("vendor", "1.0");
+    fixture.write(
+        "requirements.txt",
+        fixture.read("requirements.txt")
+            + SyncedProjectFixture.formatPinnedRequirement("vendor", wheel));
+    Path sdist = new SdistBuilder("local", "1.0").write(fixture.projectDir);
+    fixture.write(
+        "requirements.txt",
+        fixture.read("requirements.txt")
+            + SyncedProjectFixture.formatPinnedRequirement("local", sdist));
+    assertExitCode(0, fixture.sync("--only-binary", "vendor", "--find-links", sdist.toString()));
+    fixture.commit();
+    var _ = fixture.buildFixture.publishWheel("vendor", "0.9");
+    FakeIndex _ = fixture.buildFixture.index.add("other", "other-1.0.tar.gz", new byte[1]);
+    assertThat(assertExitCode(1, fixture.verify("--since", "HEAD"), "no longer lists other"))
+        .doesNotContain("lists vendor", "lists local");
+  }
+
+  @Test
+  void stillChecksUpdateThatWasDeleted(@TempDir Path directory) throws Exception {
+    try (UpdatedProjectFixture project = new UpdatedProjectFixture(directory)) {
+      project.release("1.0", Map.of(), Map.of());
+      project.syncAndCommit();
+      FakeIndex.Snapshot before = project.commands.index.snapshot();
+      project.release(
+          "1.1", Map.of(), Map.of(UpdatedProjectFixture.MODULE, UpdatedProjectFixture.MARKER));
+      project.publishWheel("1.1", Map.of());
+      project.syncWithoutCheck();
+      project.commands.index.remove("demo").restore(before);
+      assertExitCode(1, project.verify(), "no longer lists demo-1.1", "MARKER = 1");
+    }
+  }
+
+  @Test
+  void doesNotTakeEditedBuildLockForDeletedFile() throws Exception {
+    fixture.write("requirements.txt", "other==1.0\nclosed==1.0\n");
+    assertExitCode(0, fixture.sync("--no-hash"));
+    fixture.write(
+        SyncedProjectFixture.LOCK_FILE,
+        fixture
+            .read(SyncedProjectFixture.LOCK_FILE)
+            .replace("closed-1.0-py3", "closed-1.0-py2.py3")
+            .replaceAll("(other-1.0.tar.gz.*)[0-9a-f]{64}", "$1" + "0".repeat(64)));
+    fixture.runShell(
+        "mv wheels/closed-1.0-py3-none-any.whl wheels/closed-1.0-py2.py3-none-any.whl");
+    assertThat(assertExitCode(1, fixture.verify())).doesNotContain("no longer lists");
+  }
+
+  @Test
+  void onlyWarnsIfIndexDoesNotAnswer() {
+    FakeIndex _ =
+        fixture.buildFixture.index.injectFaults(
+            "/simple/other/", new FakeIndex.Fault.Status(400, Map.of()));
+    assertExitCode(
+        0, fixture.verify("--since", "HEAD", "--strict"), "cannot confirm that no locked release");
   }
 
   @Test
@@ -113,7 +242,16 @@ final class VerifyWithdrawnReleasesTest {
         .doesNotContain("checked only by hash");
 
     FakeIndex _ = fixture.buildFixture.index.remove("demo");
+    assertExitCode(1, fixture.verify(), "the index no longer lists demo-1.0-py3");
+    fixture.write(
+        "pylock.toml",
+        fixture.read("pylock.toml")
+            + "index = '"
+            + fixture.buildFixture.index.url("/other/")
+            + "'\n");
     assertExitCode(0, fixture.verify(), "checked only by hash");
+    var _ = fixture.buildFixture.publishWheel("demo", "0.9");
+    assertExitCode(1, fixture.verify(), "the index no longer lists");
   }
 
   private void yank(String project, String path) {

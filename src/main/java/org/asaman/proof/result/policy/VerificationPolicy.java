@@ -77,6 +77,12 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return isNewPin || strictness() == VerificationStrictness.STRICT;
   }
 
+  /// Returns true if a locked release that the index no longer lists fails until the user accepts
+  /// it. An index removes the files of a release that it quarantines.
+  public boolean rejectsUnlistedRelease() {
+    return checksUpdates() || strictness() == VerificationStrictness.STRICT;
+  }
+
   public boolean requiresRepository() {
     return config.isEnabled(BooleanVerificationSetting.REPOSITORY);
   }
@@ -152,7 +158,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     if (status == PolicyDecisionStatus.FAILS || status == PolicyDecisionStatus.UNCONFIRMED) {
       allowEntries =
           findAllowEntry(wheel)
-              .filter(_ -> mayBeAllowed(wheel))
+              .filter(_ -> mayBeAllowed(wheel) && !wheel.isWithdrawn())
               // An allow entry without a hash covers only the published wheels of a release, not
               // locally built wheels.
               .filter(allowEntry ->
@@ -290,7 +296,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   private static boolean mayBeAccepted(WheelVerificationResult wheel) {
     return mayBeAllowed(wheel)
-        && UNACCEPTABLE_CAUSES.stream().noneMatch(wheel::hasCause)
+        && (wheel.isWithdrawn() || UNACCEPTABLE_CAUSES.stream().noneMatch(wheel::hasCause))
         && (!wheel.artifact().sha256().isEmpty()
             || wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE));
   }

@@ -49,6 +49,9 @@
 /// - With `--strict` and `--since`, the new capabilities of an update must be accepted too.
 /// - With `--strict`, or for a pin that is new after `--since`, a synced project's build lock must
 ///   not pin a yanked build dependency (`rejectsYankedBuildDependency`).
+/// - With `--strict` or `check-updates`, the index must list a synced project's locked files
+///   (`rejectsUnlistedRelease`). The user can accept such a wheel by its hash, even if it cannot be
+///   rebuilt any more. No `allow` entry covers it.
 /// - With `--strict` and `--bundle`, the run fails if an online run would prove more
 ///   (`evaluateOffline`).
 ///
