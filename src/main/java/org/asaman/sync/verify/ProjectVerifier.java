@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -94,9 +95,11 @@ public final class ProjectVerifier {
     TrustedRevision trusted =
         TrustedRevision.read(since, project, options.policy(), engine.store(), listener);
     loosenedSettings.addAll(trusted.loosenedSettings());
-    new WithdrawnReleaseCheck(committed, trusted, options.policy(), errors, listener)
-        .run(project.indexesOfBuilds(planner));
-    WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
+    Set<DistributionFile> unlisted =
+        new WithdrawnReleaseCheck(committed, trusted, options.policy(), errors, listener)
+            .run(project.indexesOfBuilds(planner));
+    WheelVerifier verifier =
+        new WheelVerifier(committed, storage, trusted, planner, errors, unlisted, engine.store());
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
     if (options.mayBuild()) {
