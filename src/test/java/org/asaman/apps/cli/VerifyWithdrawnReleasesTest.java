@@ -67,7 +67,13 @@ final class VerifyWithdrawnReleasesTest {
             "empty", "verify", fixture.projectDir.resolve("wheels").toString(), "--strict"));
 
     fixture.runShell("echo changed >> " + SyncedProjectFixture.DEMO_WHEEL);
-    assertExitCode(1, fixture.verify("--accept", "--reason=again"));
+    var _ = new TestWheelWriter(fixture.projectDir.resolve("wheels")).add("other", "1.0");
+    assertThat(
+            assertExitCode(
+                1,
+                fixture.verify("--accept", "--reason=again"),
+                "does not list the locked file demo"))
+        .containsPattern("(?m)^differs {2,}other 1.0");
   }
 
   @Test
@@ -76,12 +82,13 @@ final class VerifyWithdrawnReleasesTest {
     fixture.commit();
     FakeIndex _ = fixture.buildFixture.index.remove("other").remove("tool").remove("closed");
     var _ = fixture.buildFixture.publishSdist("other", "0.9");
+    var _ = fixture.buildFixture.publishWheel("tool", "0.9");
     assertThat(
             assertExitCode(
                 0,
                 fixture.verify("--since", "HEAD"),
                 "other 1.0: the index does not list this release"))
-        .doesNotContain("closed 1.0");
+        .doesNotContain("closed 1.0", "tool 1.0");
     assertExitCode(1, fixture.verify("--since", "HEAD", "--strict"), "no longer lists other");
   }
 
@@ -157,6 +164,51 @@ final class VerifyWithdrawnReleasesTest {
     fixture.runShell(
         "mv wheels/closed-1.0-py3-none-any.whl wheels/closed-1.0-py2.py3-none-any.whl");
     assertThat(assertExitCode(1, fixture.verify())).doesNotContain("no longer lists");
+  }
+
+  @Test
+  void doesNotTakeHashOfWheelForDeletedSdist() throws Exception {
+    FakeIndex _ = fixture.buildFixture.index.remove("demo");
+    String hash =
+        LockAndBuildCommandFixture.sha256(fixture.buildFixture.publishWheel("demo", "1.0"));
+    fixture.write(
+        SyncedProjectFixture.LOCK_FILE,
+        fixture
+            .read(SyncedProjectFixture.LOCK_FILE)
+            .replaceAll("(demo-1.0.tar.gz.*)[0-9a-f]{64}", "$1" + hash));
+    assertThat(assertExitCode(1, fixture.verify())).doesNotContain("no longer lists");
+  }
+
+  @Test
+  void failsOnDeletedWheelBesideAnotherOne() throws Exception {
+    fixture.write("requirements.txt", "closed==1.0\n");
+    assertExitCode(0, fixture.sync("--no-hash"));
+    FakeIndex _ =
+        fixture
+            .buildFixture
+            .index
+            .remove("closed")
+            .add("closed", "closed-1.0-py2-none-any.whl", new byte[1]);
+    assertExitCode(1, fixture.verify(), "no longer lists closed");
+  }
+
+  @Test
+  void failsOnDeletedProjectOfNamedIndexUntilItIsAccepted() throws Exception {
+    fixture.runShell("git rm -qr .");
+    fixture.write(
+        "Pipfile.lock",
+        """
+        {"_meta": {"pipfile-spec": 6},
+         "default": {"closed": {"version": "==1.0", "index": "pypi", "hashes": ["sha256:%s"]}}}
+        """
+            .formatted(
+                LockAndBuildCommandFixture.sha256(
+                    fixture.buildFixture.publishWheel("closed", "1.0"))));
+    fixture.write(
+        "asaman.toml", "only-binary = ['closed']\n[sync.'Pipfile.lock']\nhermetic = false\n");
+    assertExitCode(0, fixture.sync());
+    FakeIndex _ = fixture.buildFixture.index.remove("closed");
+    assertExitCode(0, fixture.verify("--accept", "--reason=deleted"), "added 1 accepted finding");
   }
 
   @Test
@@ -242,13 +294,14 @@ final class VerifyWithdrawnReleasesTest {
         .doesNotContain("checked only by hash");
 
     FakeIndex _ = fixture.buildFixture.index.remove("demo");
-    assertExitCode(1, fixture.verify(), "the index no longer lists demo-1.0-py3");
     fixture.write(
         "pylock.toml",
         fixture.read("pylock.toml")
             + "index = '"
-            + fixture.buildFixture.index.url("/other/")
+            + fixture.buildFixture.index.url("/simple/")
             + "'\n");
+    assertExitCode(1, fixture.verify(), "the index no longer lists demo-1.0-py3");
+    fixture.write("pylock.toml", fixture.read("pylock.toml").replace("/simple/", "/other/"));
     assertExitCode(0, fixture.verify(), "checked only by hash");
     var _ = fixture.buildFixture.publishWheel("demo", "0.9");
     assertExitCode(1, fixture.verify(), "the index no longer lists");

@@ -27,7 +27,6 @@ final class AmbiguousModuleFinder {
           "(\\.[^/]+|bin|ci|scripts|tools)/.*|(\\w*setup|noxfile|fabfile|tasks|(run_?)?tests?|versioneer)\\.py");
 
   private final StaticallyAnalyzedProject project;
-  private final Set<String> installedPaths;
 
   /// The source path of each module that the wheel has from the sdist, by its installed path.
   private final Map<String, String> sources = new TreeMap<>();
@@ -37,7 +36,7 @@ final class AmbiguousModuleFinder {
   /// @param origins the origin of each file of the wheel, by its installed path
   AmbiguousModuleFinder(StaticallyAnalyzedProject project, Map<String, WheelFileOrigin> origins) {
     this.project = project;
-    this.installedPaths = origins.keySet();
+
     origins.forEach((path, origin) ->
         origin
             .source()
@@ -73,9 +72,6 @@ final class AmbiguousModuleFinder {
   /// already covers the inside of the wheel's own packages.
   private Optional<String> findOmittedModule() {
     Set<String> shipped = new HashSet<>(sources.values());
-    installedPaths.stream()
-        .filter(path -> !sources.containsKey(path))
-        .forEach(path -> project.predictedContents().findSourcePath(path).ifPresent(shipped::add));
     Set<String> packages = listTopLevelNames();
     return project.files().paths().stream()
         .filter(path -> isModule(path) && !shipped.contains(path))

@@ -56,11 +56,22 @@ public final class HiddenRequirementFinder {
   /// A requirement that only the published metadata of `parent` has.
   private record HiddenRequirement(Dependency parent, Node required) {}
 
+  /// What all updates of one lock share.
+  ///
+  /// @param presumedDirect the new packages that count as direct only because the lock does not say
+  /// @param unrequired the new packages to which no known chain leads
+  /// @param orphans those of `unrequired` that nothing can explain, not even a hidden requirement
+  private record Analysis(
+      List<HiddenRequirement> hidden,
+      List<ProjectName> presumedDirect,
+      Set<ProjectName> unrequired,
+      List<ProjectName> orphans) {}
+
   private final List<Dependency> dependencies;
   private final Set<ProjectName> previousNames;
   private final DirectDependencies direct;
   private final Supplier<RequirementGraph> graph;
-  private Optional<List<HiddenRequirement>> hiddenRequirements = Optional.empty();
+  private Optional<Analysis> cachedAnalysis = Optional.empty();
 
   /// @param previousNames the packages that the project has had wheels of; empty for a new project
   /// @param environments the marker values of each target
@@ -95,39 +106,22 @@ public final class HiddenRequirementFinder {
   /// has it, or to the new package if that release is no update.
   List<VerificationFinding> find(Release release, PublishedDistributionFetcher fetcher)
       throws InterruptedException {
-    Set<ProjectName> unrequired =
-        names()
-            .filter(name -> !previousNames.contains(name))
-            .collect(Collectors.toCollection(TreeSet::new));
-    if (!unrequired.isEmpty()) {
-      unrequired.removeAll(graph.get().findRequired(roots(Stream.empty())));
-    }
-    if (unrequired.isEmpty()) {
-      return List.of();
-    }
-    List<HiddenRequirement> hidden = readAllHidden(fetcher);
-    Set<ProjectName> suspects =
-        graph.get().findRequired(hidden.stream().map(HiddenRequirement::required));
-    List<ProjectName> presumedDirect =
-        unrequired.stream()
-            .filter(name -> direct.undetermined().contains(name) && !suspects.contains(name))
-            .toList();
-    unrequired.removeAll(graph.get().findRequired(roots(presumedDirect.stream())));
-
+    Analysis analysis = analyzeOnce(fetcher);
     List<VerificationFinding> findings = new ArrayList<>();
-    hidden.forEach(requirement ->
-        findAdded(requirement, unrequired)
-            .forEach(
-                name -> describe(release, requirement.parent(), name).ifPresent(findings::add)));
-    if (hasDeletedFile(release, fetcher)) {
-      presumedDirect.forEach(name ->
-          findings.add(
-              createFinding(
-                  release,
-                  name.value(),
-                  "may require " + name + " in a locked file that the index no longer lists")));
+    for (HiddenRequirement hidden : analysis.hidden()) {
+      findAdded(hidden, analysis.unrequired())
+          .forEach(name -> describe(release, hidden.parent(), name).ifPresent(findings::add));
     }
-    if (!mayBeRequired(release.name(), presumedDirect, hidden)) {
+    for (ProjectName name : analysis.presumedDirect()) {
+      if (hasDeletedFile(release, fetcher)) {
+        findings.add(
+            createFinding(
+                release,
+                name.value(),
+                "may require " + name + " in a locked file that the index no longer lists"));
+      }
+    }
+    if (analysis.orphans().contains(release.name())) {
       findings.add(
           createFinding(
               release,
@@ -137,8 +131,41 @@ public final class HiddenRequirementFinder {
     return findings.stream().distinct().toList();
   }
 
-  private Stream<ProjectName> names() {
-    return dependencies.stream().map(Dependency::name);
+  private synchronized Analysis analyzeOnce(PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    if (cachedAnalysis.isEmpty()) {
+      cachedAnalysis = Optional.of(analyze(fetcher));
+    }
+    return cachedAnalysis.orElseThrow();
+  }
+
+  private Analysis analyze(PublishedDistributionFetcher fetcher) throws InterruptedException {
+    Set<ProjectName> unrequired =
+        dependencies.stream()
+            .map(Dependency::name)
+            .filter(name -> !previousNames.contains(name))
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (!unrequired.isEmpty()) {
+      unrequired.removeAll(graph.get().findRequired(roots(Stream.empty())));
+    }
+    if (unrequired.isEmpty()) {
+      return new Analysis(List.of(), List.of(), Set.of(), List.of());
+    }
+    List<HiddenRequirement> hidden =
+        ParallelTasks.mapIo(dependencies, parent -> readHidden(parent, fetcher)).stream()
+            .flatMap(List::stream)
+            .toList();
+    Set<ProjectName> suspects =
+        graph.get().findRequired(hidden.stream().map(HiddenRequirement::required));
+    List<ProjectName> presumedDirect =
+        unrequired.stream()
+            .filter(name -> direct.undetermined().contains(name) && !suspects.contains(name))
+            .toList();
+    unrequired.removeAll(graph.get().findRequired(roots(presumedDirect.stream())));
+    Stream<Node> possibleRoots =
+        Stream.concat(
+            roots(presumedDirect.stream()), hidden.stream().map(HiddenRequirement::required));
+    return new Analysis(hidden, presumedDirect, unrequired, findOrphans(unrequired, possibleRoots));
   }
 
   private Stream<Node> roots(Stream<ProjectName> moreNames) {
@@ -146,18 +173,6 @@ public final class HiddenRequirementFinder {
         direct.extrasByName().entrySet().stream()
             .flatMap(entry -> Node.of(entry.getKey(), entry.getValue())),
         Stream.concat(previousNames.stream(), moreNames).map(name -> new Node(name, "")));
-  }
-
-  private synchronized List<HiddenRequirement> readAllHidden(PublishedDistributionFetcher fetcher)
-      throws InterruptedException {
-    if (hiddenRequirements.isEmpty()) {
-      hiddenRequirements =
-          Optional.of(
-              ParallelTasks.mapIo(dependencies, parent -> readHidden(parent, fetcher)).stream()
-                  .flatMap(List::stream)
-                  .toList());
-    }
-    return hiddenRequirements.orElseThrow();
   }
 
   private List<HiddenRequirement> readHidden(
@@ -229,21 +244,18 @@ public final class HiddenRequirementFinder {
             });
   }
 
-  /// Whether a chain may lead to the package through something that this check cannot see: an
-  /// absent wheel, an unknown extra or another machine's markers. A hidden requirement counts too,
-  /// because it has its own finding.
-  private boolean mayBeRequired(
-      ProjectName name, List<ProjectName> presumedDirect, List<HiddenRequirement> hidden) {
+  /// Leaves out the packages to which a chain may lead through something that this check cannot
+  /// see: an absent wheel, an unknown extra or another machine's markers.
+  private List<ProjectName> findOrphans(Set<ProjectName> unrequired, Stream<Node> roots) {
+    if (dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty())) {
+      return List.of();
+    }
     RequirementGraph widened = graph.get().withCommonEnvironments();
-    Stream<Node> roots =
-        Stream.concat(
-            roots(presumedDirect.stream()), hidden.stream().map(HiddenRequirement::required));
     Set<ProjectName> required =
         direct.knowsAllExtras()
             ? widened.findRequired(roots)
             : widened.findRequiredWithAllExtras(roots);
-    return required.contains(name)
-        || dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty());
+    return unrequired.stream().filter(name -> !required.contains(name)).toList();
   }
 
   private static VerificationFinding createFinding(

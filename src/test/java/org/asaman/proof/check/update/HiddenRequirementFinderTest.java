@@ -21,6 +21,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.applock.DirectDependencies;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -122,6 +123,7 @@ final class HiddenRequirementFinderTest {
                 "PKG-INFO",
                 "Metadata-Version: 2.2\nName: demo\nVersion: 1.0\nRequires-Dist: helper\n")
             .write(directory));
+    publish("demo", "py3-none-win32");
     assertThat(findWithoutManifest()).containsExactly(HIDDEN);
   }
 
@@ -191,6 +193,65 @@ final class HiddenRequirementFinderTest {
     install("helper");
     assertThat(findWithManifest()).isEmpty();
     assertThat(index.requests()).isEmpty();
+  }
+
+  @Test
+  void opensNoWheelIfNoPackageIsNew() throws Exception {
+    lock("demo", "", Optional.of(directory.resolve("missing.whl")));
+    assertThat(findWithManifest()).isEmpty();
+  }
+
+  @Test
+  void ignoresNamesakeOfPackageFromUrl() throws Exception {
+    install("helper");
+    publish("demo", PURE, "helper");
+    Path wheel = writeWheel("demo", PURE);
+    RequirementLine line =
+        new RequirementsReader(Map.of(), directory)
+            .parseLines(directory.resolve("requirements.txt"), "demo @ " + wheel.toUri())
+            .getFirst();
+    dependencies.put(
+        "demo",
+        new HiddenRequirementFinder.Dependency(
+            Release.parse("demo==1.0"),
+            line,
+            DistributionFile.of(wheel.toUri()),
+            Optional.of(wheel),
+            false));
+    assertThat(findWithoutManifest()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PURE, "py3-none-win32"})
+  void readsLongMetadataOfPureOrNewestWheel(String tag) throws Exception {
+    install("demo");
+    install("helper");
+    publish("demo", tag, "kept\nSummary: " + "x".repeat(1 << 20), "helper");
+    if (tag.equals(PURE)) {
+      publish("demo", "py3-none-win32");
+    }
+    assertThat(findWithoutManifest()).containsExactly(HIDDEN);
+  }
+
+  @Test
+  void readsEachDistinctMetadataFileOnce() throws Exception {
+    install("demo");
+    install("helper");
+    String metadata = "Requires-Dist: helper\n";
+    for (String name : List.of("demo-1.0-py3-none-win32.whl", "demo-1.0-py3-none-win_amd64.whl")) {
+      FakeIndex _ =
+          index
+              .add(
+                  "demo",
+                  name,
+                  new byte[1],
+                  Map.of("core-metadata", Map.of("sha256", Digest.ofUtf8(metadata).hash())))
+              .addPage("/files/" + name + ".metadata", "text/plain", metadata);
+    }
+    assertThat(findWithoutManifest()).containsExactly(HIDDEN);
+    assertThat(index.requests())
+        .filteredOn(request -> request.path().startsWith("/files/"))
+        .hasSize(1);
   }
 
   private Path writeWheel(String name, String tag, String... requirements) throws IOException {
