@@ -213,9 +213,8 @@ final class VerifyWithdrawnReleasesTest {
 
   @Test
   void onlyWarnsIfIndexDoesNotAnswer() {
-    FakeIndex _ =
-        fixture.buildFixture.index.injectFaults(
-            "/simple/other/", new FakeIndex.Fault.Status(400, Map.of()));
+    FakeIndex.Fault fault = new FakeIndex.Fault.Status(400, Map.of());
+    FakeIndex _ = fixture.buildFixture.index.injectFaults("/simple/other/", fault, fault);
     assertExitCode(
         0, fixture.verify("--since", "HEAD", "--strict"), "cannot confirm that no locked release");
   }
