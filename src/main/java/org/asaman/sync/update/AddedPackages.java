@@ -15,7 +15,8 @@ final class AddedPackages {
   private AddedPackages() {}
 
   /// @param previousNames the packages that the project has had wheels of; empty for a new project
-  /// @param isKnown tests whether the project has already used the source of a planned wheel
+  /// @param isKnown must select exactly the releases that this run does not check, or their
+  ///   findings get lost
   static HiddenRequirementFinder createFinder(
       ProjectUpdateCheck check, Set<ProjectName> previousNames, Predicate<PlannedWheel> isKnown) {
     SyncPlan plan = check.plan();

@@ -97,7 +97,10 @@ public record ProjectUpdateCheck(
     Function<Release, PackageHistory> histories =
         release -> baseline.describe(release, getsNote.test(release));
     HiddenRequirementFinder hiddenRequirements =
-        AddedPackages.createFinder(this, baseline.findUsedPackages(plan), baseline::isKnown);
+        AddedPackages.createFinder(
+            this,
+            baseline.findUsedPackages(plan),
+            planned -> !releases.containsKey(planned.lockedRelease().withoutLocal()));
     Set<Digest> seenWheels = new HashSet<>();
     List<PackageUpdate> updates =
         wheels.stream()
