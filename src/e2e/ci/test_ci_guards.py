@@ -96,6 +96,14 @@ def test_commit_keeps_wheel_that_a_sync_keeps(pull_request, committed, results):
     pull_request.run("git ls-tree -r HEAD", OLD_WHEEL)
 
 
+def test_commit_keeps_copies_and_links_of_outdated_wheel(pull_request):
+    pull_request.run(f"ln -s {OLD_WHEEL} wheels/link.whl")
+    push_files(pull_request, {"wheels/backup": "old", f"wheels/archive/{OLD_WHEEL}": "old"})
+    pull_request.at("../results").write(RESULTS)
+    commit_results(pull_request)
+    assert pull_request.run("git diff --name-status --no-renames HEAD~ HEAD") == EXPECTED_CHANGES
+
+
 @pytest.mark.parametrize("file, prefix", [("verified-requirements.txt", "# wheel: "), ("requirements.build.toml", "https://example.org/")])
 def test_commit_removes_wheel_that_only_an_earlier_commit_lists(pull_request, file, prefix):
     push_files(pull_request, {file: prefix + OLD_WHEEL})
