@@ -52,7 +52,8 @@ def test_sync_passes_update_only_with_decisions_of_earlier_asaman_version(projec
     asaman("sync --no-install", *FILES_THAT_STOP_UPDATE, code=1)
     project.run("git restore asaman-accepted.toml")
     asaman("sync --no-install")
-    project.run("git diff --exit-code -- . ':!wheels/*.json'")
+    assert "# checked: demo 1.1 repository=" in project.read("verified-requirements.txt")
+    project.run("sed -i '/# checked: demo/d' verified-requirements.txt; git diff --exit-code -- . ':!wheels/*.json'")
 
 
 def test_verify_passes_update_only_with_decisions_of_earlier_asaman_version(project, asaman, stored_project_dir):

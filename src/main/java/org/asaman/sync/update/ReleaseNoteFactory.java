@@ -28,11 +28,19 @@ import org.asaman.sync.verifiedfile.ReleaseNote.Status;
 record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   ReleaseNote ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
     Optional<SourceRevision> source = result.changes().source();
+    Status status = result.unchecked().map(ReleaseNoteFactory::toStatus).orElse(Status.COMPARED);
     ReleaseNote note =
-        create(wheels, result.unchecked().map(ReleaseNoteFactory::toStatus).orElse(Status.COMPARED))
+        create(wheels, status)
             .withSource(
-                source.map(SourceRevision::repositoryUrl), source.flatMap(SourceRevision::commit));
+                source
+                    .map(SourceRevision::repositoryUrl)
+                    .or(() -> findOldRepository(wheels).filter(_ -> status == Status.UNREADABLE)),
+                source.flatMap(SourceRevision::commit));
     return result.sourceDiffers() ? note.withScope(Scope.WHEELS) : note;
+  }
+
+  private Optional<String> findOldRepository(List<PlannedWheel> wheels) {
+    return baseline.findPrevious(releaseOf(wheels)).flatMap(old -> old.note().repository());
   }
 
   private static Status toStatus(RepositoryProblem problem) {

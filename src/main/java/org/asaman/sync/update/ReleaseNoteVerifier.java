@@ -119,7 +119,7 @@ public record ReleaseNoteVerifier(
         Message.of("cannot confirm what " + file + " says about its update check");
     if (note.filter(ReleaseNote::isPending).isPresent()) {
       return unconfirmed
-          .withCause("its unfinished check does not start from the `--since` revision")
+          .withCause("its unfinished check does not start from the base revision")
           .withHints(
               Hint.of("to finish the check, run `asaman sync` when git can reach the code host"),
               replacement);

@@ -23,6 +23,8 @@ final class UpdateRecordTest {
   private static final String WRONG_NOTE = "does not say what its update check found";
   private static final String UNCONFIRMED = "cannot confirm what";
   private static final String BUILD_LOCK = "requirements.build.toml";
+  private static final String APPEND_VERSION =
+      "build = build_wheel\ndef build_wheel(*arguments, **options):\n  open('module.py', 'a').write('# ' + VERSION)\n  return build(*arguments, **options)\n";
 
   @TempDir Path directory;
   private HostedProjectFixture project;
@@ -134,10 +136,13 @@ final class UpdateRecordTest {
 
   @Test
   void retryFindsTheDeletedOldWheelInGit() throws Exception {
-    Upload old = lockMarker("1.0");
+    Upload old =
+        project.lock(
+            demo.release("1.0").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
     assertExitCode(0, project.sync());
     project.commit();
-    lockMarker("1.1");
+    project.lock(
+        demo.release("1.1").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
     project.syncDuringOutage();
     project.commit();
     old.delete();
@@ -347,5 +352,48 @@ final class UpdateRecordTest {
                 "--since",
                 "HEAD")),
         "not in the commit: " + FOUND);
+  }
+
+  @Test
+  void deletingAPendingReleaseDoesNotEndItsCheck() throws Exception {
+    project.start();
+    Upload update = lockMarker("1.1");
+    project.syncDuringOutage();
+    update.delete();
+    project.useNewCache();
+
+    assertExitCode(1, project.sync(), "stopped the update", "could not read the release");
+    assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
+    assertThat(project.read(VERIFIED)).contains("demo 1.1 reason=unreadable repository=" + REAL);
+  }
+
+  @Test
+  void buildsTheOldSdistIfItsWheelIsGone() throws Exception {
+    project.write(".gitignore", "wheels\n");
+    Upload old =
+        project.lock(
+            demo.release("1.0").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
+    assertExitCode(0, project.sync());
+    project.commit();
+    project.lock(
+        demo.release("1.1").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
+    assertExitCode(0, project.sync());
+    assertExitCode(0, project.verifyChange(), "1 compared");
+
+    old.delete();
+    assertExitCode(1, project.verifyChange(), "demo.py has a line that is not in the commit");
+  }
+
+  @Test
+  void sdistThatTheLockLacksDoesNotSpeakForAPublishedWheel() throws Exception {
+    Upload old = project.lock(demo.publish("1.0"));
+    demo.release("1.0").naming(COPY).wheelNaming(REAL).upload();
+    assertExitCode(0, project.sync("--only-binary", "demo"));
+    assertThat(project.read(VERIFIED))
+        .contains(old.hashes().getLast().hex())
+        .doesNotContain("sdist=");
+
+    project.lock(demo.release("1.1").commitTo(COPY).naming(COPY).upload());
+    assertExitCode(1, project.sync(), "1.0 names " + REAL);
   }
 }

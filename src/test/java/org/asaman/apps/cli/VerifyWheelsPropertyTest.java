@@ -83,7 +83,7 @@ final class VerifyWheelsPropertyTest {
                 passes
                     ? warnsOfForgedTool || installsOnlyOriginalFiles(fixture, areWheelsInGit)
                     : i > 0)
-            .as("seed %d, options %s: %s", seed, options, script)
+            .as("seed %d, options %s: %s\n%s", seed, options, script, result)
             .isTrue();
         observedOutcomes.add(passes);
         fixture.reset();
@@ -212,7 +212,7 @@ final class VerifyWheelsPropertyTest {
     return fixture.tryRunShell(
         PIP_INSTALL_TEMPLATE.formatted("got", areWheelsInGit ? "wheels" : "../honest-wheels")
             + "; diff -r ../honest ../got; "
-            + "test -z \"$(cat verified-* pylock.* | grep -oE '[0-9a-f]{64}' | grep -vFf ../honest-hashes)\"");
+            + "test -z \"$(cat verified-* pylock.* | sed -E '/^    # unchecked: /s/ sdist=[0-9a-f]+//' | grep -oE '[0-9a-f]{64}' | grep -vFf ../honest-hashes)\"");
   }
 
   /// Sets up the test project, and returns shell scripts that each tamper with it in a different

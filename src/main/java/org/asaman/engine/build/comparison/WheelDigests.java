@@ -20,13 +20,13 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.ElfSectionReader;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
+import org.jspecify.annotations.Nullable;
+
 /// The digests by which two builds of a wheel are compared.
 ///
 /// @param files the digest of each file except `RECORD`, by its path in the wheel
 /// @param machineCode the digest of what each binary loads into memory. It leaves out debug
 ///   information, which changes whenever lines move
-import org.jspecify.annotations.Nullable;
-
 /// @param requirements the `Requires-` lines of `METADATA`
 public record WheelDigests(
     SortedMap<String, Digest> files,

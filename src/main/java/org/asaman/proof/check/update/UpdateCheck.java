@@ -3,6 +3,7 @@ package org.asaman.proof.check.update;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -15,6 +16,10 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
@@ -26,6 +31,8 @@ import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -86,6 +93,12 @@ public final class UpdateCheck {
   }
 
   private UpdateCheckResult check(PackageUpdate update) throws InterruptedException {
+    try {
+      Digest _ = resources.fetcher().findOrDownload(update.name().name(), update.source());
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return createUnreadableResult(update, e.problem());
+    }
     try (PreviousRelease previous = new PreviousRelease(update, resources);
         SdistOrWheelWithGitBlobIds wheel =
             SdistOrWheelWithGitBlobIds.read(
@@ -126,6 +139,21 @@ public final class UpdateCheck {
           repository.findObstacle(),
           comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences));
     }
+  }
+
+  /// Stops an update whose source cannot be downloaded, as after its release was deleted.
+  private static UpdateCheckResult createUnreadableResult(PackageUpdate update, Problem cause) {
+    GitRepositoryCheckResult result =
+        GitRepositoryCheckResult.ofEarlyFailure(
+                ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause))
+            .withComparedFile(
+                new GitRepositoryCheckResult.ComparedFile(
+                    update.source().filename(), update.source().sha256().orElse("")));
+    return new UpdateCheckResult(
+        update.history().replaced().map(old -> old.release().version()),
+        result,
+        Optional.of(result.problems().getFirst()),
+        /* sourceDiffers= */ true);
   }
 
   /// Returns the new files that run when Python starts. Files are compared by content and not by

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.source.git.FakeGitServer;
@@ -89,6 +90,7 @@ public final class HostedPackageFixture implements AutoCloseable {
     private final Path folder = directory.resolve("upload-" + ++releaseCount);
     private final Map<String, String> files = new TreeMap<>();
     private final Map<String, Object> fields = new HashMap<>(Map.of("core-metadata", false));
+    private final Map<String, String> wheelFiles = new TreeMap<>();
     private String url = REAL;
     private String wheelUrl = REAL;
     private String tag = "py3-none-any";
@@ -153,6 +155,11 @@ public final class HostedPackageFixture implements AutoCloseable {
       return this;
     }
 
+    public Upload withWheelFile(String path, String text) {
+      wheelFiles.put(path, text);
+      return this;
+    }
+
     public Upload withMarker() {
       return append("module.py", MARKER);
     }
@@ -178,7 +185,10 @@ public final class HostedPackageFixture implements AutoCloseable {
                   "demo",
                   version,
                   formatUrl(wheelUrl),
-                  Map.of("module.py", files.get("module.py")));
+                  Stream.concat(
+                          Stream.of(Map.entry("module.py", files.get("module.py"))),
+                          wheelFiles.entrySet().stream())
+                      .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
       for (Path file : List.of(sdist, wheel)) {
         uploads.put(file, fields);
         addToIndex(file, fields);

@@ -10,12 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
@@ -24,6 +27,7 @@ import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
@@ -33,7 +37,6 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationStrictness;
-import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,8 +51,12 @@ final class RepositorySelectorTest {
   private static final String HAS_MARKER = "stopped: module.py";
   private static final String OTHER = HOST + "team/other";
 
+  private static final PackageHistory NEW_PACKAGE = PackageHistory.withoutRecord(Optional.empty());
+
   @TempDir Path directory;
   private HostedPackageFixture demo;
+  private UpdateCheckResult result;
+  private boolean hasGit = true;
   private GitRepositoryConfig config = GitRepositoryConfig.NONE;
 
   @BeforeEach
@@ -93,14 +100,20 @@ final class RepositorySelectorTest {
             () -> IndexConfiguration.of(demo.index.indexUrl()),
             Map.of());
     try (DiskCacheStore store = DiskCacheStore.open(directory.resolve("cache"))) {
-      GitRepositoryCheck repositories =
-          new GitRepositoryCheck(
-              store, index, config, demo.gitEnvironment(), _ -> {}, GitRetryPolicy.FAIL_FAST);
-      UpdateCheckResult result =
+      Supplier<GitRepositoryCheck> repositories =
+          new Lazy<>(() ->
+              new GitRepositoryCheck(
+                  store,
+                  index,
+                  config,
+                  hasGit ? demo.gitEnvironment() : Map.of("PATH", directory.toString()),
+                  _ -> {},
+                  GitRetryPolicy.FAIL_FAST));
+      result =
           new UpdateCheck(
                   new UpdateCheck.Resources(
                       new PublishedDistributionFetcher(store, index),
-                      () -> repositories,
+                      repositories,
                       List::of,
                       ProjectConfig.NONE,
                       config))
@@ -140,6 +153,7 @@ final class RepositorySelectorTest {
     Upload update = demo.release("1.1").commitTo(REAL).naming(COPY).upload();
     GitTestCommands.git(demo.hostDirectory, "clone", "-q", "team/demo", "stranger/demo");
     assertThat(check(update, locked(old))).isEqualTo(MOVED);
+    assertThat(result.changes().problems().getFirst().detail()).isEqualTo("1.0 names " + REAL);
 
     demo.host.redirects.put("/stranger/demo", "/team/demo");
     assertThat(check(update, compared(old))).isEqualTo(MOVED);
@@ -246,6 +260,12 @@ final class RepositorySelectorTest {
       assertThat(check(copied, history)).isEqualTo(MOVED);
       assertThat(check(silent, history)).isEqualTo(MOVED);
     }
+    assertThat(
+            check(
+                unnamed,
+                PackageHistory.withoutRecord(
+                    recorded(old, "", RepositoryEvidence.NONE, old.wheel).replaced())))
+        .startsWith(MOVED);
     assertThat(check(unnamed, locked(old))).isEqualTo("stopped: no-repository");
     assertThat(check(copied, locked(old))).isEqualTo("stopped: new-repository");
     assertThat(check(silent, locked(old))).isEqualTo("stopped: new-repository");
@@ -289,11 +309,11 @@ final class RepositorySelectorTest {
   @Test
   void releaseThatWasNeverLockedCannotOverruleTheRecord() throws Exception {
     demo.release("0.9").naming(COPY).upload();
-    Upload old = demo.release("1.0").naming("").upload();
+    Upload old = demo.release("1.0").naming("").wheelNaming(COPY).upload();
     assertThat(
             check(
                 demo.release("1.1").commitTo(COPY).naming(COPY).upload(),
-                recorded(old, "", RepositoryEvidence.RECORDED)))
+                recorded(old, "", RepositoryEvidence.RECORDED, old.wheel)))
         .isEqualTo("unchecked: new-repository");
   }
 
@@ -333,8 +353,8 @@ final class RepositorySelectorTest {
                 + old.commit.substring(2)));
     Files.delete(demo.hostDirectory.resolve("team/demo/.git/refs/tags/v1.0"));
 
-    assertThat(check(update, PackageHistory.withoutRecord(Optional.empty())))
-        .isEqualTo("stopped: unreachable");
+    old.delete();
+    assertThat(check(update, NEW_PACKAGE)).isEqualTo("stopped: unreachable");
   }
 
   @Test
@@ -360,11 +380,14 @@ final class RepositorySelectorTest {
   void stopsReleaseThatCannotBeRead() throws Exception {
     Upload old = demo.publish("1.0");
     Upload update = demo.publish("1.1");
-    FakeIndex _ =
-        demo.index.add("demo", "demo-1.1.tar.gz", new byte[] {1}, Map.of("core-metadata", false));
+    Files.writeString(update.sdist, "no archive");
+    demo.delete(update.wheel);
 
     assertThat(check(update, recorded(old, REAL, RepositoryEvidence.RECORDED)))
         .isEqualTo("stopped: unreadable");
+    old.delete();
+    config = new GitRepositoryConfig(Map.of(ProjectName.of("demo"), REAL), List.of());
+    assertThat(check(update, NEW_PACKAGE)).isEqualTo("stopped: unreadable");
   }
 
   @Test
@@ -376,5 +399,107 @@ final class RepositorySelectorTest {
     first.delete();
     assertThat(check(demo.release("1.1").commitTo(COPY).naming(COPY).upload(), pending))
         .isEqualTo(MOVED);
+  }
+
+  private Upload untag(Upload upload) throws Exception {
+    demo.host.git("team/demo", "tag", "-d", "v" + upload.version);
+    return upload.upload();
+  }
+
+  @Test
+  void closestCommitServesOnlyIfItHasTheVersionAndTheInstalledFiles() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload inexact = untag(demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n"));
+    assertThat(check(inexact, locked(old))).isEqualTo(REAL);
+
+    Upload marked = untag(demo.release("1.2").commitTo(REAL).withMarker());
+    assertThat(check(marked, locked(old))).isEqualTo("stopped: no-commit module.py");
+    assertThat(check(marked, locked(inexact))).isEqualTo(HAS_MARKER);
+    assertThat(check(demo.release("1.3").upload(), locked(old))).isEqualTo("stopped: no-commit");
+  }
+
+  @Test
+  void unrelatedRepositoryStopsOnlyAPackagesFirstRelease() throws Exception {
+    demo.host.commit("team/demo", Map.of("other.txt", "other"));
+    Upload first = demo.release("1.0").upload();
+    assertThat(check(first, NEW_PACKAGE)).isEqualTo("stopped: no-commit");
+
+    config = new GitRepositoryConfig(Map.of(ProjectName.of("demo"), REAL), List.of());
+    Upload second = demo.release("1.1").upload();
+    assertThat(check(second, locked(first))).isEqualTo("unchecked: no-commit");
+    // A lock that has only the wheel of a release has lost nothing.
+    assertThat(
+            check(
+                second,
+                PackageHistory.withoutRecord(
+                    Optional.of(Replaced.ofLock(first.release(), first.hashes().subList(1, 2))))))
+        .isEqualTo("unchecked: no-commit");
+    demo.delete(first.wheel);
+    assertThat(check(second, locked(first))).isEqualTo("unchecked: no-commit");
+  }
+
+  @Test
+  void newPackageIsComparedWithALowerVersionOfItsOwnKind() throws Exception {
+    for (String version : List.of("1.0", "1.1rc1", "3.0")) {
+      demo.release(version).naming("").upload();
+    }
+    check(demo.release("1.2").naming("").upload(), NEW_PACKAGE);
+    assertThat(result.previous()).contains(Version.parse("1.0"));
+    check(demo.release("1.1rc2").naming("").upload(), NEW_PACKAGE);
+    assertThat(result.previous()).contains(Version.parse("1.1rc1"));
+  }
+
+  @Test
+  void lockWithoutHashesAllowsOnlyTheFilesOfItsVersion() throws Exception {
+    demo.release("0.9").naming(COPY).upload();
+    Replaced old = Replaced.ofLock(demo.publish("1.0").release(), List.of());
+    assertThat(check(demo.publish("1.1"), PackageHistory.withoutRecord(Optional.of(old))))
+        .isEqualTo(REAL);
+  }
+
+  @Test
+  void startupFileAndEntryPointStopOnlyWhenTheyAreNew() throws Exception {
+    List<Upload> uploads = new ArrayList<>(List.of(demo.publish("1.0")));
+    for (String version : List.of("1.1", "1.2")) {
+      uploads.add(
+          demo.release(version)
+              .commitTo(REAL)
+              .withWheelFile("demo.pth", "import demo\n")
+              .withWheelFile(
+                  "demo-" + version + ".dist-info/entry_points.txt",
+                  "[pytest11]\n" + "\n".repeat(uploads.size()) + "demo = demo\n")
+              .upload());
+    }
+    assertThat(check(uploads.get(1), locked(uploads.get(0))))
+        .containsOnlyOnce("demo.pth")
+        .contains("entry_points.txt");
+    assertThat(check(uploads.get(2), locked(uploads.get(1)))).isEqualTo(REAL);
+  }
+
+  @Test
+  void oldReleaseExcusesNoAssetWithoutItsCommitAndItsWheel() throws Exception {
+    Upload old = demo.release("1.0").commitTo(REAL).withWheelFile("static/a.js", "var a;").upload();
+    Upload update =
+        demo.release("1.1").commitTo(REAL).withWheelFile("static/b.js", "var b;").upload();
+    assertThat(check(update, compared(old))).isEqualTo(REAL);
+    demo.delete(old.wheel);
+    assertThat(check(update, compared(old))).isEqualTo("stopped: static/b.js");
+    demo.delete(old.sdist);
+    assertThat(check(update, recorded(old, REAL, RepositoryEvidence.COMPARED, old.wheel)))
+        .isEqualTo("stopped: static/b.js");
+  }
+
+  @Test
+  void missingGitLeavesTheWholeReleasePending() throws Exception {
+    Upload old = demo.release("1.0").naming("").upload();
+    Upload update = demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n").upload();
+    check(update, locked(old));
+    UpdateCheckResult finished = result;
+    assertThat(finished.findBlockingChanges(VerificationStrictness.STRICT)).isEmpty();
+
+    hasGit = false;
+    assertThat(check(update, locked(old))).isEqualTo("pending");
+    assertThat(List.of(finished.merge(result), result.merge(finished)))
+        .allMatch(merged -> merged.isIncomplete() && merged.sourceDiffers());
   }
 }
