@@ -58,12 +58,13 @@ public final class HiddenRequirementFinder {
 
   /// What all updates of one lock share.
   ///
-  /// @param presumedDirect the new packages that count as direct only because the lock does not say
+  /// @param unconfirmed the new packages that pass only because they may be direct dependencies, or
+  ///   because a chain may exist that this check cannot see
   /// @param unrequired the new packages to which no known chain leads
   /// @param orphans those of `unrequired` that nothing can explain, not even a hidden requirement
   private record Analysis(
       List<HiddenRequirement> hidden,
-      List<ProjectName> presumedDirect,
+      List<ProjectName> unconfirmed,
       Set<ProjectName> unrequired,
       List<ProjectName> orphans) {}
 
@@ -112,7 +113,7 @@ public final class HiddenRequirementFinder {
       findAdded(hidden, analysis.unrequired())
           .forEach(name -> describe(release, hidden.parent(), name).ifPresent(findings::add));
     }
-    for (ProjectName name : analysis.presumedDirect()) {
+    for (ProjectName name : analysis.unconfirmed()) {
       if (hasDeletedFile(release, fetcher)) {
         findings.add(
             createFinding(
@@ -157,15 +158,17 @@ public final class HiddenRequirementFinder {
             .toList();
     Set<ProjectName> suspects =
         graph.get().findRequired(hidden.stream().map(HiddenRequirement::required));
+    List<ProjectName> unconfirmed = new ArrayList<>(unrequired);
+    unconfirmed.removeAll(suspects);
     List<ProjectName> presumedDirect =
-        unrequired.stream()
-            .filter(name -> direct.undetermined().contains(name) && !suspects.contains(name))
-            .toList();
+        unconfirmed.stream().filter(direct.undetermined()::contains).toList();
     unrequired.removeAll(graph.get().findRequired(roots(presumedDirect.stream())));
     Stream<Node> possibleRoots =
         Stream.concat(
             roots(presumedDirect.stream()), hidden.stream().map(HiddenRequirement::required));
-    return new Analysis(hidden, presumedDirect, unrequired, findOrphans(unrequired, possibleRoots));
+    List<ProjectName> orphans = findOrphans(unrequired, possibleRoots);
+    unconfirmed.removeAll(orphans);
+    return new Analysis(hidden, unconfirmed, unrequired, orphans);
   }
 
   private Stream<Node> roots(Stream<ProjectName> moreNames) {
@@ -193,7 +196,7 @@ public final class HiddenRequirementFinder {
             reader.read(files.stream().filter(file -> file.isWheel() || !parent.isKnown())),
             parent.wheel().isPresent()
                 ? graph.get().requirementsOf(parent.name())
-                : reader.read(Stream.of(parent.file())))
+                : reader.readLocked(parent.file(), files))
         .map(required -> new HiddenRequirement(parent, required))
         .toList();
   }

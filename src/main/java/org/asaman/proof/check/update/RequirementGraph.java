@@ -8,7 +8,7 @@ import java.util.Map;
 /// Follows the `Requires-Dist` fields of packages, as an installer does.
 ///
 /// @param environments the marker values of each Python and platform. A requirement counts if it
-// applies to one of them
+///   applies to one of them
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,7 +64,7 @@ record RequirementGraph(
     Stream<Node> unnamed =
         published.stream()
             .filter(requirement -> !names.contains(requirement.name()))
-            .map(requirement -> new Node(requirement.name(), ""));
+            .flatMap(requirement -> Node.of(requirement.name(), requirement.extras()));
     return Stream.concat(
             unnamed,
             listExtras(published)

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -77,6 +78,24 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
       }
     }
     return List.copyOf(requirements);
+  }
+
+  /// Returns the requirements of a locked file. Many sdists list none, so for an sdist this adds
+  /// those of the first wheel, unless that was uploaded over a day later.
+  List<Requirement> readLocked(DistributionFile locked, List<DistributionFile> files) {
+    Optional<Instant> cutoff =
+        files.stream()
+            .filter(file -> !file.isWheel() && file.filename().equals(locked.filename()))
+            .findFirst()
+            .flatMap(DistributionFile::uploadTime)
+            .map(time -> time.plus(1, ChronoUnit.DAYS));
+    Optional<DistributionFile> firstWheel =
+        files.stream()
+            .filter(DistributionFile::isWheel)
+            .filter(
+                file -> cutoff.flatMap(time -> file.uploadTime().filter(time::isAfter)).isPresent())
+            .min(Comparator.comparing(file -> file.uploadTime().orElseThrow()));
+    return read(Stream.concat(Stream.of(locked), firstWheel.stream()));
   }
 
   /// Whether a release's files have different upload days, or include several pure wheels.

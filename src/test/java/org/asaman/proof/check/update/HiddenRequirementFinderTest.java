@@ -157,6 +157,9 @@ final class HiddenRequirementFinderTest {
     assertThat(findWithoutManifest())
         .containsExactly(
             "demo: may require helper in a locked file that the index no longer lists");
+    assertThat(findWithManifest()).containsExactly("helper" + NO_CHAIN);
+    lock("kept", "", Optional.empty());
+    assertThat(findWithManifest()).isEqualTo(findWithoutManifest()).isNotEmpty();
   }
 
   @Test
@@ -185,6 +188,29 @@ final class HiddenRequirementFinderTest {
     assertThat(findWithManifest())
         .containsExactly(
             "stray: is required by the published metadata of kept 1.0, but not by its wheel");
+  }
+
+  @Test
+  void readsFirstWheelIfOnlyTheSdistOfAnAbsentWheelIsLocked() throws Exception {
+    lock("kept", "", Optional.empty(), ".tar.gz");
+    upload("kept", new SdistBuilder("kept", "1.0").write(directory));
+    install("helper");
+    Instant releaseTime = uploadTime;
+    uploadTime = releaseTime.plus(Duration.ofDays(2));
+    publish("kept", "py3-none-win32", "helper; extra == 'dev'");
+    assertThat(findWithoutManifest()).hasSize(1);
+    uploadTime = releaseTime;
+    publish("kept", PURE, "helper; extra == 'dev'");
+    assertThat(findWithoutManifest()).isEmpty();
+  }
+
+  @Test
+  void stopsHiddenPackageThatItsOwnExtraRequires() throws Exception {
+    install("demo");
+    publish("demo", PURE, "helper[big]; os_name == 'nt'");
+    install("helper", "leaf; extra == 'big'");
+    install("leaf", "helper");
+    assertThat(findWithoutManifest()).containsExactly(HIDDEN);
   }
 
   @Test
@@ -287,6 +313,10 @@ final class HiddenRequirementFinderTest {
   }
 
   private void lock(String name, String hashes, Optional<Path> wheel) {
+    lock(name, hashes, wheel, "-" + PURE + ".whl");
+  }
+
+  private void lock(String name, String hashes, Optional<Path> wheel, String fileSuffix) {
     RequirementLine line =
         new RequirementsReader(Map.of(), directory)
             .parseLines(directory.resolve("requirements.txt"), name + "==1.0" + hashes)
@@ -296,7 +326,7 @@ final class HiddenRequirementFinderTest {
         new HiddenRequirementFinder.Dependency(
             Release.parse(name + "==1.0"),
             line,
-            DistributionFile.of(index.url("/files/" + name + "-1.0-" + PURE + ".whl")),
+            DistributionFile.of(index.url("/files/" + name + "-1.0" + fileSuffix)),
             wheel,
             name.equals("kept")));
   }
