@@ -102,26 +102,77 @@ final class UpdatedFilesTest {
   @Test
   void comparesWithOldSdistIfTheBuildNeedsUncommittedFiles() throws Exception {
     String includes =
-        "#include \"parser.h\"\n#include \"docs/table.h\"\n#include \"src/demo/about.txt\"\n";
+        "#include \"parser.h\"\n#include \"docs/table.md\"\n#include \"src/demo/about.txt\"\n";
     committed.putAll(Map.of("fast.c", includes, "build.py", RUN_HOOKS, "tests/hook.txt", ""));
     Map<String, String> upload =
         new HashMap<>(
             Map.of(
                 "parser.h",
                 VALUE,
-                "docs/table.h",
+                "docs/table.md",
                 "// 1\n",
                 "tests/hook.txt",
                 onlyIn("1.4", EDIT_C)));
     assertPasses(withVersionFile(upload));
-    upload.put("docs/table.h", "// 2\n");
+    upload.put("docs/table.md", "// 2\n");
     assertPasses(withVersionFile(upload));
     assertThat(
             assertStops(
-                with(withVersionFile(upload), "docs/table.h", "int MARKER = 1;"), "docs/table.h"))
+                with(withVersionFile(upload), "docs/table.md", "int MARKER = 1;"), "docs/table.md"))
         .doesNotContain("parser.h");
     assertStops(with(withVersionFile(upload), "unused.c", VALUE), "unused.c");
     assertStops(withVersionFile(upload), "tests/hook.txt");
+  }
+
+  @Test
+  void stopsOldScriptIfOnlyTheUploadMakesTheBuildNeedIt() throws Exception {
+    committed.putAll(Map.of("fast.c", "#include \"value.h\"\n", "value.h", VALUE, "build.py", ""));
+    assertPasses(NONE);
+    committed.remove("value.h");
+    Map<String, String> upload =
+        Map.of(
+            "build.py", "open('value.h', 'w').write('int value = 1;')\n" + onlyIn("1.2", EDIT_C));
+    assertPasses(upload);
+    assertStops(upload, "build.py");
+  }
+
+  @Test
+  void stopsOldScriptIfOnlyTheUploadMakesAnExtensionNeedIt() throws Exception {
+    committed.putAll(Map.of("fast.c", VALUE, "build.py", ""));
+    assertPasses(NONE);
+    committed.remove("fast.c");
+    Map<String, String> upload =
+        Map.of("build.py", "open('fast.c', 'w').write('int value = 1;')\n" + onlyIn("1.2", EDIT_C));
+    assertPasses(upload);
+    assertStops(upload, "build.py");
+  }
+
+  @Test
+  void passesCopyOfSdistFileUnlessItReplacesAnother() throws Exception {
+    // A published wheel with machine code gets no build that could explain the file.
+    committed.putAll(
+        Map.of(
+            "src/demo/tool",
+            "!<arch>\n" + "\0".repeat(99),
+            "src/demo/a.py",
+            "A = 1\n",
+            "tests/demo/a.py",
+            MARKER,
+            "src/demo/c.py",
+            "C = 1\n",
+            "tests/demo/c.py",
+            MARKER,
+            "tests/demo/b.py",
+            "B = 1\n"));
+    release(NONE);
+    project.publishWheel("1.0", NONE);
+    project.syncAndCommit("--only-binary", "demo");
+    committed.remove("src/demo/a.py");
+    release(NONE);
+    project.publishWheel(
+        "1.1",
+        Map.of("src/demo/a.py", MARKER, "src/demo/c.py", MARKER, "src/demo/b.py", "B = 1\n"));
+    assertThat(assertExitCode(1, project.sync(), "a.py", "c.py")).doesNotContain("b.py");
   }
 
   @Test
@@ -148,7 +199,16 @@ final class UpdatedFilesTest {
         "app/a.patch",
         "--- a/src/demo/a.py\n+++ b/src/demo/a.py\n@@ -1,2 +1,2 @@\n-A = 1\n+A = 2\n B = 1\n");
     project.edit("asaman.toml", "[verify]", "[packages.demo]\npatches = ['a.patch']\n[verify]");
-    assertStops(Map.of("src/demo/a.py", "A = 1\nB = 1\n" + MARKER), "MARKER = 1");
+    assertStops(Map.of("src/demo/b.py", "A = 2\nB = 1\n"), "b.py");
+    assertStops(
+        Map.of(
+            "src/demo/a.py",
+            "A = 1\nB = 1\n" + MARKER,
+            "build.py",
+            "import shutil; shutil.copy('src/demo/a.py', 'src/demo/c.py')"),
+        "MARKER = 1",
+        "a.py",
+        "c.py");
     assertPasses(Map.of("release.py", "1\n"));
   }
 
@@ -292,13 +352,17 @@ final class UpdatedFilesTest {
   void comparesCompiledSubmoduleWithOldRelease() throws Exception {
     pinSubmodule("vendor");
     String includes =
-        "#include \"vendor/a.h\"\n#if __has_include(\"vendor/b.h\")\nint check = 1;\n#endif\n";
+        "#include \"vendor/a.h\"\n#include \"vendor/tests/rules\"\n"
+            + "#if __has_include(\"vendor/b.h\")\nint check = 1;\n#endif\n";
     committed.put("fast.c", includes);
     Map<String, String> upload =
-        Map.of("vendor/a.h", VALUE, "vendor/b.h", "\n", "vendor/tests/a.c", VALUE);
+        Map.of("vendor/a.h", VALUE, "vendor/b.h", "\n", "vendor/tests/rules", "\n");
     assertPasses(with(upload, "docs/old.md", "1"));
     assertStops(with(upload, "vendor/a.h", OTHER_VALUE), "vendor/a.h");
-    assertThat(assertStops(Map.of("vendor/a.h", VALUE), "vendor/b.h")).doesNotContain("old.md");
+    assertThat(assertStops(Map.of("vendor/a.h", VALUE, "vendor/tests/rules", "\n"), "vendor/b.h"))
+        .doesNotContain("old.md");
+    // This change does nothing yet, but the next update would inherit it.
+    assertStops(with(upload, "vendor/tests/rules", "#define LATER\n"), "vendor/tests/rules");
     committed.put("fast.c", includes + "int more = 1;\n");
     assertPasses(upload);
   }

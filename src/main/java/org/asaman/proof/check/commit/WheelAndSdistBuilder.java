@@ -71,6 +71,12 @@ public record WheelAndSdistBuilder(
     return createFor(file.uploadTime().orElseGet(Instant::now), rebuilder).build(sdist);
   }
 
+  /// Builds a wheel from a commit, with default options.
+  public static PublishedWheelRebuilder.RebuiltWheel buildWheelOf(
+      SourcePackage commit, PublishedWheelRebuilder rebuilder) throws InterruptedException {
+    return createDefault(commit, rebuilder).build(commit);
+  }
+
   WheelAndSdistBuilder withBuildDependencies(List<String> buildRequirements) {
     return new WheelAndSdistBuilder(
         new ToolSelection.Resolved(buildRequirements, buildDependencies.cutoff()),

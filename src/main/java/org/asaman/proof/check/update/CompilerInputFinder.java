@@ -139,7 +139,8 @@ final class CompilerInputFinder {
     if (candidates.isEmpty()) {
       return candidates;
     }
-    Map<String, SourceTree.Entry> substitutes = findDroppedSubmoduleFiles(sdist, differences);
+    Map<String, SourceTree.Entry> substitutes =
+        new TreeMap<>(findDroppedSubmoduleFiles(sdist, differences));
     Optional<ComparisonBuild.Result> result =
         builder.buildWithout(pathsOf(candidates), differences, substitutes);
     if (result.isEmpty()) {
@@ -148,9 +149,14 @@ final class CompilerInputFinder {
     if (hasSameMachineCode(result.get())) {
       return List.of();
     }
-    if (needsUncommittedFiles(result.get())) {
+    if (needsUncommittedFiles(result.get(), builder)) {
       candidates = candidates.stream().filter(finding -> !mayKeep(sdist, finding)).toList();
-      substitutes = findOldFiles(_ -> true);
+      // A backend may insist on a README or on a file that it installs. Any other file that the
+      // build
+      // needs may be a script, whose change could act only in the next update.
+      substitutes.putAll(
+          findOldFiles(
+              path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(sdist, path)));
     }
     // The next update may inherit whatever passes here, so a likely input always needs a review.
     List<VerificationFinding> likelyInputs =
@@ -183,13 +189,22 @@ final class CompilerInputFinder {
 
   /// Whether the commit alone cannot give the binaries that the previous release had, as when the
   /// sdist brings a generated parser. The previous sdist then stands in for the commit.
-  private boolean needsUncommittedFiles(ComparisonBuild.Result result) {
-    return !(result instanceof ComparisonBuild.Built built)
-        || findChangedBinaries(built)
-            .allMatch(path ->
-                built.wheel().files().containsKey(path)
-                    ? isOldBinary(path)
-                    : oldMachineCode.get().containsKey(toInstalledPath.apply(path)));
+  ///
+  /// `result` alone does not show this. An uploader can break that build, for example by leaving
+  /// out a header that their own script writes.
+  private boolean needsUncommittedFiles(
+      ComparisonBuild.Result result, RevertedSourceBuilder builder) throws InterruptedException {
+    return switch (result) {
+      case ComparisonBuild.NeedsOtherTools _ -> true;
+      case ComparisonBuild.Failed _ -> builder.commitBuildsAtMost(0);
+      case ComparisonBuild.Built built ->
+          findChangedBinaries(built)
+                  .allMatch(path ->
+                      built.wheel().files().containsKey(path)
+                          ? isOldBinary(path)
+                          : oldMachineCode.get().containsKey(toInstalledPath.apply(path)))
+              && builder.commitBuildsAtMost(built.wheel().machineCode().size());
+    };
   }
 
   private boolean isOldBinary(String path) {
@@ -229,7 +244,8 @@ final class CompilerInputFinder {
   private boolean isInstalledInPackage(FileTree sdist, String path) {
     return Stream.of(path, path.substring(path.indexOf('/') + 1))
         .anyMatch(copy ->
-            copy.contains("/")
+            sdist.hasFile(path)
+                && copy.contains("/")
                 && !WheelPath.isInDistInfo(copy)
                 && wheel.hasFile(copy)
                 && wheel.fingerprint(copy).equals(sdist.fingerprint(path)));

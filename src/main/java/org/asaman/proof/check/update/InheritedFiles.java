@@ -113,9 +113,8 @@ final class InheritedFiles {
   /// Whether the previous sdist also left out this file of its commit.
   boolean hasOmission(String path) {
     return !oldSource().entries().isEmpty()
-        && oldSource().findFile(path).isEmpty()
         && oldSourceDifferences().stream()
-            .allMatch(old -> old.unexplainedFiles().omittedPaths().contains(path));
+            .anyMatch(old -> old.unexplainedFiles().omittedPaths().contains(path));
   }
 
   private boolean differsOnlyInVersion(Optional<byte[]> oldContent, Optional<byte[]> newContent) {

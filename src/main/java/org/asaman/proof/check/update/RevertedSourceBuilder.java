@@ -1,5 +1,6 @@
 package org.asaman.proof.check.update;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,17 +8,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
-import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.build.comparison.WheelDigests;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
 /// Builds an update without some of the differences between its sdist and its commit.
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.commit.UnexplainedFiles;
+import org.asaman.proof.check.commit.WheelAndSdistBuilder;
+import org.asaman.proof.check.commit.WheelBuiltFromCommitCheck;
 
-record RevertedSourceBuilder(UpdateBuild build, CommitComparison comparison, DiskCacheStore store) {
+record RevertedSourceBuilder(
+    UpdateBuild build, CommitComparison comparison, UpdateCheck.Resources resources) {
   private static final int MAX_FILE_BYTES = 256 << 20;
 
   /// Builds the sdist with `paths` as they are in the commit. Returns empty if no build can run.
@@ -42,6 +51,29 @@ record RevertedSourceBuilder(UpdateBuild build, CommitComparison comparison, Dis
     return build.compare(source -> replace(source, paths, replacements));
   }
 
+  /// Whether a build of the commit itself gives at most this many binaries, or fails. Returns false
+  /// if the commit cannot be read again.
+  boolean commitBuildsAtMost(int binaryCount) throws InterruptedException {
+    PublishedWheelRebuilder rebuilder = resources.builders().get().getFirst();
+    Optional<Supplier<SourcePackage>> source =
+        comparison.readCommit((commit, directory) ->
+            WheelBuiltFromCommitCheck.readCommitSource(
+                commit, directory, comparison.release(), rebuilder, resources.config()));
+    if (source.isEmpty()) {
+      return false;
+    }
+    try {
+      PublishedWheelRebuilder.RebuiltWheel wheel =
+          WheelAndSdistBuilder.buildWheelOf(source.get().get(), rebuilder);
+      Path file = resources.store().verifiedPath(wheel.digest());
+      return WheelDigests.read(file, WheelName.parse(wheel.fileName())).machineCode().size()
+          <= binaryCount;
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return true;
+    }
+  }
+
   private Map<String, SourceTree.Entry> copyToCache(
       GitCommitTree commit, Map<String, GitCommitTree.Entry> blobs) {
     // Looking up a file opens the submodule that contains it.
@@ -55,7 +87,8 @@ record RevertedSourceBuilder(UpdateBuild build, CommitComparison comparison, Dis
                 files.put(
                     path,
                     new SourceTree.Entry.File(
-                        store.put(content), blob.mode() == GitCommitTree.Mode.EXECUTABLE))));
+                        resources.store().put(content),
+                        blob.mode() == GitCommitTree.Mode.EXECUTABLE))));
     return files;
   }
 

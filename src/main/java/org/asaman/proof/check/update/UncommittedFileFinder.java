@@ -106,7 +106,7 @@ final class UncommittedFileFinder {
     }
     UnexplainedFiles unexplained = sourceDifferences.unexplainedFiles();
     RevertedSourceBuilder builder =
-        new RevertedSourceBuilder(update.build(), comparison, resources.store());
+        new RevertedSourceBuilder(update.build(), comparison, resources);
     List<VerificationFinding> inputs =
         isBuilt()
             ? compilerInputs.findByBuilding(source.files(), unexplained, builder)
@@ -216,7 +216,7 @@ final class UncommittedFileFinder {
                         finding.path(),
                         update.build().patchedFiles().getOrDefault(finding.path(), "")))
                 .forEach(copy -> findingsByCopy.put(copy, finding)));
-    Set<List<String>> committedFiles =
+    Set<List<String>> explainedCopies =
         sourceDifferences.explainedPaths().stream()
             .flatMap(path -> identifyCopies(path, hashOf(source.files(), path)))
             .collect(Collectors.toSet());
@@ -240,7 +240,10 @@ final class UncommittedFileFinder {
             !finding.isNote() || isFromSubmodule.test(finding) || isStubWithCode(finding))
         .map(VerificationFinding::escalateNote)
         .filter(finding -> !isCompilerOutput(finding))
-        .filter(finding -> !committedFiles.contains(identify(finding)))
+        .filter(finding ->
+            !explainedCopies.contains(identify(finding))
+                || mayReplaceAnotherFile(
+                    finding, source.files(), sourceDifferences.unexplainedFiles()))
         .filter(finding -> !isInherited(finding))
         .filter(finding -> !isPatched(finding, changedSources))
         .map(finding ->
@@ -248,6 +251,18 @@ final class UncommittedFileFinder {
                 ? finding.asNote()
                 : findingsByCopy.getOrDefault(identify(finding), nameNewDeclarations(finding)))
         .toList();
+  }
+
+  /// Whether the source has other content for the file's path, as when `demo/a.py` is a copy of
+  /// `tests/demo/a.py` instead of `src/demo/a.py`.
+  private boolean mayReplaceAnotherFile(
+      VerificationFinding finding, FileTree source, UnexplainedFiles differences) {
+    String suffix = "/" + installedPath(finding);
+    Predicate<String> hasSuffix = path -> ("/" + path).endsWith(suffix);
+    return differences.commitEntries().keySet().stream().anyMatch(hasSuffix)
+        || source.paths().stream()
+            .filter(hasSuffix)
+            .anyMatch(path -> !hashOf(source, path).equals(hashOf(wheelFiles, finding.path())));
   }
 
   private boolean isStubWithCode(VerificationFinding finding) {
