@@ -4,12 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-/// The packages that a project requires itself, as opposed to those that other packages require.
-///
-/// @param extrasByName the known direct dependencies of all groups, each with its requested extras
-/// @param undetermined the locked packages that may be direct dependencies too, such as every line
-///   of a handwritten requirements file
-/// @param knowsAllExtras false if the project may request more extras than `extrasByName` has
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +18,12 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 
+/// The packages that a project requires itself, as opposed to those that other packages require.
+///
+/// @param extrasByName the known direct dependencies of all groups, each with its requested extras
+/// @param undetermined the locked packages that may be direct dependencies too, such as every line
+///   of a handwritten requirements file
+/// @param knowsAllExtras false if the project may request more extras than `extrasByName` has
 public record DirectDependencies(
     Map<ProjectName, Set<String>> extrasByName,
     Set<ProjectName> undetermined,

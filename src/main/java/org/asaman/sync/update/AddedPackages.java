@@ -1,7 +1,6 @@
 package org.asaman.sync.update;
 
 import java.util.Set;
-/// Collects what [HiddenRequirementFinder] needs to judge the packages that are new to a project.
 import java.util.function.Predicate;
 import org.asaman.formats.applock.DirectDependencies;
 import org.asaman.formats.requirements.ProjectName;
@@ -11,6 +10,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
+/// Collects what [HiddenRequirementFinder] needs to judge the packages that are new to a project.
 final class AddedPackages {
   private AddedPackages() {}
 

@@ -2,7 +2,6 @@ package org.asaman.sync.update;
 
 import java.util.Collections;
 import java.util.HashMap;
-/// Gives the update check access to the build of a planned wheel.
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,6 +19,7 @@ import org.asaman.sync.build.ComparisonBuildRunner;
 import org.asaman.sync.build.SdistPrefetcher;
 import org.asaman.sync.plan.PlannedWheel;
 
+/// Gives the update check access to the build of a planned wheel.
 final class PlannedUpdateBuild implements UpdateBuild {
   private final ProjectUpdateCheck check;
   private final PlannedWheel planned;

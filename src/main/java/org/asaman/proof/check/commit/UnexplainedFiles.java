@@ -12,6 +12,9 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
 /// Every difference between a release and its commit that no check of the file's content explains.
 /// Unlike the findings of a comparison, this includes files that only seem to be unused.
 ///
@@ -21,9 +24,6 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// @param commitEntries the commit's version of each changed or omitted file
 /// @param unreadSubmodules the directories of the submodules whose files are unknown, because they
 ///   could not be fetched or the release leaves them out
-import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.VerificationFinding;
-
 public record UnexplainedFiles(
     Map<String, VerificationFinding> findings,
     Set<String> omittedPaths,

@@ -8,13 +8,13 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.digest.Digest;
-/// Decides whether the previous release already had a difference from the commit.
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.result.VerificationFinding;
 
+/// Decides whether the previous release already had a difference from the commit.
 final class InheritedFiles {
   private final PackageUpdate update;
   private final PreviousRelease previous;

@@ -5,14 +5,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-/// Recognizes Python code in files that Python does not import. Such a file runs only if other code
-/// passes it to Python, so these tests catch plain code, and not every disguise.
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 
+/// Recognizes Python code in files that Python does not import. Such a file runs only if other code
+/// passes it to Python, so these tests catch plain code, and not every disguise.
 final class PythonContent {
   /// The functions that type stubs call to declare something, and the keywords before a `(`.
   private static final Pattern DECLARING_NAME_PATTERN =

@@ -5,10 +5,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-/// Follows the `Requires-Dist` fields of packages, as an installer does.
-///
-/// @param environments the marker values of each Python and platform. A requirement counts if it
-///   applies to one of them
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +14,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 
+/// Follows the `Requires-Dist` fields of packages, as an installer does.
+///
+/// @param environments the marker values of each Python and platform. A requirement counts if it
+///   applies to one of them
 record RequirementGraph(
     Map<ProjectName, List<Requirement>> requirements, List<Map<String, String>> environments) {
   private static final int OLDEST_PYTHON_MINOR = 7;

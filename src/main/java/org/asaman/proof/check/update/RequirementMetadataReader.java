@@ -3,8 +3,6 @@ package org.asaman.proof.check.update;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-/// Reads the requirements that a resolver may have seen for a release. It may have taken them from
-/// the sdist or from any wheel.
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -26,6 +24,8 @@ import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 
+/// Reads the requirements that a resolver may have seen for a release. It may have taken them from
+/// the sdist or from any wheel.
 record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release release) {
   /// Matches the version specifiers of a requirement. Resolvers accept some invalid ones, such as
   /// `>=1.*`.

@@ -16,7 +16,6 @@ import org.asaman.engine.build.comparison.WheelDigests;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
-/// Builds an update without some of the differences between its sdist and its commit.
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
@@ -25,6 +24,7 @@ import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
 import org.asaman.proof.check.commit.WheelBuiltFromCommitCheck;
 
+/// Builds an update without some of the differences between its sdist and its commit.
 record RevertedSourceBuilder(
     UpdateBuild build, CommitComparison comparison, UpdateCheck.Resources resources) {
   private static final int MAX_FILE_BYTES = 256 << 20;

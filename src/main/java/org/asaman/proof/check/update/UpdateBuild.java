@@ -7,7 +7,6 @@ import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.source.sdist.SourceTree;
 
 /// What the update check needs to know about the project's own build of a wheel.
-
 public interface UpdateBuild {
   /// The value for a published wheel, which the project has not built.
   UpdateBuild NONE = Map::of;
