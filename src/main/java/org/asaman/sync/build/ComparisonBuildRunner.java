@@ -14,10 +14,10 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-/// Lets a check build a planned wheel from a changed source, with the tools that the lock pins.
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
+/// Lets a check build a planned wheel from a changed source, with the tools that the lock pins.
 public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
   /// A check that may use `comparison` only until it returns.
   public interface Task<T> {

@@ -10,12 +10,12 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-/// Looks up the files of planned wheels on the index. Unlike the build lock, the index has their
-/// attestations, and upload times that a pull request cannot edit.
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 
+/// Looks up the files of planned wheels on the index. Unlike the build lock, the index has their
+/// attestations, and upload times that a pull request cannot edit.
 final class IndexFileFinder {
   private final SyncProject project;
   private final Supplier<PackageIndexClient> index;

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
-/// Remembers which updates a sync has stopped in this clone, so that they do not pass as unchecked
-/// when their code host is down. A stopped sync changes no project file, so each release gets an
-/// empty file in git's own directory. Outside a git repository, nothing is remembered.
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.ProjectGit;
 
+/// Remembers which updates a sync has stopped in this clone, so that they do not pass as unchecked
+/// when their code host is down. A stopped sync changes no project file, so each release gets an
+/// empty file in git's own directory. Outside a git repository, nothing is remembered.
 final class StoppedUpdates {
   private final Supplier<Optional<Path>> directory;
 

@@ -214,7 +214,7 @@ public final class SyncRevision {
             .map(folder::resolve)
             .filter(file -> file.startsWith(snapshot.root()))
             .toList();
-    git().extractFiles(files.stream().filter(Files::notExists).toList(), snapshot.root());
+    git().extractFiles(files, snapshot.root());
     return FileAccessTracker.runUntracked(() ->
         files.stream()
             .filter(file ->

@@ -108,9 +108,7 @@ public final class UpdateBaseline {
     VerifiedFileIndex index = plan.project().listed();
     Set<Hash> sdists =
         plan.wheels().stream()
-            .filter(planned ->
-                planned.line().project().equals(Optional.of(release.name()))
-                    && planned.lockedRelease().withoutLocal().equals(release))
+            .filter(planned -> planned.lockedRelease().withoutLocal().equals(release))
             .filter(planned ->
                 planned
                     .wheel()

@@ -1,10 +1,10 @@
 package org.asaman.sync.verifiedfile;
 
 import java.util.Set;
-/// A release in a verified file, with the hashes of its wheels.
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
+/// A release in a verified file, with the hashes of its wheels.
 public record ListedRelease(ReleaseNote note, Set<Hash> wheels) {
   public Release release() {
     return note.release();

@@ -1,17 +1,17 @@
 package org.asaman.sync.verifiedfile;
 
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+
 /// What the verified file records about the update check of one release.
 ///
 /// @param release the release, without a local version label
 /// @param repository the URL without credentials, or the name of a local repository's directory
 /// @param sdists the hashes of the release's locked sdists
 /// @param previous the last release that was not pending; present only in a pending note
-import java.util.Optional;
-import java.util.Set;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Release;
-
 public record ReleaseNote(
     Release release,
     Status status,

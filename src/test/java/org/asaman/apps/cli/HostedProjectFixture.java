@@ -27,6 +27,7 @@ final class HostedProjectFixture implements AutoCloseable {
 
   final HostedPackageFixture demo;
   final Path app;
+  String otherRequirements = "";
   private final CliTestRunner runner;
   private int cacheNumber;
 
@@ -60,7 +61,8 @@ final class HostedProjectFixture implements AutoCloseable {
         "requirements.txt",
         upload.hashes().stream()
             .map(hash -> " --hash=" + hash)
-            .collect(Collectors.joining("", upload.release().toString(), "\n")));
+            .collect(
+                Collectors.joining("", upload.release().toString(), "\n" + otherRequirements)));
     return upload;
   }
 

@@ -9,13 +9,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.testing.FakeIndex;
+import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the record of checked releases: what a sync writes, and what later runs make of it.
 final class UpdateRecordTest {
@@ -299,6 +305,13 @@ final class UpdateRecordTest {
     project.write(
         SETTINGS, project.read(SETTINGS) + "[verify.repositories]\ndemo = '" + REAL + "'\n");
     assertExitCode(0, project.verifyChange(), "1 compared", "changed repository for demo");
+    demo.setHostAnswers(false);
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
+    demo.setHostAnswers(true);
+    String verified = project.read(VERIFIED);
+    project.replace(VERIFIED, "unchecked: .* sdist", "checked: demo 1.1 sdist");
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    project.write(VERIFIED, verified);
 
     project.git("checkout " + SETTINGS);
     project.commit();
@@ -395,5 +408,120 @@ final class UpdateRecordTest {
 
     project.lock(demo.release("1.1").commitTo(COPY).naming(COPY).upload());
     assertExitCode(1, project.sync(), "1.0 names " + REAL);
+  }
+
+  @Test
+  void pullRequestMayNarrowANoteButNotHideItsRepository() throws Exception {
+    project.start();
+    project.lock(demo.release("1.1").commitTo(REAL).naming("").upload());
+    assertExitCode(0, project.sync());
+    project.replace(VERIFIED, "sdist=\\w+", "$0 scope=wheels");
+    assertExitCode(0, project.verifyChange());
+
+    project.replace(
+        VERIFIED, "checked: .* sdist", "unchecked: demo 1.1 reason=no-repository sdist");
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+  }
+
+  @Test
+  void updateWithoutANoteMustBeComparedUnlessNoSyncKeepsARecord() throws Exception {
+    project.start();
+    project.removeRecord();
+    project.replace(SETTINGS, "check-updates = true\n", "");
+    project.commit();
+    project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync());
+    assertThat(project.read(VERIFIED)).doesNotContain("checked");
+    demo.setHostAnswers(false);
+    assertExitCode(0, project.verify("--since", "HEAD", "--check-updates"), "1 unchecked");
+
+    project.write(SETTINGS, project.read(SETTINGS) + "check-updates = true\n");
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED);
+    demo.setHostAnswers(true);
+    assertExitCode(0, project.verifyChange(), "1 compared");
+  }
+
+  @Test
+  void checksAnUpdateThatComesTogetherWithTheFirstSync() throws Exception {
+    project.lock(demo.publish("1.0"));
+    project.commit();
+    assertExitCode(0, project.sync());
+    assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("new release");
+
+    project.git("clean -qfdx");
+    project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync());
+    assertExitCode(0, project.verifyChange(), "1 compared");
+    project.replace(VERIFIED, REAL, COPY);
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+  }
+
+  @Test
+  void revertMustRestoreTheSameSdist() throws Exception {
+    project.start();
+    project.removeRecord();
+    project.commit();
+    project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync());
+    project.commit();
+    project.lock(demo.release("1.0").append("backend/own.py", "x = 1\n").upload());
+    assertExitCode(0, project.sync());
+    project.removeRecord();
+
+    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+  }
+
+  @Test
+  void retriesOnlyPendingReleasesAndAsksGitForDeletedLines() throws Exception {
+    byte[] sdist = Files.readAllBytes(new SdistBuilder("helper", "1.0").write(directory));
+    FakeIndex _ =
+        demo.index.add("helper", "helper-1.0.tar.gz", sdist, Map.of("core-metadata", false));
+    project.otherRequirements = "helper==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
+    Upload old = project.start();
+    project.lock(demo.publish("1.1"));
+    project.syncDuringOutage();
+    assertExitCode(0, project.verify(), "1 new release: 1 compared");
+
+    old.delete();
+    project.replace(VERIFIED, "(?s)demo==.*(?=helper==)", "");
+    project.lock(demo.release("1.2").commitTo(COPY).naming(COPY).upload());
+    assertExitCode(1, project.sync(), "1.0 names " + REAL);
+  }
+
+  @Test
+  void oldWheelCountsOnlyWithItsListedHash() throws Exception {
+    Upload old = project.start("--only-binary", "demo");
+    Upload forged = demo.release("1.0").withWheelFile("extra.py", MARKER).upload();
+    Files.copy(
+        forged.wheel,
+        project.app.resolve("wheels").resolve(old.wheel.getFileName()),
+        StandardCopyOption.REPLACE_EXISTING);
+    project.commit();
+    project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", MARKER).upload());
+
+    assertExitCode(1, project.sync(), "stopped the update", "extra.py");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"demo", ":none:"})
+  void projectWithoutRecordFindsItsOldSdistInGit(String onlyBinary) throws Exception {
+    project.lock(demo.release("1.0").commitTo(REAL).wheelNaming("").upload());
+    assertExitCode(0, project.sync("--only-binary", onlyBinary));
+    project.removeRecord();
+    project.commit();
+    project.lock(demo.publish("1.1"));
+    project.git("rm -q " + BUILD_LOCK);
+    project.commit();
+
+    assertExitCode(0, project.sync(), "1 compared");
+  }
+
+  @Test
+  void verifiedFileWithoutSealsTakesItsSdistFromTheBuildLock() throws Exception {
+    project.start();
+    project.replace(VERIFIED, " +# (unchecked|wheel|inputs): .*\n", "");
+    project.commit();
+
+    assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
   }
 }

@@ -21,7 +21,6 @@ import org.asaman.formats.problem.Message;
 ///
 /// A build can fail or give other bytes by chance. So a failure or a difference counts only after
 /// another build has ruled that out.
-
 public final class ComparisonBuild {
   /// Builds source trees with the tools and settings of the original build.
   public interface Builder {

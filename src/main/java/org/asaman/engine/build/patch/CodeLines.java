@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-/// Reduces a file to its code, so that comments and formatting do not affect a comparison.
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
@@ -14,6 +13,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 
+/// Reduces a file to its code, so that comments and formatting do not affect a comparison.
 final class CodeLines {
   /// Matches a comment as in C or JavaScript, or captures a string as group 1 so that it is kept.
   private static final String COMMENT_REGEX =

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-/// Recognizes the code of a patched file inside another file, such as a bundle or a vendored copy.
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 
+/// Recognizes the code of a patched file inside another file, such as a bundle or a vendored copy.
 final class CopyMatcher {
   /// Shorter code occurs in unrelated files too, unless it defines a function.
   private static final int MIN_DISTINCTIVE_LENGTH = 300;

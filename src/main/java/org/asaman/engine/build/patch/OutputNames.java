@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-/// Finds the files of a wheel whose names say that they were made from a source file, such as
-/// `app.min.js` from `app.js`.
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.WheelPath;
 
+/// Finds the files of a wheel whose names say that they were made from a source file, such as
+/// `app.min.js` from `app.js`.
 record OutputNames(WheelFiles wheel, SourceTree source) {
   private static final Set<String> TEMPLATE_EXTENSIONS =
       Set.of(".in", ".j2", ".jinja", ".jinja2", ".tpl", ".tmpl", ".template");

@@ -11,7 +11,6 @@ import java.util.Set;
 /// @param before the text before this patch
 /// @param after the text after this patch
 /// @param finalText the text after all patches
-
 record PatchedFile(String path, String before, String after, String finalText) {
   boolean changesCode() {
     return !CodeLines.of(path, before).equals(CodeLines.of(path, after));

@@ -8,10 +8,10 @@ import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.sdist.SourceTree;
-/// Finds out whether the wheel depends on files whose changes were skipped, by building without
-/// those files.
 import org.asaman.formats.wheel.FileKind;
 
+/// Finds out whether the wheel depends on files whose changes were skipped, by building without
+/// those files.
 record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
   /// Returns those of `paths` that may affect the wheel. One build suffices if none does.
   List<String> findUsed(List<String> paths) throws InterruptedException {

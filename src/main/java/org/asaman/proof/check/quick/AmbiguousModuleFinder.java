@@ -2,11 +2,6 @@ package org.asaman.proof.check.quick;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-/// Finds a module of which only a build can tell whether it belongs in the wheel.
-///
-/// A build script can take modules from anywhere in the sdist. So a wheel can match the sdist file
-/// by file, and still have other modules than the package's own. Unless the build settings place
-/// every module, the wheel must have the sdist's only candidate for the package.
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +15,11 @@ import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.result.WheelFileOrigin;
 
+/// Finds a module of which only a build can tell whether it belongs in the wheel.
+///
+/// A build script can take modules from anywhere in the sdist. So a wheel can match the sdist file
+/// by file, and still have other modules than the package's own. Unless the build settings place
+/// every module, the wheel must have the sdist's only candidate for the package.
 final class AmbiguousModuleFinder {
   /// Matches the usual development scripts. A wheel may lack them; this never lets it have a file.
   private static final Pattern DEVELOPMENT_SCRIPT_PATTERN =

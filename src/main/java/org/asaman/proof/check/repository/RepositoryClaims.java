@@ -1,16 +1,16 @@
 package org.asaman.proof.check.repository;
 
 import java.util.List;
-/// What one file of a release says about its source repository.
-///
-/// @param repositories the repositories on allowed hosts, in the order in which to try them
-/// @param disallowedUrl the source URL on another host; present only if `repositories` is empty
 import java.util.Optional;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
+/// What one file of a release says about its source repository.
+///
+/// @param repositories the repositories on allowed hosts, in the order in which to try them
+/// @param disallowedUrl the source URL on another host; present only if `repositories` is empty
 public record RepositoryClaims(
     List<DeclaredSourceRepository> repositories, Optional<String> disallowedUrl) {
   public static final RepositoryClaims NONE = of(List.of());

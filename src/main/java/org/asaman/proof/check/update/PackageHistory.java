@@ -2,6 +2,10 @@ package org.asaman.proof.check.update;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+
 /// What a project's own files say about the past of a package. An uploader cannot change any of it.
 ///
 /// @param replaced empty if the package is new to the project
@@ -9,10 +13,6 @@ import java.util.List;
 ///   host did not answer
 /// @param getsNote whether the project records this update's repository. If it does not, the next
 ///   update can learn the repository only from this release's files
-import java.util.Optional;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Release;
-
 public record PackageHistory(
     Optional<Replaced> replaced, Optional<String> pendingRepository, boolean getsNote) {
   /// The release that the project has used so far. Only files with these hashes belong to it. If

@@ -2,6 +2,7 @@ package org.asaman.proof.check.update;
 
 import java.util.HashMap;
 import java.util.List;
+
 /// Chooses the repository that an update is compared with: the one in the settings, or else the
 /// previous release's, followed through its host's redirects. The update's own URL counts only
 // after

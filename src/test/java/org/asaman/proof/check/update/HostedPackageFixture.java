@@ -1,7 +1,6 @@
 package org.asaman.proof.check.update;
 
 import java.io.IOException;
-/// The package `demo`, with an index and a code host on loopback.
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 
+/// The package `demo`, with an index and a code host on loopback.
 public final class HostedPackageFixture implements AutoCloseable {
   public static final String HOST = "https://github.com/";
   public static final String REAL = HOST + "team/demo";
