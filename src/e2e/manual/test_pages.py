@@ -29,7 +29,9 @@ OUTCOME_PATTERN = re.compile(
     r"(?![\w-])|^(error|warning): | built(,|$)"
 )
 # The harness blocks every code host, so only here does a sync warn that it cannot check an update.
-BLOCKED_HOST_WARNING = re.compile(r"^warning: not checked against the repository: .*?^hint: [^\n]*\n", re.MULTILINE | re.DOTALL)
+BLOCKED_HOST_WARNING = re.compile(
+    r"^(warning: not checked against the repository|note: some updates are still unchecked): .*?^hint: [^\n]*\n", re.MULTILINE | re.DOTALL
+)
 OUTPUT_MASKS = {
     r"commit [0-9a-f]{40}": "commit HASH",
     r"^for Python [\w.+]+": "for Python VERSION",

@@ -47,8 +47,7 @@ record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<Plan
         request.sources().mayBuild()
             && (mayFix || planned.patches().stream().anyMatch(patch -> !patch.fixes().isEmpty()));
     // `asaman sbom` calls a listed wheel fixed if its lock entry requires the patch. So a wheel
-    // whose
-    // check cannot finish must not get listed.
+    // whose check cannot finish must not get listed.
     if (!request.locked()
         && !runner.isListed(planned)
         && hasPatch(planned, PatchLocking.REQUIRED)) {

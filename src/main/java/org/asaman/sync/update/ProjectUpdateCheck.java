@@ -22,11 +22,16 @@ import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.ReleaseNote;
 
 /// Checks the updates among the wheels of a plan, for `asaman sync` and `asaman verify wheels`.
@@ -141,5 +146,14 @@ public record ProjectUpdateCheck(
             VerificationPythonFinder.Scope.TARGET,
             _ -> {}));
     return openSessions.getLast();
+  }
+
+  /// Returns a result in which the wheel matches its sdist, so that only the update check can fail.
+  public static WheelVerificationResult toResult(
+      WheelFile wheel, Map<Release, UpdateCheckResult> updates) {
+    return WheelVerificationResult.of(
+            DistributionFileId.of(wheel.name(), wheel.digest().hash()),
+            WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))
+        .withUpdateFrom(updates);
   }
 }

@@ -38,6 +38,7 @@ public record ReleaseNoteVerifier(
             releases,
             baseline,
             release -> hasResultNote(release) || baseline.history().wasCommitted(release));
+    releases.values().removeIf(wheels -> wheels.stream().noneMatch(baseline::needsConfirmation));
     releases.forEach((release, wheels) -> {
       ReleaseNote expected = notes().ofResult(wheels, Objects.requireNonNull(results.get(release)));
       if (!(hasResultNote(release)

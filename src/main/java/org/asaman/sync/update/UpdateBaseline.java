@@ -219,11 +219,26 @@ public final class UpdateBaseline {
   }
 
   /// Whether the wheel is known, and the working tree has the same note for it.
-  public boolean isUnchanged(PlannedWheel planned) {
-    Optional<ReleaseNote> current =
-        history.project().listed().findReleaseNote(planned.lockedRelease());
-    return !planned.isFromIndex()
-        || (isKnown(planned) && findNote(planned).filter(ReleaseNote::isRecorded).equals(current));
+  boolean isUnchanged(PlannedWheel planned) {
+    return isKnown(planned)
+        && findNote(planned).filter(ReleaseNote::isRecorded).equals(findCurrentNote(planned));
+  }
+
+  /// Whether the working tree changes what the record says about a wheel, or has a new wheel.
+  public boolean needsConfirmation(PlannedWheel planned) {
+    boolean isStillPending =
+        findCurrentNote(planned)
+            .filter(ReleaseNote::isPending)
+            .filter(note ->
+                list(note.release().name()).stream()
+                    .map(ListedRelease::note)
+                    .anyMatch(note::equals))
+            .isPresent();
+    return planned.isFromIndex() && !isStillPending && !isUnchanged(planned);
+  }
+
+  private Optional<ReleaseNote> findCurrentNote(PlannedWheel planned) {
+    return history.project().listed().findReleaseNote(planned.lockedRelease());
   }
 
   /// Whether the wheel's package comes into the project with a first sync.

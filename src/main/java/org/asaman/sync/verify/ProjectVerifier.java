@@ -17,6 +17,7 @@ import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -27,7 +28,9 @@ import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
@@ -137,6 +140,24 @@ public final class ProjectVerifier {
             ? new ReleaseNoteVerifier(check, trusted.updateBaseline().get(), errors::add).run()
             : check.runPending();
     results.forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
+    // A wheel that `--since` skips has no result of its own, but its pending check may fail now.
+    List<WheelVerificationResult> skipped =
+        plan.wheels().stream()
+            .filter(trusted::has)
+            .map(planned -> ProjectUpdateCheck.toResult(planned.chosenWheel(), results))
+            .toList();
+    UpdateSummary.of(skipped)
+        .createWarning()
+        .ifPresent(warning ->
+            listener.warn(
+                warning.withHints(Hint.of("run `asaman sync` when git can reach the host"))));
+    skipped.stream()
+        .filter(result ->
+            result
+                .update()
+                .flatMap(update -> update.findBlockingChanges(options.policy().strictness()))
+                .isPresent())
+        .forEach(errors::add);
   }
 
   /// What was found in the wheel folders.

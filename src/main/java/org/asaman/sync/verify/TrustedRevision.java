@@ -127,7 +127,7 @@ record TrustedRevision(
         || planned.action() != PlannedWheel.Action.KEEP
         || planned.usesOwnTool()
         || planned.hasUncheckedFixes()
-        || updateBaseline.filter(baseline -> !baseline.isUnchanged(planned)).isPresent()) {
+        || updateBaseline.filter(baseline -> baseline.needsConfirmation(planned)).isPresent()) {
       return false;
     }
     WheelFile wheel = planned.chosenWheel();

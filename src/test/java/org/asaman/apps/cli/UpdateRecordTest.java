@@ -112,6 +112,14 @@ final class UpdateRecordTest {
     project.useNewCache();
     demo.setHostAnswers(false);
     assertExitCode(1, project.sync(), "could not fetch the repository");
+    project.git("checkout .");
+    assertExitCode(
+        0,
+        project.verifyChange(),
+        "1 wheel unchanged",
+        "not checked against the repository: demo 1.2");
+    assertExitCode(
+        1, project.verify("--since", "HEAD", "--strict"), "could not fetch the repository");
 
     project.lock(old);
     assertExitCode(0, project.sync());
@@ -491,13 +499,13 @@ final class UpdateRecordTest {
   @Test
   void oldWheelCountsOnlyWithItsListedHash() throws Exception {
     Upload old = project.start("--only-binary", "demo");
-    Upload forged = demo.release("1.0").withWheelFile("extra.py", MARKER).upload();
+    Upload forged = demo.release("1.0").withWheelFile("extra.py", FOUND).upload();
     Files.copy(
         forged.wheel,
         project.app.resolve("wheels").resolve(old.wheel.getFileName()),
         StandardCopyOption.REPLACE_EXISTING);
     project.commit();
-    project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", MARKER).upload());
+    project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", FOUND).upload());
 
     assertExitCode(1, project.sync(), "stopped the update", "extra.py");
   }

@@ -152,8 +152,7 @@ final class CompilerInputFinder {
     if (needsUncommittedFiles(result.get(), builder)) {
       candidates = candidates.stream().filter(finding -> !mayKeep(sdist, finding)).toList();
       // A backend may insist on a README or on a file that it installs. Any other file that the
-      // build
-      // needs may be a script, whose change could act only in the next update.
+      // build needs may be a script, whose change could act only in the next update.
       substitutes.putAll(
           findOldFiles(
               path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(sdist, path)));

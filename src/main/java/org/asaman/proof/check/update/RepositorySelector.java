@@ -2,11 +2,6 @@ package org.asaman.proof.check.update;
 
 import java.util.HashMap;
 import java.util.List;
-
-/// Chooses the repository that an update is compared with: the one in the settings, or else the
-/// previous release's, followed through its host's redirects. The update's own URL counts only
-// after
-/// the user accepts the move, or if the package had no repository.
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,6 +17,9 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
+/// Chooses the repository that an update is compared with: the one in the settings, or else the
+/// previous release's, followed through its host's redirects. The update's own URL counts only
+/// after the user accepts the move, or if the package had no repository.
 final class RepositorySelector {
   private final PackageUpdate update;
   private final PreviousRelease previous;
