@@ -72,20 +72,45 @@ final class AmbiguousModuleFinder {
   /// already covers the inside of the wheel's own packages.
   private Optional<String> findOmittedModule() {
     Set<String> shipped = new HashSet<>(sources.values());
-    Set<String> packages = listTopLevelNames();
+    Set<String> candidates = findDirectoriesWithPackageName();
     return project.files().paths().stream()
         .filter(path -> isModule(path) && !shipped.contains(path))
         .filter(path ->
             ArchiveMemberPaths.ancestorDirectories(path).stream()
                 .noneMatch(directory -> shipped.contains(directory + "__init__.py")))
+        .filter(path -> !project.buildScripts().entryScripts().contains(path))
         .filter(path ->
-            !TestFiles.mayBeTestOrSample(path)
-                && !project.buildScripts().entryScripts().contains(path))
-        .filter(path ->
-            !DEVELOPMENT_SCRIPT_PATTERN.matcher(path).matches()
-                || path.endsWith("/__init__.py")
-                || packages.stream().anyMatch(name -> path.contains("/" + name + "/")))
+            !isForDevelopers(path)
+                || sources.containsKey(ArchiveMemberPaths.fileName(path))
+                || candidates.stream()
+                    .anyMatch(directory ->
+                        path.startsWith(directory)
+                            && !TestFiles.mayBeTestOrSample(path.substring(directory.length()))))
         .findFirst();
+  }
+
+  private static boolean isForDevelopers(String path) {
+    return TestFiles.mayBeTestOrSample(path)
+        || (DEVELOPMENT_SCRIPT_PATTERN.matcher(path).matches() && !path.endsWith("/__init__.py"));
+  }
+
+  /// Returns the directories that are named like the project or one of the wheel's packages, even
+  /// below `docs` or `tests`. Test suites often mirror the package, so a directory with test
+  /// modules does not count.
+  private Set<String> findDirectoriesWithPackageName() {
+    Set<String> names = listTopLevelNames();
+    names.add(project.release().name().value().replace('-', '_'));
+    Set<String> directories =
+        project.files().paths().stream()
+            .flatMap(path -> ArchiveMemberPaths.ancestorDirectories(path).stream())
+            .filter(directory ->
+                names.stream().anyMatch(name -> ("/" + directory).endsWith("/" + name + "/")))
+            .collect(Collectors.toCollection(HashSet::new));
+    directories.removeIf(directory ->
+        TestFiles.isInTestSuiteDirectory(directory + "__init__.py")
+            && project.files().paths().stream()
+                .anyMatch(path -> path.startsWith(directory) && TestFiles.hasTestSuiteName(path)));
+    return directories;
   }
 
   /// If the wheel has several top-level packages, finds a module of one that the prediction only

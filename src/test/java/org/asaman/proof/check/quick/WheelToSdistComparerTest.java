@@ -126,6 +126,11 @@ class WheelToSdistComparerTest {
           lib/:tool/__init__.py | real.py | real.py
           lib/:tool/__init__.py | tools/__init__.py | tools/__init__.py
           lib/:tool/__init__.py | tools/tool/a.py | tools/tool/a.py
+          lib/:tool/__init__.py | docs/tool/impl/a.py | docs/tool/impl/a.py
+          lib/:other/__init__.py | tests/tool/__init__.py | tests/tool/__init__.py
+          lib/:tool.py | tools/tool.py | tools/tool.py
+          lib/:tool_testing/__init__.py | tool_testing/impl/a.py | tool_testing/impl/a.py
+          src/:tool/__init__.py | tests/tool/__init__.py tests/tool/a/test_a.py bin/tool.py |
           :tool/__init__.py | code/tool/__init__.py | code/tool/__init__.py
           :tool/__init__.py lib/:tool/a.py | setup.py | lib/tool/a.py
           :tool/__init__.py :other/__init__.py | setup.py | other/__init__.py
