@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.LineLocation;
@@ -229,6 +230,21 @@ public record WheelVerificationResult(
 
   public boolean isWithdrawn() {
     return publication.status() == WheelPublicationInfo.Status.WITHDRAWN;
+  }
+
+  /// Returns the failure of a wheel whose locked file the index no longer lists.
+  public static WheelVerificationResult ofWithdrawn(DistributionFileId wheel, String lockedFile) {
+    return ofFailure(
+            wheel,
+            WheelMatchLevel.UNKNOWN,
+            Message.of("the index no longer lists " + lockedFile)
+                .withDetail("it may have been quarantined as malware, or deleted")
+                .withHints(
+                    Hint.of("find out why, and lock another version"),
+                    Hint.of(
+                        "accept only a wheel that you verified before, as asaman may be unable to rebuild it")),
+            VerificationResultCause.NOT_IN_INDEX)
+        .withPublicationStatus(WheelPublicationInfo.Status.WITHDRAWN);
   }
 
   /// Returns true if the wheel has the given status in the project's lock files, such as

@@ -134,8 +134,11 @@ record DownloadedWheelVerificationPlanner(
             && selection.missing().stream()
                 .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
     if (isLockedSdistMissing) {
-      return createRejectionPlan(
-          "your index is missing the source distribution locked in " + wheel.line().origin());
+      String sdist = "the source distribution locked in " + wheel.line().origin();
+      // An edited build lock must not make a published wheel acceptable.
+      return wheel.isNamedInSettings()
+          ? createPlanWithResult(WheelVerificationResult.ofWithdrawn(wheelId(), sdist))
+          : createRejectionPlan("your index is missing " + sdist);
     }
     return sdistSha256.isEmpty() && wheel.isNamedInSettings() && !checksRepository
         ? createHashOnlyPlan()

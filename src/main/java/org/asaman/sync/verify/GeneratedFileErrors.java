@@ -17,7 +17,6 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.sync.read.WheelFile;
 
@@ -72,17 +71,8 @@ final class GeneratedFileErrors {
   /// this only for the wheel's exact hash, because nothing else may be left to vouch for the wheel.
   void addUnlisted(WheelFile wheel, DistributionFile lockedFile) {
     results.add(
-        WheelVerificationResult.ofFailure(
-                DistributionFileId.of(wheel.name(), wheel.digest().hash()),
-                WheelMatchLevel.UNKNOWN,
-                Message.of("the index no longer lists " + lockedFile.filename())
-                    .withDetail("it may have been quarantined as malware, or deleted")
-                    .withHints(
-                        Hint.of("find out why, and lock another version"),
-                        Hint.of(
-                            "accept only a wheel that you verified before, as asaman may be unable to rebuild it")),
-                VerificationResultCause.NOT_IN_INDEX)
-            .withPublicationStatus(WheelPublicationInfo.Status.WITHDRAWN));
+        WheelVerificationResult.ofWithdrawn(
+            DistributionFileId.of(wheel.name(), wheel.digest().hash()), lockedFile.filename()));
   }
 
   /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the

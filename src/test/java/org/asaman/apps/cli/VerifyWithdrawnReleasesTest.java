@@ -212,6 +212,21 @@ final class VerifyWithdrawnReleasesTest {
   }
 
   @Test
+  void failsOnDeletedSdistOfPublishedWheelUntilItIsAccepted() throws Exception {
+    Path wheel = fixture.buildFixture.directory.resolve("offered/closed-1.0-py3-none-any.whl");
+    fixture.write(
+        "requirements.txt",
+        SyncedProjectFixture.formatPinnedRequirement("closed", wheel).strip()
+            + " --hash=sha256:"
+            + "0".repeat(64));
+    assertExitCode(0, fixture.sync());
+    assertExitCode(1, fixture.verify(), "no longer lists the source distribution", "--accept");
+    assertExitCode(0, fixture.verify("--accept", "--reason=deleted"));
+    fixture.write("requirements.txt", "# Moves the line.\n" + fixture.read("requirements.txt"));
+    assertExitCode(0, fixture.verify());
+  }
+
+  @Test
   void onlyWarnsIfIndexDoesNotAnswer() {
     FakeIndex.Fault fault = new FakeIndex.Fault.Status(400, Map.of());
     FakeIndex _ = fixture.buildFixture.index.injectFaults("/simple/other/", fault, fault);
