@@ -21,6 +21,11 @@ final class CopyMatcher {
   private static final Pattern FUNCTION_PATTERN = Pattern.compile("\\bdef \\w+\\(|\\)\\s*(=>|\\{)");
   private static final Pattern IMPORT_PATTERN = Pattern.compile(" *(import|from) ");
 
+  /// Matches the tokens of a file that is alike in unrelated places, such as `{}` or `__version__ =
+  /// "1.0"`.
+  private static final Pattern BOILERPLATE_PATTERN =
+      Pattern.compile("( __\\w+__  = [\\W\\d]*|\\W*)");
+
   /// Matches what a JavaScript minifier cannot rename: a property, or the first word of a string.
   private static final Pattern STABLE_NAME_PATTERN = Pattern.compile("(?<=[.\"'])[A-Za-z_]\\w{2,}");
 
@@ -68,7 +73,7 @@ final class CopyMatcher {
 
   /// Returns empty if `other` does not seem to be made from the patched file.
   Optional<Version> match(Content other) {
-    if (oldContent.code().isEmpty()) {
+    if (BOILERPLATE_PATTERN.matcher(oldContent.code()).matches()) {
       return Optional.empty();
     }
     // The old code can be a part of the new code, as when a patch only appends lines.
@@ -83,9 +88,17 @@ final class CopyMatcher {
         : Optional.of(Version.UNKNOWN).filter(_ -> isMinifiedInto(other));
   }
 
+  boolean hasDistinctiveCode() {
+    return isDistinctive(oldContent);
+  }
+
+  private boolean isDistinctive(Content content) {
+    return definesFunction || content.code().length() >= MIN_DISTINCTIVE_LENGTH;
+  }
+
   private boolean contains(Content whole, Content part) {
     return !part.code().isEmpty()
-        && (definesFunction || part.code().length() >= MIN_DISTINCTIVE_LENGTH
+        && (isDistinctive(part)
             ? whole.code().contains(part.code()) || whole.text().contains(part.text())
             : whole.code().equals(part.code()));
   }

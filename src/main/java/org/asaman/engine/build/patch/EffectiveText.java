@@ -41,8 +41,12 @@ final class EffectiveText {
     }
     boolean isRust = path.endsWith(".rs");
     Pattern inertPattern = isRust ? RUST_TESTS_PATTERN : C_DECLARATION_PATTERN;
-    return (isRust || C_FILE_PATTERN.matcher(path).matches())
+    return (isRust || isCOrCpp(path))
         && extractCode(before, inertPattern).equals(extractCode(after, inertPattern));
+  }
+
+  static boolean isCOrCpp(String path) {
+    return C_FILE_PATTERN.matcher(path).matches();
   }
 
   private static String withoutDevelopmentTables(String text) {

@@ -34,7 +34,7 @@ public record PatchCheck(
 
   private static Digest cacheKey(Digest wheel, String sdistSha256, PackageBuildConfig config) {
     return Digest.ofLines(
-        "patch check 2",
+        "patch check 3",
         wheel.toString(),
         sdistSha256,
         config.sourceLockLines().toString(),

@@ -235,7 +235,7 @@ public record PatchCheckReporter(
         findings.stream()
             .filter(finding ->
                 finding.outdatedFile().isEmpty()
-                    && List.of(Reason.UNUSED, Reason.TOO_MANY, Reason.UNSAFE, Reason.REVERTED)
+                    && List.of(Reason.UNUSED, Reason.TOO_MANY, Reason.UNSAFE)
                         .contains(finding.reason()))
             .map(Finding::path)
             .toList();

@@ -49,6 +49,8 @@ record PatchEvidence(
     NOT_NEEDED,
     /// A later patch has undone some of the change.
     REVERTED,
+    /// Like [#REVERTED], but for a file such as test data, which matters only if the build uses it.
+    REVERTED_IF_USED,
     /// Only a build without the change can tell.
     NEEDS_BUILD
   }
@@ -68,7 +70,9 @@ record PatchEvidence(
       return Kind.REACHED;
     }
     if (isAbsent && !isDeleted && isForDevelopers(file)) {
-      return Kind.NOT_NEEDED;
+      return file.isUndone() && !AuxiliaryFiles.isDocument(path) && !AuxiliaryFiles.isPython(path)
+          ? Kind.REVERTED_IF_USED
+          : Kind.NOT_NEEDED;
     }
     if (file.isUndone()) {
       return Kind.REVERTED;
@@ -116,9 +120,11 @@ record PatchEvidence(
     return AuxiliaryFiles.isCompiled(path) || GENERATOR_INPUT_PATTERN.matcher(path).matches();
   }
 
-  /// Whether a change to the source file `path` can take effect through `wheelPath`, which is not
-  /// machine code.
+  /// Whether a change to the source file `path` can take effect through `wheelPath`.
   boolean mayRunAs(String path, String wheelPath) {
+    if (wheel.machineCode().containsKey(wheelPath)) {
+      return true;
+    }
     return !AuxiliaryFiles.isCython(path)
         && wheel.findCopy(path, tree).filter(wheel::isShadowed).isEmpty()
         && (!mayBeCompiledIn(path)

@@ -1,6 +1,9 @@
 package org.asaman.engine.build.patch;
 
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -11,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.patch.PatchCheckResult.Reason;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.engine.source.sdist.SourceTree;
 
 /// Finds out whether the build uses a patch's changes, by building the package without them.
 record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
@@ -58,6 +62,34 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
       return Optional.empty();
     }
     return Optional.of(built.unstableFiles().isEmpty() ? Reason.UNUSED : Reason.NOT_REPRODUCIBLE);
+  }
+
+  /// Returns the line numbers of the `#if` blocks whose changes do not reach the wheel. It ignores
+  /// Cython's output, which has many blocks for other Python versions.
+  List<Integer> findUnusedBlocks(String path) throws InterruptedException {
+    SourceTree tree = evidence.tree().revert(List.of(path), evidence.step().after());
+    if (!EffectiveText.isCOrCpp(path)
+        || !evidence.findPatchedSources(path).isEmpty()
+        || !(comparison.compare(tree) instanceof ComparisonBuild.Built withChanges)) {
+      return List.of();
+    }
+    List<Integer> lineNumbers = new ArrayList<>();
+    for (Map.Entry<Integer, String> block :
+        ConditionalChanges.revertEachBlock(evidence.read(path)).entrySet()) {
+      SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(tree.entries());
+      entries.put(
+          path,
+          new SourceTree.Entry.File(
+              evidence.store().put(block.getValue().getBytes(StandardCharsets.ISO_8859_1))));
+      if (comparison.compare(new SourceTree(entries)) instanceof ComparisonBuild.Built built
+          && built.wheel().changesFrom(withChanges.wheel()).stream()
+              .noneMatch(wheelPath ->
+                  !built.unstableFiles().contains(wheelPath)
+                      && evidence.mayRunAs(path, wheelPath))) {
+        lineNumbers.add(block.getKey());
+      }
+    }
+    return lineNumbers;
   }
 
   /// Whether the changes to `paths` affect a file of the wheel that matches `filter`.

@@ -2,6 +2,7 @@ package org.asaman.engine.build.patch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,18 +56,15 @@ final class SinglePatchCheck {
         && checkAnyEffect(builds);
   }
 
+  /// Checks that the wheel needs none of the tests and documents that lack their change.
   private boolean checkSkippedFiles(Optional<ComparisonBuild> comparison)
       throws InterruptedException {
-    List<String> paths = new ArrayList<>();
+    List<String> revertedPaths = requiredPaths(Kind.REVERTED_IF_USED);
+    List<String> paths = new ArrayList<>(revertedPaths);
     for (PatchReport.SkippedFile file :
         step.report().withContentsOf(evidence.tree()).skippedFiles()) {
       Optional<String> installedPath =
-          evidence
-              .wheel()
-              .findSkipped(file)
-              .or(() ->
-                  new OutputNames(evidence.wheel(), evidence.tree())
-                      .findOutputs(file.path()).stream().findFirst());
+          evidence.wheel().findSkipped(file).or(() -> findDerivedFile(file));
       if (installedPath.isPresent()) {
         add(Reason.SKIPPED, file.path(), List.of("the wheel has " + installedPath.get()));
       } else {
@@ -80,10 +78,23 @@ final class SinglePatchCheck {
         .findUsed(paths)
         .forEach(path ->
             add(
-                Reason.SKIPPED,
+                revertedPaths.contains(path) ? Reason.REVERTED : Reason.SKIPPED,
                 path,
                 List.of("a build without the file does not give the same wheel")));
     return true;
+  }
+
+  private Optional<String> findDerivedFile(PatchReport.SkippedFile file) {
+    // No text of the file has the change, so search as if the patch had deleted it.
+    List<PatchedFile> files =
+        file.sourceFiles().keySet().stream()
+            .map(path -> new PatchedFile(path, evidence.read(path).before(), "", ""))
+            .filter(source -> new CopyMatcher(source).hasDistinctiveCode())
+            .toList();
+    return new OutputNames(evidence.wheel(), evidence.tree())
+        .findOutputs(file.path()).stream()
+            .findFirst()
+            .or(() -> finder.find(files).stream().map(DerivedFile::wheelPath).findFirst());
   }
 
   private boolean checkUndecidedFiles(Optional<RevertedBuildCheck> builds)
@@ -96,7 +107,20 @@ final class SinglePatchCheck {
     if (builds.isEmpty()) {
       return paths.isEmpty();
     }
-    builds.get().checkEach(paths).forEach((path, reason) -> add(reason, path, describeMove(path)));
+    Map<String, Reason> problems = builds.get().checkEach(paths);
+    for (String path : paths) {
+      if (problems.get(path) instanceof Reason reason) {
+        add(reason, path, describeMove(path));
+      } else if (!step.patch().fixes().isEmpty()) {
+        List<String> blocks =
+            builds.get().findUnusedBlocks(path).stream()
+                .map("in the `#if` block at line %d of the patched file"::formatted)
+                .toList();
+        if (!blocks.isEmpty()) {
+          add(Reason.UNUSED, path, blocks);
+        }
+      }
+    }
     return true;
   }
 

@@ -226,4 +226,20 @@ final class DerivedFileFinderTest extends PatchCheckFixture {
     sdist.put("src/demo/all.js", "import a from 'a';function check(){return'old'}");
     assertThat(check(Map.of(APP, NEW_JS))).containsExactly("OLD_COPY " + APP);
   }
+
+  @Test
+  void findsOldCodeOfSkippedFile() throws Exception {
+    sdist.put("docs/app.js", OLD_JS);
+    sdist.put("src/demo/bundle.js", OLD_JS + "other();\n");
+    skippedPaths = List.of("docs/app.js");
+    assertThat(check(Map.of(CORE, NEW))).containsExactly("SKIPPED docs/app.js");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a.py, __version__ = '1.0'", "a.py, __all__ = []", "a.json, {}"})
+  void takesNoBoilerplateForCopy(String name, String text) throws Exception {
+    sdist.put("src/demo/" + name, text);
+    sdist.put("src/demo/other/" + name, text);
+    assertThat(check(Map.of("src/demo/" + name, "[1]"))).isEmpty();
+  }
 }

@@ -286,4 +286,33 @@ final class SinglePatchCheckTest extends PatchCheckFixture {
   void acceptsReplacedBinary() throws Exception {
     assertThat(check(Map.of(BINARY, "fixed"))).isEmpty();
   }
+
+  @Test
+  void refusesChangeInInactiveBlockBesideCompiledOne() throws Exception {
+    String source =
+        "#ifndef GUARD\n#if OFF\na = 1;\n#else\nb = 1;\n#endif\nc = 1;\n#endif\nd = 1;\n";
+    sdist.put("a.c", source);
+    script = files -> files.put(BINARY, files.getOrDefault("a.c", "").replaceAll("a = .*", ""));
+    Map<String, String> inactiveFix = Map.of("a.c", source.replaceAll("([ac]) = 1", "$1 = 2"));
+    assertThat(check(inactiveFix)).containsExactly("UNUSED a.c");
+    assertThat(check(Map.of("a.c", source.replace("1", "2")))).isEmpty();
+    assertThat(
+            check(
+                Map.of(
+                    "a.c", source.replace("a = 1;", "a = 1; // Why.").replace("d = 1", "d = 2"))))
+        .isEmpty();
+    assertThat(buildCount).isEqualTo(2);
+    allowUnused = List.of("a.c");
+    assertThat(check(inactiveFix)).isEmpty();
+  }
+
+  @Test
+  void refusesUndoneChangeAmongTestsOnlyIfBuildUsesFile() throws Exception {
+    sdist.put("tests/limits.txt", "1\n");
+    laterPatch = Map.of("tests/limits.txt", "1\n");
+    Map<String, String> fix = Map.of(CORE, NEW, "tests/limits.txt", "2\n");
+    assertThat(check(fix)).isEmpty();
+    generate("src/demo/table.py", "tests/limits.txt");
+    assertThat(check(fix)).containsExactly("REVERTED tests/limits.txt");
+  }
 }
