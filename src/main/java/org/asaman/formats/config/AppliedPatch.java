@@ -3,8 +3,10 @@ package org.asaman.formats.config;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A patch that a wheel was built with.
@@ -35,6 +37,24 @@ public record AppliedPatch(String name, String sha256, List<String> fixes) {
                     .distinct()
                     .sorted()
                     .toList()))
+        .toList();
+  }
+
+  /// Like [#listedIn], but without the advisories of a patch that has `allow-unused`. A build
+  /// passes even if such a patch fixes nothing.
+  ///
+  /// @param isConfirmed whether a check found such a patch in the wheel
+  public static List<AppliedPatch> confirmedIn(
+      List<String> lockLines,
+      PackageBuildConfig config,
+      Predicate<PackageBuildConfig.Patch> isConfirmed) {
+    Set<String> unconfirmedFixes =
+        config.patches().stream()
+            .filter(patch -> !patch.allowUnused().isEmpty() && !isConfirmed.test(patch))
+            .flatMap(patch -> patch.fixes().stream())
+            .collect(Collectors.toSet());
+    return listedIn(lockLines, config).stream()
+        .map(patch -> patch.withoutFixes(unconfirmedFixes))
         .toList();
   }
 

@@ -91,7 +91,10 @@ public final class LockedBuilds {
     boolean isBuilt =
         requirement.isSourceOnly()
             || (lock.fromSource() && requirement.prebuiltWheelReason().isEmpty());
-    return isBuilt && entry != null ? patches(entry, config) : List.of();
+    return isBuilt && entry != null
+        ? AppliedPatch.confirmedIn(
+            entry.settings(), config.forPackage(tool.name(), tool.version()), _ -> false)
+        : List.of();
   }
 
   /// A build tool gets a hash only if the lock allows a single wheel of it.

@@ -90,7 +90,7 @@ final class PatchCheckTest {
 
       project.configure(FIX.replace(" }", ", allow-unused = ['windows.c'] }"));
       assertExitCode(0, project.sync());
-      assertExitCode(0, project.verify());
+      assertThat(project.claimsFixInEvidence()).isTrue();
       assertThat(project.claimsFix("store")).isTrue();
 
       project.configure(FIX);
@@ -184,7 +184,7 @@ final class PatchCheckTest {
       project.writePatch(Map.of("windows.c", "int windows = 2;\n"));
       project.configure(FIX.replace(" }", ", allow-unused = ['windows.c'] }"));
       assertExitCode(0, project.sync(), "changes nothing in this wheel");
-      assertExitCode(0, project.verify());
+      assertThat(project.claimsFixInEvidence()).isFalse();
       assertThat(project.claimsFix("scanner")).isFalse();
     }
   }
@@ -216,7 +216,10 @@ final class PatchCheckTest {
           PatchWriter.diff(
               "src/demo/core.py", Optional.of("limit = 2\n"), "limit = 1\nother = 1\n"));
       project.configure(FIX + ", 'undo.patch'");
-      assertExitCode(1, project.sync(), "src/demo/core.py: a later patch undoes this change");
+      assertThat(
+              assertExitCode(
+                  1, project.sync(), "src/demo/core.py: a later patch undoes this change"))
+          .doesNotContain("allow-unused");
     }
   }
 

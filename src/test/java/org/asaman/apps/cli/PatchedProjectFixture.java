@@ -137,6 +137,23 @@ final class PatchedProjectFixture implements AutoCloseable {
     return (Files.readString(sbom) + Files.readString(vex)).contains("CVE-");
   }
 
+  /// Runs `asaman evidence`, which must pass, and returns whether its SBOM calls an advisory fixed.
+  boolean claimsFixInEvidence() throws IOException {
+    Path archive = commands.directory.resolve("evidence.zip");
+    assertExitCode(
+        0,
+        commands.runWithCache(
+            "auditor",
+            "evidence",
+            commands.directory.resolve("wheels").toString(),
+            "-o",
+            archive.toString()));
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      return new String(zip.getInputStream(zip.getEntry("bom.cdx.json")).readAllBytes(), ISO_8859_1)
+          .contains("CVE-");
+    }
+  }
+
   void commit() throws Exception {
     String script =
         "git init -q; git add asaman.toml fix.patch *requirements* wheels; git -c user.name=t -c user.email=t@example.org commit -qm change";

@@ -11,6 +11,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.report.VerificationJsonFormatter;
 import org.asaman.apps.report.VerificationReport;
+import org.asaman.engine.build.patch.PatchCheck;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.MesonWrapArchive;
@@ -223,12 +224,28 @@ public final class EvidenceCommand extends VerifyCommand {
     return config.forPackage(ProjectName.of(name), Version.parse(version));
   }
 
+  /// Returns the patches of a wheel that this run has rebuilt. The rebuild has checked them, and
+  /// cached the result.
+  private static List<AppliedPatch> wheelPatches(
+      BuildRecord record, ProjectConfig config, DiskCacheStore store) {
+    BuildRecord.Inputs inputs = record.inputs();
+    PackageBuildConfig settings = settingsOf(inputs.name(), inputs.version(), config);
+    Digest wheel = new Digest(record.wheel().sha256(), record.wheel().size());
+    return AppliedPatch.confirmedIn(
+        inputs.buildSystem().settings(),
+        settings,
+        patch ->
+            PatchCheck.findCached(wheel, inputs.sdist().sha256(), settings, store)
+                .filter(result -> result.findingsOf(patch).isEmpty())
+                .isPresent());
+  }
+
   /// Returns the patches of a build tool. A rebuild applies them if it builds the tool from source.
   private static List<AppliedPatch> toolPatches(
       BuildRecord.Requirement tool, ProjectConfig config) {
     PackageBuildConfig settings = settingsOf(tool.name(), tool.version(), config);
     return tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())
-        ? AppliedPatch.listedIn(settings.lockLines(), settings)
+        ? AppliedPatch.confirmedIn(settings.lockLines(), settings, _ -> false)
         : List.of();
   }
 
@@ -255,10 +272,7 @@ public final class EvidenceCommand extends VerifyCommand {
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
       return new SbomWheelEntry(
-          sbomPackage.withPatches(
-              AppliedPatch.listedIn(
-                  inputs.buildSystem().settings(),
-                  settingsOf(inputs.name(), inputs.version(), config))),
+          sbomPackage.withPatches(wheelPatches(record.get(), config, downloader.store())),
           Optional.of(
               new RebuildRecipe.PublishedFile(
                   inputs.sdist().filename(),
