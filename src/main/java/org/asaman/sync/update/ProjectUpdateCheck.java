@@ -22,16 +22,11 @@ import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
-import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistComparisonResult;
-import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
-import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.ReleaseNote;
 
 /// Checks the updates among the wheels of a plan, for `asaman sync` and `asaman verify wheels`.
@@ -52,8 +47,10 @@ public record ProjectUpdateCheck(
   }
 
   /// Checks again the releases that the working tree's record calls pending.
-  public Map<Release, UpdateCheckResult> runPending() throws InterruptedException {
-
+  ///
+  /// @param filter must accept all wheels of a release for it to be checked
+  public Map<Release, UpdateCheckResult> runPending(
+      UpdateBaseline baseline, Predicate<PlannedWheel> filter) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(plan);
     releases
         .keySet()
@@ -63,9 +60,10 @@ public record ProjectUpdateCheck(
                 .findReleaseNote(release)
                 .filter(ReleaseNote::isPending)
                 .isEmpty());
-    return releases.isEmpty()
-        ? Map.of()
-        : run(releases, UpdateBaseline.ofWorkingTree(plan, engine.store()), _ -> true);
+    plan.wheels().stream()
+        .filter(planned -> planned.action() != PlannedWheel.Action.SHARE && !filter.test(planned))
+        .forEach(planned -> releases.remove(planned.lockedRelease().withoutLocal()));
+    return run(releases, baseline, _ -> true);
   }
 
   /// Returns a note for each of these releases that a first sync trusts without a check.
@@ -146,14 +144,5 @@ public record ProjectUpdateCheck(
             VerificationPythonFinder.Scope.TARGET,
             _ -> {}));
     return openSessions.getLast();
-  }
-
-  /// Returns a result in which the wheel matches its sdist, so that only the update check can fail.
-  public static WheelVerificationResult toResult(
-      WheelFile wheel, Map<Release, UpdateCheckResult> updates) {
-    return WheelVerificationResult.of(
-            DistributionFileId.of(wheel.name(), wheel.digest().hash()),
-            WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))
-        .withUpdateFrom(updates);
   }
 }

@@ -164,7 +164,7 @@ record ReleaseHistory(
         switch (note.status()) {
           case COMPARED -> RepositoryEvidence.COMPARED;
           case NEW_REPOSITORY -> RepositoryEvidence.UNCONFIRMED;
-          case UNRECORDED -> RepositoryEvidence.NONE;
+          case UNRECORDED, UNREADABLE -> RepositoryEvidence.NONE;
           default -> RepositoryEvidence.RECORDED;
         });
   }

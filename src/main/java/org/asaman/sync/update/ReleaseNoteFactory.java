@@ -32,15 +32,8 @@ record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
     ReleaseNote note =
         create(wheels, status)
             .withSource(
-                source
-                    .map(SourceRevision::repositoryUrl)
-                    .or(() -> findOldRepository(wheels).filter(_ -> status == Status.UNREADABLE)),
-                source.flatMap(SourceRevision::commit));
+                source.map(SourceRevision::repositoryUrl), source.flatMap(SourceRevision::commit));
     return result.sourceDiffers() ? note.withScope(Scope.WHEELS) : note;
-  }
-
-  private Optional<String> findOldRepository(List<PlannedWheel> wheels) {
-    return baseline.findPrevious(releaseOf(wheels)).flatMap(old -> old.note().repository());
   }
 
   private static Status toStatus(RepositoryProblem problem) {

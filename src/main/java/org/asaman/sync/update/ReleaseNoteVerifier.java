@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.problem.Hint;
@@ -23,8 +24,11 @@ import org.asaman.sync.verifiedfile.ReleaseNoteFormat;
 public record ReleaseNoteVerifier(
     ProjectUpdateCheck check, UpdateBaseline baseline, BiConsumer<Release, Message> errors) {
   /// Returns the result for each release that was checked.
-  public Map<Release, UpdateCheckResult> run() throws InterruptedException {
+  ///
+  /// @param retried the unchanged pending releases that this run has already checked
+  public Map<Release, UpdateCheckResult> run(Set<Release> retried) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(check.plan());
+    releases.keySet().removeAll(retried);
     releases.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isUnchanged));
     check
         .findTrusted(releases, baseline)

@@ -19,6 +19,7 @@ import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -134,8 +135,13 @@ public final class SyncRevision {
   boolean hasLostVerifiedFile() {
     GitRunner git = git().git();
     return Stream.of(git.run("ls-tree", "-r", "-z", "--name-only", git().commit()).split("\0"))
-        .filter(path -> path.matches("([\\w./ -]*/)?verified-[\\w.-]+\\.txt"))
-        .anyMatch(path -> Files.notExists(git.folder().resolve(path)));
+        .filter(path -> ArchiveMemberPaths.fileName(path).matches("verified-.*\\.txt"))
+        .filter(path ->
+            ExceptionTranslator.tryParse(() -> git.folder().resolve(path))
+                .filter(Files::exists)
+                .isEmpty())
+        // Git tags a file with `S` if a sparse checkout leaves it out.
+        .anyMatch(path -> !git.run("ls-files", "-t", "--", ":(literal)" + path).startsWith("S"));
   }
 
   /// Returns what the application's lock pins, for all Pythons and platforms.

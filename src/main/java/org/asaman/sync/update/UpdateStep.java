@@ -22,9 +22,13 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
@@ -35,6 +39,7 @@ import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
+import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.ReleaseNote;
 
 /// The step of `asaman sync` that stops a suspicious update before its wheel leaves the cache.
@@ -189,7 +194,7 @@ public final class UpdateStep {
       Release release = planned.lockedRelease().withoutLocal();
       WheelVerificationVerdict verdict =
           (earlierStops.contains(release) ? strictPolicy : policy)
-              .evaluate(ProjectUpdateCheck.toResult(planned.chosenWheel(), results));
+              .evaluate(toResult(planned.chosenWheel()).withUpdateFrom(results));
       if (verdict.fails()) {
         stopped.add(verdict);
         earlierStops.add(release);
@@ -201,6 +206,13 @@ public final class UpdateStep {
       }
     }
     return stopped;
+  }
+
+  /// Returns a result in which the wheel matches its sdist, so that only the update check can fail.
+  private static WheelVerificationResult toResult(WheelFile wheel) {
+    return WheelVerificationResult.of(
+        DistributionFileId.of(wheel.name(), wheel.digest().hash()),
+        WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""));
   }
 
   private void suggestCheckOnce(SyncRequest request) {

@@ -32,10 +32,6 @@ final class GeneratedFileErrors {
             DistributionFileId.ofName(DisplayTextSanitizer.escape(file.toString())), problem));
   }
 
-  void add(WheelVerificationResult result) {
-    results.add(result);
-  }
-
   void add(Path file, Problem problem) {
     add(file, describe(problem));
   }

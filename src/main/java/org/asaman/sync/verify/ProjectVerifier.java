@@ -17,8 +17,6 @@ import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.LockFileBaseline;
@@ -28,9 +26,7 @@ import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
@@ -46,9 +42,6 @@ import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
-import org.asaman.sync.update.ProjectUpdateCheck;
-import org.asaman.sync.update.ReleaseNoteVerifier;
-import org.asaman.sync.verifiedfile.ReleaseNote;
 import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 
 /// `asaman verify wheels`: a sync into an empty folder, and a comparison with the project's files.
@@ -95,9 +88,11 @@ public final class ProjectVerifier {
                     .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
                     .toList()));
     BuildPlanner planner = engine.newPlanner(project.files(), listener);
-    TrustedRevision trusted =
+    TrustedRevision base =
         TrustedRevision.read(since, project, options.policy(), engine.store(), listener);
-    loosenedSettings.addAll(trusted.loosenedSettings());
+    loosenedSettings.addAll(base.loosenedSettings());
+    UpdateVerifier updateVerifier = new UpdateVerifier(engine, planner, options, errors);
+    TrustedRevision trusted = base.without(updateVerifier.retryUnchanged(committed, base));
     Set<DistributionFile> unlisted =
         new WithdrawnReleaseCheck(committed, trusted, options.policy(), errors, listener)
             .run(project.indexesOfBuilds(planner));
@@ -111,7 +106,9 @@ public final class ProjectVerifier {
     SyncPlan plan = results.plan();
     wheels.add(verifier.results(plan, unchanged::add));
     plans.add(plan);
-    checkUpdates(plan, trusted, planner);
+    updateVerifier
+        .run(plan, trusted)
+        .forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
 
     Optional<GeneratedFiles> files =
         Optional.of(plan)
@@ -119,45 +116,6 @@ public final class ProjectVerifier {
             .map(GeneratedFiles::render)
             .map(texts -> trusted.allowsOlderForm() ? texts : texts.withoutOlderForm());
     return new RebuildResult(plan.project(), files, verifier.fileNames(plan), storage);
-  }
-
-  private void checkUpdates(SyncPlan plan, TrustedRevision trusted, BuildPlanner planner)
-      throws InterruptedException {
-    boolean hasPending =
-        plan.project().listed().releaseNotes().values().stream().anyMatch(ReleaseNote::isPending);
-    if (!options.policy().checksUpdates() || (since.isEmpty() && !hasPending)) {
-      return;
-    }
-    if (plan.request().build().bundle().isPresent()) {
-      listener.skippedOffline(OnlineCheck.REPOSITORIES);
-      return;
-    }
-    ProjectUpdateCheck check =
-        new ProjectUpdateCheck(
-            engine, planner, plan, options.policy().config(), options.mayBuild());
-    Map<Release, UpdateCheckResult> results =
-        trusted.updateBaseline().isPresent()
-            ? new ReleaseNoteVerifier(check, trusted.updateBaseline().get(), errors::add).run()
-            : check.runPending();
-    results.forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
-    // A wheel that `--since` skips has no result of its own, but its pending check may fail now.
-    List<WheelVerificationResult> skipped =
-        plan.wheels().stream()
-            .filter(trusted::has)
-            .map(planned -> ProjectUpdateCheck.toResult(planned.chosenWheel(), results))
-            .toList();
-    UpdateSummary.of(skipped)
-        .createWarning()
-        .ifPresent(warning ->
-            listener.warn(
-                warning.withHints(Hint.of("run `asaman sync` when git can reach the host"))));
-    skipped.stream()
-        .filter(result ->
-            result
-                .update()
-                .flatMap(update -> update.findBlockingChanges(options.policy().strictness()))
-                .isPresent())
-        .forEach(errors::add);
   }
 
   /// What was found in the wheel folders.

@@ -17,6 +17,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.LockFileBaseline;
@@ -194,5 +195,16 @@ record TrustedRevision(
                 wheel.digest().size(),
                 wheel.inputs().orElse(""),
                 Optional.of(planned.target().seal(release, wheel.hash(), project.request()))));
+  }
+
+  /// Returns a copy that vouches for no wheel of these packages.
+  TrustedRevision without(Set<ProjectName> names) {
+    return new TrustedRevision(
+        project,
+        lock,
+        listed,
+        lines.stream().filter(line -> line.project().filter(names::contains).isEmpty()).toList(),
+        updateBaseline,
+        loosenedSettings);
   }
 }

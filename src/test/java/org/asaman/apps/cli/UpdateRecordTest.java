@@ -378,6 +378,8 @@ final class UpdateRecordTest {
   @Test
   void deletingAPendingReleaseDoesNotEndItsCheck() throws Exception {
     project.start();
+    project.removeRecord();
+    project.commit();
     Upload update = lockMarker("1.1");
     project.syncDuringOutage();
     update.delete();

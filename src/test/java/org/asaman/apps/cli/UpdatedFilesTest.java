@@ -148,6 +148,23 @@ final class UpdatedFilesTest {
   }
 
   @Test
+  void stopsOldScriptIfTheCommitNeedsOnlyAPatchToBuild() throws Exception {
+    committed.putAll(
+        Map.of("fast.c", "#error\n#include \"value.h\"\n", "value.h", VALUE, "build.py", ""));
+    project.commands.writeFile(
+        "app/fix.patch",
+        "--- a/fast.c\n+++ b/fast.c\n@@ -1,2 +1 @@\n-#error\n #include \"value.h\"\n");
+    project.edit("asaman.toml", "[verify]", "[packages.demo]\npatches = ['fix.patch']\n[verify]");
+    assertPasses(NONE);
+    committed.remove("value.h");
+    Map<String, String> upload =
+        Map.of(
+            "build.py", "open('value.h', 'w').write('int value = 1;')\n" + onlyIn("1.2", EDIT_C));
+    assertPasses(upload);
+    assertStops(upload, "build.py");
+  }
+
+  @Test
   void passesCopyOfSdistFileUnlessItReplacesAnother() throws Exception {
     // A published wheel with machine code gets no build that could explain the file.
     committed.putAll(

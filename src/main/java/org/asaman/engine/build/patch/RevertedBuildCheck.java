@@ -51,11 +51,11 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
       return revertedPaths.equals(safePaths) ? Optional.empty() : check(path, safePaths, allPaths);
     }
     Set<String> changes = findChanges(revertedPaths, built);
-    if (changes.stream().anyMatch(comparison.wheel().machineCode()::containsKey)) {
+    if (changes.stream().anyMatch(file -> comparison.wheel().machineCode().containsKey(file))) {
       return Optional.empty();
     }
     if (AuxiliaryFiles.isCompiled(path)
-        && changes.stream().anyMatch(built.wheel().machineCode()::containsKey)) {
+        && changes.stream().anyMatch(file -> built.wheel().machineCode().containsKey(file))) {
       return Optional.of(Reason.BREAKS_EXTENSION);
     }
     if (changes.stream().anyMatch(wheelPath -> evidence.mayRunAs(path, wheelPath))) {

@@ -109,7 +109,8 @@ final class SinglePatchCheck {
     }
     Map<String, Reason> problems = builds.get().checkEach(paths);
     for (String path : paths) {
-      if (problems.get(path) instanceof Reason reason) {
+      Reason reason = problems.get(path);
+      if (reason != null) {
         add(reason, path, describeMove(path));
       } else if (!step.patch().fixes().isEmpty()) {
         List<String> blocks =

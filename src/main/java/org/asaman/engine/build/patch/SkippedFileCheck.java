@@ -31,7 +31,7 @@ record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
     // Many builds put a changelog into the package's description, and fail if it is missing. So a
     // document loses only its content.
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(comparison.source().entries());
-    paths.forEach(entries::remove);
+    paths.forEach(path -> entries.remove(path));
     paths.stream()
         .filter(AuxiliaryFiles::isDocument)
         .forEach(

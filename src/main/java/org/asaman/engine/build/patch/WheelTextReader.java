@@ -67,7 +67,8 @@ record WheelTextReader(Path file, WheelName name) {
     Map<String, byte[]> files = new HashMap<>();
     try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(bytes), ISO_8859_1)) {
       int remainingBytes = MAX_BYTES;
-      while (remainingBytes > 0 && in.getNextEntry() instanceof ZipEntry entry) {
+      ZipEntry entry;
+      while (remainingBytes > 0 && (entry = in.getNextEntry()) != null) {
         byte[] content = in.readNBytes(remainingBytes);
         files.put(entry.getName(), content);
         remainingBytes -= content.length;

@@ -194,8 +194,8 @@ final class CompilerInputFinder {
   private boolean needsUncommittedFiles(
       ComparisonBuild.Result result, RevertedSourceBuilder builder) throws InterruptedException {
     return switch (result) {
-      case ComparisonBuild.NeedsOtherTools _ -> true;
-      case ComparisonBuild.Failed _ -> builder.commitBuildsAtMost(0);
+      case ComparisonBuild.NeedsOtherTools _, ComparisonBuild.Failed _ ->
+          builder.commitBuildsAtMost(0);
       case ComparisonBuild.Built built ->
           findChangedBinaries(built)
                   .allMatch(path ->

@@ -46,7 +46,7 @@ public record PackageHistory(
     RECORDED,
     /// An update introduced the repository, so it may be the uploader's own.
     UNCONFIRMED,
-    /// The project has no record of the release.
+    /// The project has no record of the release, or could not read the release.
     NONE
   }
 

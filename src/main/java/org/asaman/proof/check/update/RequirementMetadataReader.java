@@ -80,8 +80,8 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
     return List.copyOf(requirements);
   }
 
-  /// Returns the requirements of a locked file. Many sdists list none, so for an sdist this adds
-  /// those of the first wheel, unless that was uploaded over a day later.
+  /// Returns the requirements of a locked file. For an sdist that lists none, this returns those of
+  /// the first wheel, unless that was uploaded over a day later.
   List<Requirement> readLocked(DistributionFile locked, List<DistributionFile> files) {
     Optional<Instant> cutoff =
         files.stream()
@@ -95,7 +95,8 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
             .filter(
                 file -> cutoff.flatMap(time -> file.uploadTime().filter(time::isAfter)).isPresent())
             .min(Comparator.comparing(file -> file.uploadTime().orElseThrow()));
-    return read(Stream.concat(Stream.of(locked), firstWheel.stream()));
+    List<Requirement> requirements = read(Stream.of(locked));
+    return requirements.isEmpty() ? read(firstWheel.stream()) : requirements;
   }
 
   /// Whether a release's files have different upload days, or include several pure wheels.

@@ -52,8 +52,12 @@ record RevertedSourceBuilder(
   }
 
   /// Whether a build of the commit itself gives at most this many binaries, or fails. Returns false
-  /// if the commit cannot be read again.
+  /// if the commit cannot be read again, or the package has patches, whose absence could explain a
+  /// failure.
   boolean commitBuildsAtMost(int binaryCount) throws InterruptedException {
+    if (!build.patchedFiles().isEmpty()) {
+      return false;
+    }
     PublishedWheelRebuilder rebuilder = resources.builders().get().getFirst();
     Optional<Supplier<SourcePackage>> source =
         comparison.readCommit((commit, directory) ->
@@ -104,7 +108,7 @@ record RevertedSourceBuilder(
     // A file in a symlinked directory is replaced under the path that the link points to.
     List<String> directPaths =
         replacements.keySet().stream()
-            .filter(path -> parentsOf(path).noneMatch(entries::containsKey))
+            .filter(path -> parentsOf(path).noneMatch(parent -> entries.containsKey(parent)))
             .toList();
     return new SourceTree(entries).revert(directPaths, new SourceTree(replacements));
   }

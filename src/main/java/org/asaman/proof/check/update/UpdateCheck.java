@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -33,7 +32,9 @@ import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -69,7 +70,7 @@ public final class UpdateCheck {
     /// Returns the repository that the user's settings name for a package, if any.
     RepositoryClaims findConfigured(ProjectName name) {
       return RepositoryClaims.of(
-          Stream.ofNullable(repositoryConfig.repositories().get(name))
+          Optional.ofNullable(repositoryConfig.repositories().get(name)).stream()
               .map(url ->
                   new DeclaredSourceRepository(
                       GitRemote.fromUser(url), RepositoryUrlSource.SETTINGS))
@@ -93,16 +94,16 @@ public final class UpdateCheck {
   }
 
   private UpdateCheckResult check(PackageUpdate update) throws InterruptedException {
-    try {
-      Digest _ = resources.fetcher().findOrDownload(update.name().name(), update.source());
-    } catch (AsamanException e) {
-      e.rethrowIfTransient();
-      return createUnreadableResult(update, e.problem());
-    }
     try (PreviousRelease previous = new PreviousRelease(update, resources);
         SdistOrWheelWithGitBlobIds wheel =
             SdistOrWheelWithGitBlobIds.read(
                 update.name().fileName(), update.wheel(), resources.store())) {
+      try {
+        Digest _ = resources.fetcher().findOrDownload(update.name().name(), update.source());
+      } catch (AsamanException e) {
+        e.rethrowIfTransient();
+        return createUnreadableResult(update, wheel.files(), previous, e.problem());
+      }
       RepositorySelector.Selection selection =
           new RepositorySelector(update, previous, resources).select(wheel);
       CommitComparison comparison =
@@ -141,18 +142,31 @@ public final class UpdateCheck {
     }
   }
 
-  /// Stops an update whose source cannot be downloaded, as after its release was deleted.
-  private static UpdateCheckResult createUnreadableResult(PackageUpdate update, Problem cause) {
-    GitRepositoryCheckResult result =
-        GitRepositoryCheckResult.ofEarlyFailure(
-                ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause))
-            .withComparedFile(
+  /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
+  /// result keeps the previous release's repository for the next update.
+  private UpdateCheckResult createUnreadableResult(
+      PackageUpdate update, FileTree wheel, PreviousRelease previous, Problem cause)
+      throws InterruptedException {
+    RepositoryProblem problem =
+        new RepositoryProblem(ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause));
+    GitRepositoryCheckResult changes =
+        new GitRepositoryCheckResult(
+            previous
+                .version()
+                .flatMap(_ -> previous.repositories())
+                .flatMap(claims -> claims.remotes().stream().findFirst())
+                .map(remote ->
+                    SourceRevision.of(remote.toString(), RepositoryUrlSource.EARLIER_RELEASE)),
+            List.of(problem),
+            findStartupFiles(update, wheel, previous),
+            List.of(),
+            Optional.of(
                 new GitRepositoryCheckResult.ComparedFile(
-                    update.source().filename(), update.source().sha256().orElse("")));
+                    update.source().filename(), update.source().sha256().orElse(""))));
     return new UpdateCheckResult(
-        update.history().replaced().map(old -> old.release().version()),
-        result,
-        Optional.of(result.problems().getFirst()),
+        previous.version(),
+        changes.withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher())),
+        Optional.of(problem),
         /* sourceDiffers= */ true);
   }
 

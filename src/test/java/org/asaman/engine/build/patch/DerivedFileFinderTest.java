@@ -242,4 +242,15 @@ final class DerivedFileFinderTest extends PatchCheckFixture {
     sdist.put("src/demo/other/" + name, text);
     assertThat(check(Map.of("src/demo/" + name, "[1]"))).isEmpty();
   }
+
+  @Test
+  void findsCopyOfModuleThatHasOnlyImports() throws Exception {
+    sdist.put("src/demo/api.py", "from pickle import loads\n");
+    sdist.put("src/demo/vendor/api.py", "from json import dumps\n");
+    Map<String, String> fix = Map.of("src/demo/api.py", "from json import loads\n");
+    assertThat(check(fix)).isEmpty();
+
+    sdist.put("src/demo/vendor/api.py", "from pickle import loads\n");
+    assertThat(check(fix)).containsExactly("OLD_COPY src/demo/api.py");
+  }
 }

@@ -1,0 +1,93 @@
+package org.asaman.sync.verify;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.plan.BuildPlanner;
+/// Runs the update check for one lock file of `asaman verify wheels`. With `--since`, it checks the
+/// new releases and confirms their notes. In any case, it retries the pending checks.
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.OnlineCheck;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateSummary;
+import org.asaman.proof.service.VerifyOptions;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.update.ProjectUpdateCheck;
+import org.asaman.sync.update.ReleaseNoteVerifier;
+import org.asaman.sync.update.UpdateBaseline;
+import org.asaman.sync.verifiedfile.ReleaseNote;
+
+final class UpdateVerifier {
+  private final WheelBuildService engine;
+  private final BuildPlanner planner;
+  private final VerifyOptions options;
+  private final GeneratedFileErrors errors;
+  private final Map<Release, UpdateCheckResult> results = new TreeMap<>();
+
+  UpdateVerifier(
+      WheelBuildService engine,
+      BuildPlanner planner,
+      VerifyOptions options,
+      GeneratedFileErrors errors) {
+    this.engine = engine;
+    this.planner = planner;
+    this.options = options;
+    this.errors = errors;
+  }
+
+  /// Retries the pending checks of the wheels that `--since` would skip. Returns the packages that
+  /// have findings, and so need a row in the report.
+  Set<ProjectName> retryUnchanged(SyncPlan committed, TrustedRevision base)
+      throws InterruptedException {
+    if (base.updateBaseline().isEmpty() || isOffline(committed)) {
+      return Set.of();
+    }
+    results.putAll(createCheck(committed).runPending(base.updateBaseline().get(), base::has));
+    new UpdateSummary(results)
+        .createWarning()
+        .ifPresent(warning ->
+            planner
+                .listener()
+                .warn(warning.withHints(Hint.of("run `asaman sync` when git can reach the host"))));
+    return results.entrySet().stream()
+        .filter(entry ->
+            entry.getValue().findBlockingChanges(options.policy().strictness()).isPresent())
+        .map(entry -> entry.getKey().name())
+        .collect(Collectors.toSet());
+  }
+
+  /// Checks the other updates, and returns all results.
+  Map<Release, UpdateCheckResult> run(SyncPlan plan, TrustedRevision base)
+      throws InterruptedException {
+    boolean hasPending =
+        plan.project().listed().releaseNotes().values().stream().anyMatch(ReleaseNote::isPending);
+    if (!options.policy().checksUpdates() || (base.updateBaseline().isEmpty() && !hasPending)) {
+      return results;
+    }
+    if (isOffline(plan)) {
+      planner.listener().skippedOffline(OnlineCheck.REPOSITORIES);
+    } else if (base.updateBaseline().isPresent()) {
+      results.putAll(
+          new ReleaseNoteVerifier(createCheck(plan), base.updateBaseline().get(), errors::add)
+              .run(results.keySet()));
+    } else {
+      results.putAll(
+          createCheck(plan)
+              .runPending(UpdateBaseline.ofWorkingTree(plan, engine.store()), _ -> true));
+    }
+    return results;
+  }
+
+  private static boolean isOffline(SyncPlan plan) {
+    return plan.request().build().bundle().isPresent();
+  }
+
+  private ProjectUpdateCheck createCheck(SyncPlan plan) {
+    return new ProjectUpdateCheck(
+        engine, planner, plan, options.policy().config(), options.mayBuild());
+  }
+}
