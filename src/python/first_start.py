@@ -78,7 +78,7 @@ class CheckoutSetup:
         (self.staging / "current").write_bytes(os.fsencode(f"{app.name}\n{uv.name}\n{java_home}\n"))
         os.utime(self.staging / "current", ns=(start_time_ns, start_time_ns))
         os.replace(self.staging / "current", self.tools_directory / "current")
-        for directory in [*self.tools_directory.glob("app-*"), *self.tools_directory.glob("uv-*")]:
+        for directory in [*self.tools_directory.glob("app-*"), *self.tools_directory.glob("uv-[0-9a-f]*")]:
             if directory.name not in (app.name, uv.name, previous_app):
                 shutil.rmtree(directory)
 
