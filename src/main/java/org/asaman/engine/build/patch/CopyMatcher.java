@@ -74,14 +74,15 @@ final class CopyMatcher {
   /// Returns empty if `other` does not seem to be made from the patched file.
   Optional<Version> match(Content other) {
     if (BOILERPLATE_PATTERN.matcher(oldContent.code()).matches()) {
-      // In a module that has only imports, the imports are the code.
+      // In a module that has only imports, the imports are the code. A relative one means something
+      // else in another directory.
       return Optional.of(Version.OLD)
           .filter(_ ->
               other.text().equals(oldContent.text())
                   && oldContent
                       .text()
                       .lines()
-                      .anyMatch(line -> IMPORT_PATTERN.matcher(line).lookingAt()));
+                      .anyMatch(line -> line.matches("(import|from) +\\w.*")));
     }
     // The old code can be a part of the new code, as when a patch only appends lines.
     boolean hasPatchedCode = contains(other, finalContent);
