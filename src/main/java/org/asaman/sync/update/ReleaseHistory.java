@@ -69,7 +69,7 @@ record ReleaseHistory(
         .orElse(List.of());
   }
 
-  /// Whether an earlier commit had the same wheels, inputs and note for this release as the working
+  /// Whether an earlier commit had the same wheel, inputs and note for this release as the working
   /// tree has. That is so after a revert, and on a branch that is behind.
   boolean wasCommitted(Release release) {
     VerifiedFileIndex current = project.listed();
@@ -77,8 +77,7 @@ record ReleaseHistory(
         .flatMap(wheel -> findAddition(Set.of(wheel)).stream())
         .map(SyncRevision::listed)
         .anyMatch(old ->
-            old.hashesOf(release).equals(current.hashesOf(release))
-                && old.inputsOf(release).equals(current.inputsOf(release))
+            old.inputsOf(release).equals(current.inputsOf(release))
                 && old.findReleaseNote(release).equals(current.findReleaseNote(release)));
   }
 

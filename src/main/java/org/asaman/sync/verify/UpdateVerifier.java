@@ -5,8 +5,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.plan.BuildPlanner;
-/// Runs the update check for one lock file of `asaman verify wheels`. With `--since`, it checks the
-/// new releases and confirms their notes. In any case, it retries the pending checks.
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.OnlineCheck;
@@ -21,6 +19,8 @@ import org.asaman.sync.update.ReleaseNoteVerifier;
 import org.asaman.sync.update.UpdateBaseline;
 import org.asaman.sync.verifiedfile.ReleaseNote;
 
+/// Runs the update check for one lock file of `asaman verify wheels`. With `--since`, it checks the
+/// new releases and confirms their notes. In any case, it retries the pending checks.
 final class UpdateVerifier {
   private final WheelBuildService engine;
   private final BuildPlanner planner;

@@ -189,6 +189,18 @@ final class UpdateCheckTest {
   }
 
   @Test
+  void passesStartupFileFromTheUsersOwnPatch() throws Exception {
+    try (UpdatedProjectFixture project = start(NONE, NONE)) {
+      project.commands.writeFile(
+          "app/hook.patch", "--- /dev/null\n+++ b/src/demo.pth\n@@ -0,0 +1 @@\n+import demo\n");
+      project.edit(
+          "asaman.toml", "[verify]", "[packages.demo]\npatches = ['hook.patch']\n[verify]");
+      project.release("1.1", NONE, NONE);
+      assertExitCode(0, project.sync(), "1 compared");
+    }
+  }
+
+  @Test
   void stopsCommitOnNoBranchAndMissingRepository() throws Exception {
     try (UpdatedProjectFixture project = start(NONE, NONE)) {
       GitTestCommands.git(project.upstream, "checkout", "-q", "--detach");

@@ -186,6 +186,7 @@ final class UpdateRecordTest {
     assertExitCode(0, project.sync());
     assertThat(project.verifyChange().out())
         .contains("check-updates turned off", "new option: --only-binary=demo");
+    assertThat(assertExitCode(0, project.sync("--locked"))).doesNotContain("unchecked");
     project.commit();
 
     project.replace(SETTINGS, "check-updates = false", "check-updates = true");
@@ -207,10 +208,15 @@ final class UpdateRecordTest {
     assertExitCode(1, project.sync(), FOUND);
   }
 
-  @Test
-  void changedPinIsNoFirstSync() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"demo", ":none:"})
+  void changedPinIsNoFirstSync(String onlyBinary) throws Exception {
     project.lock(demo.publish("1.0"));
+    assertExitCode(0, project.sync("--only-binary", onlyBinary));
     assertExitCode(0, project.sync());
+    Files.delete(project.app.resolve(VERIFIED));
+    assertExitCode(0, project.sync());
+    assertThat(demo.host.requests).isEmpty();
     Files.delete(project.app.resolve(VERIFIED));
     lockMarker("1.1");
 
@@ -237,6 +243,7 @@ final class UpdateRecordTest {
     project.commit();
     assertExitCode(0, project.sync());
     project.git("diff --exit-code");
+    assertExitCode(0, project.verifyChange(), "1 wheel unchanged");
     assertExitCode(0, project.sync("--source-date-epoch", "1600000000"));
     assertThat(demo.host.requests).isEmpty();
     project.commit();
@@ -459,7 +466,7 @@ final class UpdateRecordTest {
     assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("new release");
 
     project.git("clean -qfdx");
-    project.lock(demo.publish("1.1"));
+    project.lock(demo.release("1.0").append("README", "new").upload());
     assertExitCode(0, project.sync());
     assertExitCode(0, project.verifyChange(), "1 compared");
     project.replace(VERIFIED, REAL, COPY);
@@ -470,7 +477,7 @@ final class UpdateRecordTest {
   void revertMustRestoreTheSameSdist() throws Exception {
     project.start();
     project.removeRecord();
-    project.commit();
+    project.git("commit -qa --amend -m change");
     project.lock(demo.publish("1.1"));
     assertExitCode(0, project.sync());
     project.commit();
@@ -533,5 +540,48 @@ final class UpdateRecordTest {
     project.commit();
 
     assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
+  }
+
+  @Test
+  void skippedCheckDoesNotReuseTheNoteOfAnotherWheel() throws Exception {
+    project.start();
+    project.replace(SETTINGS, "check-updates = true", "check-updates = false");
+    assertExitCode(0, project.sync("--only-binary", "demo"));
+
+    assertThat(project.read(VERIFIED)).contains("# unchecked: demo 1.0 reason=skipped");
+  }
+
+  @Test
+  void offlineSyncLeavesARecentReleasePending() throws Exception {
+    project.lock(demo.release("1.0").commitTo(REAL).withMarker().recent().upload());
+    project.syncDuringOutage();
+    String bundle = directory.resolve("bundle.tar").toString();
+    assertExitCode(
+        0,
+        project.run(
+            List.of("bundle", project.app.resolve("requirements.txt").toString(), "-o", bundle)));
+    Files.delete(project.app.resolve(VERIFIED));
+
+    assertExitCode(0, project.sync("--bundle", bundle));
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
+  void dependencyFromAUrlGetsNoNote() throws Exception {
+    Upload upload = demo.release("1.0").recent().upload();
+    project.write(
+        "requirements.txt",
+        "demo @ "
+            + demo.index.url("/files/demo-1.0.tar.gz")
+            + " --hash="
+            + upload.hashes().getFirst()
+            + "\n");
+    assertExitCode(0, project.sync());
+    assertThat(project.read(VERIFIED)).doesNotContain("checked");
+    project.commit();
+
+    project.write(VERIFIED, project.read(VERIFIED) + "    # checked: demo 1.0\n");
+    assertExitCode(
+        1, project.verifyChange(), "it has the line '# checked: demo 1.0'", "1 wheel unchanged");
   }
 }

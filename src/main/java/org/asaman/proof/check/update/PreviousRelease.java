@@ -87,11 +87,7 @@ final class PreviousRelease implements AutoCloseable {
         .map(file -> new Release(release.name(), versionOf.apply(file)))
         .map(old ->
             Replaced.ofLock(
-                old,
-                settledFiles.stream()
-                    .filter(file -> file.belongsTo(old))
-                    .flatMap(file -> file.hashes().stream())
-                    .toList()));
+                old, settledFiles.stream().flatMap(file -> file.hashes().stream()).toList()));
   }
 
   private List<DistributionFile> listFiles() {
