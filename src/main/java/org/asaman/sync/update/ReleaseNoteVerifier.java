@@ -86,7 +86,7 @@ public record ReleaseNoteVerifier(
     // The user may have named the repository after the sync. The setting then overrules the note.
     boolean isOverruled =
         note.status() != Status.COMPARED
-            && expected.status() == Status.COMPARED
+            && !expected.isPending()
             && check.settings().repository().repositories().containsKey(note.release().name());
     return (note.scope() == expected.scope() || note.scope() == ReleaseNote.Scope.WHEELS)
         && (isOverruled

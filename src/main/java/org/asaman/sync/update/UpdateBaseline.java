@@ -185,6 +185,10 @@ public final class UpdateBaseline {
             planned.action() != PlannedWheel.Action.SHARE
                 && planned.isFromIndex()
                 && planned.wheel().filter(WheelFile::exists).isPresent())
+        // A modified copy of a published wheel fails anyway, and may be unreadable.
+        .filter(planned ->
+            planned.published().stream()
+                .allMatch(file -> file.mayHaveAnyHash(List.of(planned.chosenWheel().hash()))))
         .collect(
             Collectors.groupingBy(
                 planned -> planned.lockedRelease().withoutLocal(),

@@ -7,6 +7,7 @@ import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -81,6 +82,7 @@ final class UpdateRecordTest {
     demo.host.requests.clear();
     assertExitCode(0, project.sync());
     assertExitCode(0, project.verify("--since", "HEAD", "--strict"));
+    assertThat(assertExitCode(0, project.sync("--locked"))).doesNotContain("unchecked");
     assertThat(demo.host.requests).isEmpty();
     project.git("diff --exit-code");
 
@@ -263,6 +265,7 @@ final class UpdateRecordTest {
     project.lock(demo.release("1.1").commitTo(REAL).append("backend/own.py", script).upload());
     assertExitCode(0, project.sync(), "1 compared");
     project.commit();
+    assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
     project.replace(VERIFIED, " scope=wheels", "");
     assertExitCode(1, project.verifyChange(), WRONG_NOTE);
     project.removeRecord();
@@ -320,10 +323,12 @@ final class UpdateRecordTest {
     project.write(
         SETTINGS, project.read(SETTINGS) + "[verify.repositories]\ndemo = '" + REAL + "'\n");
     assertExitCode(0, project.verifyChange(), "1 compared", "changed repository for demo");
+    String verified = project.read(VERIFIED);
+    project.replace(VERIFIED, " sdist=.*", "");
     demo.setHostAnswers(false);
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
     demo.setHostAnswers(true);
-    String verified = project.read(VERIFIED);
+    project.write(VERIFIED, verified);
     project.replace(VERIFIED, "unchecked: .* sdist", "checked: demo 1.1 sdist");
     assertExitCode(1, project.verifyChange(), WRONG_NOTE);
     project.write(VERIFIED, verified);
@@ -456,6 +461,7 @@ final class UpdateRecordTest {
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
     demo.setHostAnswers(true);
     assertExitCode(0, project.verifyChange(), "1 compared");
+    assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
   }
 
   @Test
@@ -490,10 +496,7 @@ final class UpdateRecordTest {
 
   @Test
   void retriesOnlyPendingReleasesAndAsksGitForDeletedLines() throws Exception {
-    byte[] sdist = Files.readAllBytes(new SdistBuilder("helper", "1.0").write(directory));
-    FakeIndex _ =
-        demo.index.add("helper", "helper-1.0.tar.gz", sdist, Map.of("core-metadata", false));
-    project.otherRequirements = "helper==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
+    project.otherRequirements = publishHelper();
     Upload old = project.start();
     project.lock(demo.publish("1.1"));
     project.syncDuringOutage();
@@ -583,5 +586,33 @@ final class UpdateRecordTest {
     project.write(VERIFIED, project.read(VERIFIED) + "    # checked: demo 1.0\n");
     assertExitCode(
         1, project.verifyChange(), "it has the line '# checked: demo 1.0'", "1 wheel unchanged");
+  }
+
+  @Test
+  void onlyALockFileThatWasNeverSyncedGetsAFirstSync() throws Exception {
+    project.write("notes.txt", "");
+    project.start();
+    project.git("rm -q notes.txt");
+    project.write("dev.txt", publishHelper());
+    project.write(SETTINGS, project.read(SETTINGS) + "[sync.'dev.txt']\nhermetic = false\n");
+    assertExitCode(
+        0, project.run(List.of("sync", project.app.resolve("dev.txt").toString(), "--no-install")));
+    assertThat(project.read("verified-dev.txt")).contains("helper 1.0 reason=first-sync");
+
+    project.git("clean -qfdx");
+    project.git("checkout " + SETTINGS);
+    project.git("rm -q " + VERIFIED);
+    project.commit();
+    project.write("requirements.txt", project.read("requirements.txt") + publishHelper());
+    assertExitCode(0, project.sync(), "1 new release");
+    assertThat(project.read(VERIFIED)).contains("helper 1.0 reason=no-repository");
+  }
+
+  /// Uploads a second package, and returns its requirement.
+  private String publishHelper() throws IOException {
+    byte[] sdist = Files.readAllBytes(new SdistBuilder("helper", "1.0").write(directory));
+    FakeIndex _ =
+        demo.index.add("helper", "helper-1.0.tar.gz", sdist, Map.of("core-metadata", false));
+    return "helper==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
   }
 }
