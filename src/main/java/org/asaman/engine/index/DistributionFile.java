@@ -168,7 +168,7 @@ public record DistributionFile(
 
   /// Returns the expected digest, if both the SHA-256 and the size are known.
   public Optional<Digest> digest() {
-    return size.isEmpty()
+    return size.orElse(-1) < 0
         ? Optional.empty()
         : sha256().map(hash -> new Digest(hash, size.getAsLong()));
   }
