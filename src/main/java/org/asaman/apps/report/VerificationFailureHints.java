@@ -123,6 +123,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
 
   private static List<Hint> suggestRepositorySettings(VerificationReport report) {
     Map<String, String> repositories = new TreeMap<>();
+    Map<String, String> movedRepositories = new TreeMap<>();
     Map<String, String> localClones = new TreeMap<>();
     Set<String> hosts = new TreeSet<>();
     for (WheelsWithSameFindings group : report.failures()) {
@@ -133,6 +134,12 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
           case HOST_NOT_ALLOWED ->
               findHttpsHost(problem.detail())
                   .ifPresentOrElse(hosts::add, () -> repositories.put(name, "URL"));
+          // New maintainers may release from their own repository, and keep the old URL.
+          case NO_COMMIT, UNREACHABLE -> {
+            if (!problem.isUnanswered() && !isNamedBySettings(group)) {
+              movedRepositories.put(name, "URL");
+            }
+          }
           case TOO_LARGE -> localClones.put(name, "/path/to/clone");
           default -> {}
         }
@@ -145,6 +152,14 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
           file.tableHint(
               "if you know the right repository", List.of("verify", "repositories"), repositories));
     }
+    movedRepositories.keySet().removeAll(repositories.keySet());
+    if (!movedRepositories.isEmpty()) {
+      hints.add(
+          file.tableHint(
+              "if the project has moved to another repository",
+              List.of("verify", "repositories"),
+              movedRepositories));
+    }
     if (!localClones.isEmpty()) {
       hints.add(
           file.tableHint("to use a local clone", List.of("verify", "repositories"), localClones));
@@ -153,6 +168,15 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
       hints.add(file.verifyHint("if you trust the host", "repository-hosts", List.copyOf(hosts)));
     }
     return hints;
+  }
+
+  private static boolean isNamedBySettings(WheelsWithSameFindings group) {
+    return group
+        .repositoryResult()
+        .flatMap(GitRepositoryCheckResult::source)
+        .filter(source ->
+            source.urlSource() == GitRepositoryCheckResult.RepositoryUrlSource.SETTINGS)
+        .isPresent();
   }
 
   private static Optional<String> findHttpsHost(String repositoryUrl) {

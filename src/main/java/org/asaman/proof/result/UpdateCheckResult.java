@@ -3,6 +3,7 @@ package org.asaman.proof.result;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
@@ -12,11 +13,14 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 /// @param changes the files and repository problems that stop the update, and the notes
 /// @param unchecked why the release was not compared with a commit of a trusted repository
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
+/// @param generatedPatterns patterns for the files that this release and the previous one both
+///   generate; empty unless such a file stops the update
 public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
     Optional<RepositoryProblem> unchecked,
-    boolean sourceDiffers) {
+    boolean sourceDiffers,
+    List<PathGlob> generatedPatterns) {
   /// Whether a code host did not answer, so that a later run may be able to check more.
   public boolean isIncomplete() {
     return unchecked.filter(RepositoryProblem::isUnanswered).isPresent();
@@ -42,7 +46,8 @@ public record UpdateCheckResult(
             .withProblems(union(changes.problems(), other.changes.problems()))
             .withFindings(union(changes.findings(), other.changes.findings())),
         other.isIncomplete() ? other.unchecked : unchecked.or(other::unchecked),
-        sourceDiffers || other.sourceDiffers);
+        sourceDiffers || other.sourceDiffers,
+        union(generatedPatterns, other.generatedPatterns));
   }
 
   private static <T> List<T> union(List<T> first, List<T> second) {

@@ -65,6 +65,15 @@ public final class AcceptFindingsPrompt {
           .toList();
     }
 
+    /// Returns the patterns for the files that the package generates for every release.
+    List<PathGlob> generatedPatterns() {
+      return report.run().results().stream()
+          .flatMap(wheel -> wheel.update().stream())
+          .flatMap(update -> update.generatedPatterns().stream())
+          .distinct()
+          .toList();
+    }
+
     /// Returns a key for grouping packages with the same types of findings, so that the user can
     /// accept them together.
     Set<List<?>> similarityKey() {
@@ -120,7 +129,7 @@ public final class AcceptFindingsPrompt {
     console.status("");
     printFindings(packageViolations, false);
     while (!unacceptedViolations.isEmpty() && !hasQuit) {
-      Optional<String> pattern = suggestPathPattern(unacceptedViolations);
+      List<PathGlob> patterns = suggestPatterns(packageViolations, unacceptedViolations);
       String answer =
           readAnswer(
               "(%s) %s, %s: [a]ccept, [s]kip, show a[l]l, %s%s[q]uit? "
@@ -128,7 +137,7 @@ public final class AcceptFindingsPrompt {
                       progressLabel,
                       name,
                       ProblemFormatter.pluralize(unacceptedViolations.size(), "finding"),
-                      pattern.isPresent() ? "accept a [p]attern, " : "",
+                      patterns.isEmpty() ? "" : "accept a [p]attern, ",
                       similarPackages.isEmpty()
                           ? ""
                           : "accept all " + (similarPackages.size() + 1) + " of this [k]ind, "));
@@ -140,10 +149,11 @@ public final class AcceptFindingsPrompt {
                 promptAndAcceptAll(name, unacceptedViolations, similarPackages));
         case "s", "skip" -> unacceptedViolations.clear();
         case "l", "all", "show", "show all" -> printFindings(packageViolations, true);
-        case "p", "pattern" ->
-            pattern.ifPresent(suggestedPattern ->
-                acceptedFindings.addAll(
-                    promptAndAcceptPattern(name, suggestedPattern, unacceptedViolations)));
+        case "p", "pattern" -> {
+          if (!patterns.isEmpty()) {
+            acceptedFindings.addAll(promptAndAcceptPatterns(name, patterns, unacceptedViolations));
+          }
+        }
         case "q", "quit" -> hasQuit = true;
         default -> {}
       }
@@ -179,6 +189,21 @@ public final class AcceptFindingsPrompt {
     return acceptedFindings;
   }
 
+  /// Suggests the patterns for the files that the package generates for every release, or else one
+  /// for the first violation.
+  private static List<PathGlob> suggestPatterns(
+      PackageViolations packageViolations, List<VerificationPolicyViolation> unacceptedViolations) {
+    List<PathGlob> patterns = packageViolations.generatedPatterns();
+    return unacceptedViolations.stream()
+            .anyMatch(violation -> patterns.stream().anyMatch(violation::matches))
+        ? patterns
+        : suggestPathPattern(unacceptedViolations)
+            .filter(text -> ArchiveMemberPaths.hasOnlyPlainSegments(text) && !text.matches("[*/]+"))
+            .map(PathGlob::new)
+            .stream()
+            .toList();
+  }
+
   /// Suggests a glob with which the user can accept several violations at once, such as
   /// `pkg/data/*.json` for the unexpected file `pkg/data/a.json`.
   private static Optional<String> suggestPathPattern(
@@ -204,17 +229,23 @@ public final class AcceptFindingsPrompt {
   /// @param unacceptedViolations the violations left to review; accepted ones are removed from this
   ///   list
   /// @return the entries to add to `asaman-accepted.toml`
-  private List<AcceptedFinding> promptAndAcceptPattern(
+  private List<AcceptedFinding> promptAndAcceptPatterns(
       ProjectName name,
-      String suggestedPattern,
+      List<PathGlob> suggestedPatterns,
       List<VerificationPolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");
     console.status("`*` matches part of a name, and `**` matches any directories.");
-    String text = readAnswer("Pattern [" + suggestedPattern + "]: ");
+    String text = 
+        readAnswer(
+            suggestedPatterns.stream()
+                .map(PathGlob::text)
+                .collect(Collectors.joining(", ", "Pattern [", "]: ")));
     try {
-      PathGlob pattern = new PathGlob(text.isEmpty() ? suggestedPattern : text);
+      List<PathGlob> patterns = text.isEmpty() ? suggestedPatterns : List.of(new PathGlob(text));
       List<VerificationPolicyViolation> matchingViolations =
-          unacceptedViolations.stream().filter(violation -> violation.matches(pattern)).toList();
+          unacceptedViolations.stream()
+              .filter(violation -> patterns.stream().anyMatch(violation::matches))
+              .toList();
       console.status(
           "It covers "
               + matchingViolations.size()
@@ -227,13 +258,8 @@ public final class AcceptFindingsPrompt {
         return List.of();
       }
       unacceptedViolations.removeAll(new HashSet<>(matchingViolations));
-      return matchingViolations.stream()
-          .map(VerificationPolicyViolation::check)
-          .distinct()
-          .map(check ->
-              new AcceptedFinding(
-                  name, check, new AcceptedFinding.Paths(pattern), "", reason.get()))
-          .toList();
+      return VerificationPolicyViolation.acceptByPatterns(
+          name, patterns, matchingViolations, reason.get());
     } catch (IllegalArgumentException e) {
       console.status(String.valueOf(e.getMessage()));
       return List.of();

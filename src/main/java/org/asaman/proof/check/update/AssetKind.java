@@ -106,7 +106,7 @@ enum AssetKind {
         });
   }
 
-  private static Optional<byte[]> decompress(byte[] content) {
+  static Optional<byte[]> decompress(byte[] content) {
     return ExceptionTranslator.tryRead(
             () -> {
               try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(content))) {

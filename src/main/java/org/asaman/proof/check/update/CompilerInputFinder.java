@@ -64,13 +64,33 @@ final class CompilerInputFinder {
 
   /// Returns the new differences that look like compiler inputs. This is all that a published wheel
   /// gets, as nothing shows that its machine code comes from the sdist.
+  ///
+  /// Two kinds of file are only notes: one that the build does not seem to read, and a compiler
+  /// input that is generated for every release.
   List<VerificationFinding> findLikelyInputs(
-      FileTree sdist, List<VerificationFinding> differences) {
-    return machineCode().isEmpty()
-        ? List.of()
-        : differences.stream()
+      FileTree sdist, List<VerificationFinding> differences, UnexplainedFiles unexplained) {
+    if (machineCode().isEmpty()) {
+      return List.of();
+    }
+    List<VerificationFinding> findings =
+        differences.stream()
             .filter(finding -> isLikelyInput(sdist, finding.path()) && !isInherited(sdist, finding))
             .toList();
+    Set<String> inputs = SdistBuildInputs.find(sdist, pathsOf(findings));
+    return findings.stream()
+        .map(finding ->
+            !unexplained.isInUnreadSubmodule(finding.path())
+                    && (!inputs.contains(finding.path()) || isGeneratedAgain(sdist, finding))
+                ? finding.asNote()
+                : finding)
+        .toList();
+  }
+
+  private boolean isGeneratedAgain(FileTree sdist, VerificationFinding finding) {
+    return !finding.existsInReference()
+        && !sdist.isMachineCode(finding.path())
+        && !oldMachineCode.get().isEmpty()
+        && inherited.hasGeneratedSource(finding.path());
   }
 
   /// Returns the added, changed and newly omitted files that only a build can clear.

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.config.PathGlob;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.rules.FindingCollector;
@@ -37,6 +38,7 @@ final class UncommittedFileFinder {
   private final UpdateCheck.Resources resources;
   private final InheritedFiles inherited;
   private final CompilerInputFinder compilerInputs;
+  private final UnloadedFiles unloadedFiles;
 
   UncommittedFileFinder(
       PackageUpdate update,
@@ -55,10 +57,11 @@ final class UncommittedFileFinder {
     this.compilerInputs =
         new CompilerInputFinder(
             wheelFiles, path -> installedPaths.getOrDefault(path, path), inherited);
+    this.unloadedFiles = new UnloadedFiles(installed);
   }
 
-  /// Returns a finding for each uncommitted file. The finding for a generated asset, such as a
-  /// JavaScript bundle, is only a note.
+  /// Returns a finding for each uncommitted file. The finding is only a note for a generated
+  /// asset, such as a JavaScript bundle, and for a file that nothing loads, such as a manual page.
   List<VerificationFinding> find(CommitComparison comparison) throws InterruptedException {
     if (comparison.differences().isEmpty()) {
       return List.of();
@@ -86,6 +89,13 @@ final class UncommittedFileFinder {
     }
   }
 
+  /// Returns patterns for the files that the package generates for every release, if one of them
+  /// stops the update.
+  List<PathGlob> findPatterns(List<VerificationFinding> findings) {
+    return inherited.findPatterns(
+        installed, findings.stream().filter(finding -> !finding.isNote()).toList());
+  }
+
   /// Runs the builds that may explain the differing files: of an sdist from the commit, of the
   /// sdist without its differences, and of a wheel from the commit. Each runs only if some files
   /// are still unexplained.
@@ -98,7 +108,7 @@ final class UncommittedFileFinder {
     if (!source.isWheel()
         && !findInSource(sourceDifferences).isEmpty()
         && !(areNotes(select(source, sourceDifferences, wheelDifferences, _ -> true))
-            && findPossibleInputs(source, sourceDifferences).isEmpty())) {
+            && areNotes(findPossibleInputs(source, sourceDifferences)))) {
       sourceDifferences =
           comparison
               .compare(source, resources.builders().get(), resources.config())
@@ -162,7 +172,8 @@ final class UncommittedFileFinder {
         : compilerInputs.findLikelyInputs(
             source.files(),
             Stream.concat(findInSource(differences).stream(), findInUnreadSubmodules(differences))
-                .toList());
+                .toList(),
+            differences.unexplainedFiles());
   }
 
   private static Stream<VerificationFinding> findInUnreadSubmodules(ComparisonResult differences) {
@@ -247,7 +258,7 @@ final class UncommittedFileFinder {
         .filter(finding -> !isInherited(finding))
         .filter(finding -> !isPatched(finding, changedSources))
         .map(finding ->
-            !isFromSubmodule.test(finding) && isNewAsset(finding)
+            !isFromSubmodule.test(finding) && (isUnloaded(finding) || isNewAsset(finding))
                 ? finding.asNote()
                 : findingsByCopy.getOrDefault(identify(finding), nameNewDeclarations(finding)))
         .toList();
@@ -289,11 +300,23 @@ final class UncommittedFileFinder {
   }
 
   /// Machine code has no counterpart in a commit. [CompilerInputFinder] judges its source instead.
+  /// A published binary that the build settings do not declare, as when only the release job runs
+  /// mypyc, counts as compiled if the previous wheel had it too.
   private boolean isCompilerOutput(VerificationFinding finding) {
     return compilerInputs.machineCode().contains(finding.path())
         && (isBuilt()
             || finding.type() == FindingType.NOT_CHECKED
-            || finding.type() == FindingType.BUNDLED_LIBRARY);
+            || finding.type() == FindingType.BUNDLED_LIBRARY
+            || (finding.type() == FindingType.NOT_IN_COMMIT
+                && !update.name().isForAnyPlatform()
+                && installedPaths.containsKey(finding.path())
+                && inherited.hasCompiledModule(installedPath(finding))));
+  }
+
+  private boolean isUnloaded(VerificationFinding finding) {
+    return finding.type() != FindingType.SHARED_DESTINATION
+        && installedPaths.containsKey(finding.path())
+        && unloadedFiles.contains(installedPath(finding));
   }
 
   private boolean isInherited(VerificationFinding finding) {

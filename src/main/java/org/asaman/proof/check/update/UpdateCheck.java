@@ -113,8 +113,8 @@ public final class UpdateCheck {
               update.release(),
               update.source(),
               selection.candidates());
-      List<VerificationFinding> files =
-          new UncommittedFileFinder(update, wheel, previous, resources).find(comparison);
+      UncommittedFileFinder finder = new UncommittedFileFinder(update, wheel, previous, resources);
+      List<VerificationFinding> files = finder.find(comparison);
       List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);
       Set<String> reportedPaths =
           startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());
@@ -138,7 +138,8 @@ public final class UpdateCheck {
                       .filter(finding -> !reportedPaths.contains(finding.path()))
                       .toList()),
           repository.findObstacle(),
-          comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences));
+          comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences),
+          finder.findPatterns(files));
     }
   }
 
@@ -167,7 +168,8 @@ public final class UpdateCheck {
         previous.version(),
         changes.withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher())),
         Optional.of(problem),
-        /* sourceDiffers= */ true);
+        /* sourceDiffers= */ true,
+        List.of());
   }
 
   /// Returns the new files that run when Python starts. Files are compared by content and not by

@@ -228,6 +228,24 @@ public record VerificationPolicyViolation(
     return new AcceptedFinding(name, check, subject, distributionFilename, reason);
   }
 
+  /// Returns an entry for each pattern, in each check that has a violation which one of the patterns
+  /// matches. So a pattern that only a later release needs gets an entry too.
+  public static List<AcceptedFinding> acceptByPatterns(
+      ProjectName name,
+      List<PathGlob> patterns,
+      List<VerificationPolicyViolation> violations,
+      String reason) {
+    return violations.stream()
+        .filter(violation -> patterns.stream().anyMatch(violation::matches))
+        .map(VerificationPolicyViolation::check)
+        .distinct()
+        .flatMap(check ->
+            patterns.stream()
+                .map(pattern ->
+                    new AcceptedFinding(name, check, new AcceptedFinding.Paths(pattern), "", reason)))
+        .toList();
+  }
+
   /// Returns true if the user can accept this violation with the given path pattern, such as
   /// `pkg/data/*.json`.
   public boolean matches(PathGlob pattern) {

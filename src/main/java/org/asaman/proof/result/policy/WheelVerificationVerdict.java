@@ -6,9 +6,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -50,6 +53,18 @@ public record WheelVerificationVerdict(
             "reason",
             "WHY");
     return settingsFile.verifyHint("to let it pass unverified", "allow", List.of(entry));
+  }
+
+  /// Returns the entries for `asaman-accepted.toml` that accept the files which the package
+  /// generates for every release. Returns none unless such a file stops this update. The entries
+  /// may leave other violations: see [VerificationPolicyViolation#matches].
+  public List<AcceptedFinding> suggestPatterns(String reason) {
+    List<PathGlob> patterns =
+        result.update().map(UpdateCheckResult::generatedPatterns).orElse(List.of());
+    List<VerificationPolicyViolation> violations =
+        AcceptedFindingsUpdatePlanner.findUnacceptedViolations(List.of(this));
+    return patterns.isEmpty() ? List.of() : VerificationPolicyViolation.acceptByPatterns(
+        ProjectName.of(result.artifact().name()), patterns, violations, reason);
   }
 
   /// Returns each accepted violation of this wheel, paired with the matching entry in the file of
