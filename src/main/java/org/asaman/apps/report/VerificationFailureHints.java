@@ -34,7 +34,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
         .filter(hints -> !hints.isEmpty())
         .findFirst()
         .ifPresent(fixes::addAll);
-    fixes.addAll(suggestRepositorySettings(report));
+    fixes.addAll(suggestRepositorySettings(report, report.settingsFile()));
     Set<String> ruleIds = new LinkedHashSet<>();
     for (WheelsWithSameFindings group : failures) {
       group.findings().forEach(finding -> ruleIds.add(finding.type().toString()));
@@ -121,32 +121,28 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
         .map(Hint::of);
   }
 
-  private static List<Hint> suggestRepositorySettings(VerificationReport report) {
+  static List<Hint> suggestRepositorySettings(VerificationReport report, PackageSettingsFile file) {
     Map<String, String> repositories = new TreeMap<>();
     Map<String, String> movedRepositories = new TreeMap<>();
     Map<String, String> localClones = new TreeMap<>();
     Set<String> hosts = new TreeSet<>();
     for (WheelsWithSameFindings group : report.failures()) {
       String name = group.artifact().normalizedName();
+      if (mayHaveMoved(group)) {
+        movedRepositories.put(name, "URL");
+      }
       for (GitRepositoryCheckResult.RepositoryProblem problem : group.repositoryProblems()) {
         switch (problem.reason()) {
           case NO_REPOSITORY, OTHER_REPOSITORY, NEW_REPOSITORY -> repositories.put(name, "URL");
           case HOST_NOT_ALLOWED ->
               findHttpsHost(problem.detail())
                   .ifPresentOrElse(hosts::add, () -> repositories.put(name, "URL"));
-          // New maintainers may release from their own repository, and keep the old URL.
-          case NO_COMMIT, UNREACHABLE -> {
-            if (!problem.isUnanswered() && !isNamedBySettings(group)) {
-              movedRepositories.put(name, "URL");
-            }
-          }
           case TOO_LARGE -> localClones.put(name, "/path/to/clone");
           default -> {}
         }
       }
     }
     List<Hint> hints = new ArrayList<>();
-    PackageSettingsFile file = report.settingsFile();
     if (!repositories.isEmpty()) {
       hints.add(
           file.tableHint(
@@ -170,13 +166,21 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
     return hints;
   }
 
-  private static boolean isNamedBySettings(WheelsWithSameFindings group) {
-    return group
-        .repositoryResult()
-        .flatMap(GitRepositoryCheckResult::source)
-        .filter(source ->
-            source.urlSource() == GitRepositoryCheckResult.RepositoryUrlSource.SETTINGS)
-        .isPresent();
+  /// Whether the repository has gone, or lacks the release. New maintainers may release from their
+  /// own repository, and leave the old URL in the metadata.
+  private static boolean mayHaveMoved(WheelsWithSameFindings group) {
+    GitRepositoryCheckResult result = group.repositoryResult().orElse(null);
+    if (result == null || result.source().isEmpty()) {
+      return false;
+    }
+    GitRepositoryCheckResult.SourceRevision source = result.source().get();
+    return source.urlSource() != GitRepositoryCheckResult.RepositoryUrlSource.SETTINGS
+        && (result.isRepositoryNotFound()
+            || result.problems().stream()
+                .anyMatch(problem ->
+                    problem.reason() == GitRepositoryCheckResult.ProblemReason.NO_COMMIT)
+            || (source.tag().isEmpty()
+                && result.blockingFindings().stream().anyMatch(VerificationFinding::isModifiedFile)));
   }
 
   private static Optional<String> findHttpsHost(String repositoryUrl) {

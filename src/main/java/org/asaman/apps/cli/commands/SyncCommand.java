@@ -218,7 +218,7 @@ public final class SyncCommand extends AbstractCliCommand {
       } catch (StoppedUpdateException e) {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
-          new StoppedUpdatePrinter(console, input, redactCommandLine(), commonOptions.verbose)
+          new StoppedUpdatePrinter(console, input, projectLayout.get().rootSettings().orDefaultIfFileMissing().settingsFile(), redactCommandLine(), commonOptions.verbose)
               .print(e.updates());
           return ExitCode.FAILED;
         }

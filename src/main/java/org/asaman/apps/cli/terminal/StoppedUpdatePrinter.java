@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.apps.report.VerificationFixSuggester;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerificationReportTextPrinter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -22,7 +24,7 @@ import org.asaman.proof.result.policy.VerificationRunResult;
 /// @param input the application's lock or requirements file
 /// @param command the command line of the sync
 public record StoppedUpdatePrinter(
-    Console console, Path input, List<String> command, boolean verbose) {
+    Console console, Path input, PackageSettingsFile settingsFile, List<String> command, boolean verbose) {
   public void print(VerificationRunResult updates) {
     Map<Release, UpdateCheckResult> results = UpdateSummary.of(updates.results()).results();
     List<String> names = new ArrayList<>();
@@ -41,6 +43,7 @@ public record StoppedUpdatePrinter(
             .previous()
             .filter(version -> !version.equals(release.version()))
             .ifPresent(version -> previousReleases.add(new Release(release.name(), version))));
+    VerificationFixSuggester.suggestRepositorySettings(report, settingsFile).forEach(console::hint);
     PackageManager manager = PackageManager.of(input);
     console.hint(
         previousReleases.size() == results.size()

@@ -33,13 +33,14 @@ final class CommitToReleaseSimilarityScorer {
   /// @param points higher when more files match
   /// @param extraEntryCount the number of files and directories that only the commit has; the lower
   ///   count wins a tie
-  record Score(int points, int extraEntryCount) {
-    static final Score NONE = new Score(0, 0);
+  /// @param changesHash a hash of the commit's content for the files that differ from the release
+  record Score(int points, int extraEntryCount, int changesHash) {
+    static final Score NONE = new Score(0, 0, 0);
     static final Comparator<Score> BEST_FIRST =
         Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extraEntryCount);
 
     Score plus(Score other) {
-      return new Score(points + other.points, extraEntryCount + other.extraEntryCount);
+      return new Score(points + other.points, extraEntryCount + other.extraEntryCount, changesHash + other.changesHash);
     }
   }
 
@@ -209,8 +210,10 @@ final class CommitToReleaseSimilarityScorer {
                 subdirectory != null && entry.mode() == Mode.FOLDER
                     ? score(subdirectory, entry.id())
                     : blobIds == null
-                        ? new Score(0, 1)
-                        : new Score(blobIds.contains(entry.id()) ? IDENTICAL_FILE_POINTS : 1, 0));
+                        ? new Score(0, 1, 0)
+                        : blobIds.contains(entry.id())
+                            ? new Score(IDENTICAL_FILE_POINTS, 0, 0)
+                            : new Score(1, 0, entry.id().hashCode()));
       }
       directory.scoresByTreeId.put(treeId, score);
     }

@@ -18,6 +18,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
+import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
@@ -168,6 +169,51 @@ public final class GitRepositoryCheck {
       result = result.withAddedRemark("the attestation was not used: " + reason);
     }
     return result;
+  }
+
+  /// Searches the branches of `remote` for a commit that fits the release better than the one in
+  /// `original`, as [BranchCommitMatcher] describes. Returns empty if the search fails.
+  public Optional<BranchCommitMatcher.Match> findBranchCommit(
+      Release release,
+      DistributionFile file,
+      Path archive,
+      GitRemote remote,
+      GitRepositoryCheckResult original,
+      Optional<BranchCommitMatcher.Baseline> baseline,
+      FileComparison comparison)
+      throws InterruptedException {
+    try (SdistOrWheelWithGitBlobIds files =
+            SdistOrWheelWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
+        CachedGitClone gitClone = cloneCache.open(remote)) {
+      CheckRequest request =
+          new CheckRequest(release, file.uploadTime(), /* checksHistory= */ false, files, comparison);
+      return new BranchCommitMatcher(
+              createCommitFinder(gitClone, gitClone.refs(), request), files, comparison, baseline)
+          .find(original);
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Reads from a commit while its repository is open.
+  public interface CommitReader<T> {
+    T read(GitCommitTree commit, String projectDirectory) throws InterruptedException;
+  }
+
+  /// Opens a commit that an earlier check has fetched. Returns empty if reading it fails.
+  ///
+  /// @param tag the tag that the commit had in that check
+  public <T> Optional<T> readCommit(
+      GitRemote remote, SourceRevision source, Optional<String> tag, CommitReader<T> reader)
+      throws InterruptedException {
+    try (CachedGitClone gitClone = cloneCache.open(remote)) {
+      Optional<GitCommit> commit = source.commit().flatMap(gitClone::findCommit);
+      return commit.isEmpty()
+          ? Optional.empty()
+          : Optional.of(reader.read(gitClone.openTree(commit.get(), tag), source.subdirectory()));
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
   }
 
   /// Whether the host of `remote` redirects it to `target`. A missing repository leads nowhere.

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.CachedGitClone;
@@ -53,6 +55,12 @@ record ReleaseCommitFinder(
     CandidateCommit withBranch(Optional<Ref> newBranch) {
       return new CandidateCommit(commit, tag, newBranch, releaseRoot, score);
     }
+  }
+
+  /// The branches to search.
+  enum Scope {
+    MAIN_BRANCHES,
+    ALL_BRANCHES
   }
 
   private static final Comparator<CandidateCommit> BEST_FIRST =
@@ -203,14 +211,13 @@ record ReleaseCommitFinder(
   /// Returns the commit most similar to the release, searching branches such as `main` and `master`
   /// around the time of the upload.
   Optional<CandidateCommit> findClosestOnMainBranches() {
-    return findClosest(refs.mainBranches(), MAX_COMMITS_ON_MAIN).map(this::clampToPreviousRelease);
+    return findSimilar(Scope.MAIN_BRANCHES, 1).stream().findFirst();
   }
 
   /// Returns the commit most similar to the release, searching up to [#MAX_COMMITS_ON_ALL_BRANCHES]
   /// commits on all branches.
   Optional<CandidateCommit> findClosestOnAllBranches() {
-    return findClosest(refs.branches(), MAX_COMMITS_ON_ALL_BRANCHES)
-        .map(this::clampToPreviousRelease);
+    return findSimilar(Scope.ALL_BRANCHES, 1).stream().findFirst();
   }
 
   /// Returns another commit to try when the tagged commit does not match the release.
@@ -225,7 +232,11 @@ record ReleaseCommitFinder(
                 || !gitClone.mayBeAncestor(candidate.commit().id(), taggedCommit.commit().id()));
   }
 
-  private Optional<CandidateCommit> findClosest(List<Ref> branches, int maxCommits) {
+  /// Returns the commits that are most similar to the release, best first. Of several commits with
+  /// the same content for the release's files, returns only one.
+  List<CandidateCommit> findSimilar(Scope scope, int maxResults) {
+    List<Ref> branches = scope == Scope.MAIN_BRANCHES ? refs.mainBranches() : refs.branches();
+    int maxCommits = scope == Scope.MAIN_BRANCHES ? MAX_COMMITS_ON_MAIN : MAX_COMMITS_ON_ALL_BRANCHES;
     LinkedHashMap<GitCommit, Ref> branchesByCommit = new LinkedHashMap<>();
     gitClone.walkHistory(
         branches,
@@ -236,7 +247,7 @@ record ReleaseCommitFinder(
       gitClone.walkHistory(branches, Optional.empty(), maxCommits, branchesByCommit::put);
     }
     if (branchesByCommit.isEmpty()) {
-      return Optional.empty();
+      return List.of();
     }
     List<GitCommit> commitList = List.copyOf(branchesByCommit.keySet());
     gitClone.fetchObjects(commitList.stream().map(GitCommit::treeId).toList());
@@ -247,18 +258,24 @@ record ReleaseCommitFinder(
             .map(scorer::findReleaseRoot)
             .distinct()
             .toList();
+    Set<List<Integer>> seenContents = new HashSet<>();
     return commitList.stream()
         .flatMap(commit ->
             releaseRoots.stream()
                 .map(releaseRoot -> createCandidate(commit, Optional.empty(), releaseRoot)))
         .filter(candidate -> candidate.score().points() > 0)
-        .min(
+        .sorted(
             BEST_FIRST.thenComparing(
                 candidate -> uploadTime.filter(candidate.commit().time()::isAfter).isPresent()))
+        .filter(candidate ->
+            seenContents.add(List.of(candidate.score().points(), candidate.score().changesHash())))
+        .limit(maxResults)
         .map(best ->
             best.withBranch(
                 findMainBranchContaining(best.commit())
-                    .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))));
+                    .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))))
+        .map(this::clampToPreviousRelease)
+        .toList();
   }
 
   /// Replaces `candidate` with the previous release's commit if it may be an ancestor of that

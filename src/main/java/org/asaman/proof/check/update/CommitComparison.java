@@ -5,17 +5,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
@@ -36,17 +37,22 @@ record CommitComparison(
     Path archive,
     RepositoryClaims candidates,
     GitRepositoryCheckResult result,
-    Map<List<String>, ComparisonResult> byCommit) {
+    Map<List<String>, ComparedCommit> byCommit) {
+  /// @param tag the tag that the comparison gave the commit
+  record ComparedCommit(ComparisonResult differences, Optional<String> tag) {}
+
+  /// @param baseline the release that this one replaces; empty if any commit may serve
   static CommitComparison of(
       Supplier<GitRepositoryCheck> repositories,
       PublishedDistributionFetcher fetcher,
       Release release,
       DistributionFile file,
-      RepositoryClaims candidates)
+      RepositoryClaims candidates,
+      Optional<BranchCommitMatcher.Baseline> baseline)
       throws InterruptedException {
     Digest digest = fetcher.findOrDownload(release.name(), file);
     Path archive = fetcher.store().verifiedPath(digest);
-    Map<List<String>, ComparisonResult> byCommit = new HashMap<>();
+    Map<List<String>, ComparedCommit> byCommit = new HashMap<>();
     GitRepositoryCheckResult result;
     try {
       result =
@@ -66,7 +72,7 @@ record CommitComparison(
                       (_, files, commit, directory) -> {
                         ComparisonResult comparison =
                             compareWithoutBuild(release, files, commit, directory);
-                        byCommit.put(List.of(commit.commit(), directory), comparison);
+                        byCommit.put(List.of(commit.commit(), directory), new ComparedCommit(comparison, commit.tag()));
                         return comparison;
                       });
     } catch (MachineSetupException e) {
@@ -82,7 +88,31 @@ record CommitComparison(
         candidates,
         result.withComparedFile(
             new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
-        byCommit);
+        byCommit).orBranchCommit(baseline);
+  }
+
+  /// Switches to a commit on a branch that fits better, if there is one.
+  private CommitComparison orBranchCommit(Optional<BranchCommitMatcher.Baseline> baseline)
+      throws InterruptedException {
+    if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
+      return this;
+    }
+    return repositories
+        .get()
+        .findBranchCommit(
+            release, file, archive, remote(), result, baseline, CommitComparison::compareWithoutBuild)
+        .map(match ->
+            new CommitComparison(
+                repositories,
+                release,
+                file,
+                archive,
+                candidates,
+                match.result(),
+                Map.of(
+                    commitKey(match.result()).orElseThrow(),
+                    new ComparedCommit(match.differences(), Optional.of(match.assumedTag())))))
+        .orElse(this);
   }
 
   private static ComparisonResult compareWithoutBuild(
@@ -94,10 +124,10 @@ record CommitComparison(
 
   /// Returns how the files differ from the commit, or empty if no commit was found.
   Optional<ComparisonResult> differences() {
-    return commitKey().map(byCommit::get);
+    return commitKey(result).map(byCommit::get).map(ComparedCommit::differences);
   }
 
-  private Optional<List<String>> commitKey() {
+  private static Optional<List<String>> commitKey(GitRepositoryCheckResult result) {
     return result
         .source()
         .flatMap(source -> source.commit().map(id -> List.of(id, source.subdirectory())));
@@ -133,32 +163,21 @@ record CommitComparison(
         ReleaseToCommitComparer.compare(release, otherFiles, commit, directory, builders, config));
   }
 
-  /// Reads from a commit while its repository is open.
-  interface CommitReader<T> {
-    T read(GitCommitTree commit, String directory) throws InterruptedException;
+  /// Opens the commit again. Returns empty if that fails.
+  <T> Optional<T> readCommit(GitRepositoryCheck.CommitReader<T> reader) throws InterruptedException {
+    Optional<ComparedCommit> commit = commitKey(result).map(byCommit::get);
+    return commit.isEmpty()
+        ? Optional.empty()
+        : repositories
+            .get()
+            .readCommit(remote(), result.source().orElseThrow(), commit.get().tag(), reader);
   }
 
-  /// Opens the commit again. Returns empty if that fails.
-  <T> Optional<T> readCommit(CommitReader<T> reader) throws InterruptedException {
-    AtomicReference<T> value = new AtomicReference<>();
-    GitRepositoryCheckResult _ =
-        repositories
-            .get()
-            .check(
-                release,
-                file,
-                archive,
-                Optional.of(candidates.repositories()),
-                (_, files, commit, directory) -> {
-                  List<String> key = List.of(commit.commit(), directory);
-                  if (value.get() == null && commitKey().equals(Optional.of(key))) {
-                    value.set(reader.read(commit, directory));
-                  }
-                  ComparisonResult earlier = byCommit.get(key);
-                  return earlier != null
-                      ? earlier
-                      : compareWithoutBuild(release, files, commit, directory);
-                });
-    return Optional.ofNullable(value.get());
+  private GitRemote remote() {
+    String url = result.source().orElseThrow().repositoryUrl();
+    return candidates.remotes().stream()
+        .filter(remote -> remote.toString().equals(url))
+        .findFirst()
+        .orElseThrow();
   }
 }

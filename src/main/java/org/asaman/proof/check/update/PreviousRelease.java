@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
+import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.DeclaredSourceRepository;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
@@ -233,7 +234,19 @@ final class PreviousRelease implements AutoCloseable {
                 resources.fetcher(),
                 replaced.orElseThrow().release(),
                 source.get(),
-                repositories().orElse(RepositoryClaims.NONE)));
+                repositories().orElse(RepositoryClaims.NONE),
+                Optional.empty()));
+  }
+
+  /// Returns this release as the point in the history that the update must not go back beyond.
+  Optional<BranchCommitMatcher.Baseline> toBaseline() {
+    return replaced.map(old ->
+        new BranchCommitMatcher.Baseline(
+            old.release(),
+            () ->
+                compareWithCommit()
+                    .flatMap(found -> found.result().source())
+                    .flatMap(source -> source.commit())));
   }
 
   /// Returns the files that the release installs.

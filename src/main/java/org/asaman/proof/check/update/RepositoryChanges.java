@@ -36,10 +36,10 @@ record RepositoryChanges(
             current.result().problems().stream()
                 .filter(problem ->
                     switch (problem.reason()) {
-                      // Accept the closest commit if it has the same version and every installed
-                      // file.
+                      // Accept the closest commit if it has every installed file. Its version
+                      // still differs only if the commit may be older than the previous release.
                       case NO_COMMIT ->
-                          (hasUncommittedFiles || hasOtherVersion()) && !hadProblem(problem);
+                          hasOtherVersion() || (hasUncommittedFiles && !hadProblem(problem));
                       case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
                       // The other reasons say nothing about the content of the release.
                       default -> false;

@@ -112,7 +112,8 @@ public final class UpdateCheck {
               resources.fetcher(),
               update.release(),
               update.source(),
-              selection.candidates());
+              selection.candidates(),
+              previous.toBaseline());
       UncommittedFileFinder finder = new UncommittedFileFinder(update, wheel, previous, resources);
       List<VerificationFinding> files = finder.find(comparison);
       List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);

@@ -407,7 +407,7 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void closestCommitServesOnlyIfItHasTheVersionAndTheInstalledFiles() throws Exception {
+  void closestCommitServesOnlyIfItHasTheInstalledFiles() throws Exception {
     Upload old = demo.publish("1.0");
     Upload inexact = untag(demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n"));
     assertThat(check(inexact, locked(old))).isEqualTo(REAL);
@@ -415,7 +415,7 @@ final class RepositorySelectorTest {
     Upload marked = untag(demo.release("1.2").commitTo(REAL).withMarker());
     assertThat(check(marked, locked(old))).isEqualTo("stopped: no-commit module.py");
     assertThat(check(marked, locked(inexact))).isEqualTo(HAS_MARKER);
-    assertThat(check(demo.release("1.3").upload(), locked(old))).isEqualTo("stopped: no-commit");
+    assertThat(check(demo.release("1.3").upload(), locked(old))).isEqualTo(REAL);
   }
 
   @Test

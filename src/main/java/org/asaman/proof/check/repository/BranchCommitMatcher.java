@@ -1,0 +1,204 @@
+package org.asaman.proof.check.repository;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommit;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Searches the branches for a commit that equals a release apart from its version number, whatever
+/// the release's tag. The check of updates uses this if the usual commit does not fit, as when a
+/// release job sets the version in a commit that it pushes to no branch.
+///
+/// Without its version number, outdated code matches a commit too. So a commit counts only if it
+/// comes after the release that the update replaces.
+public final class BranchCommitMatcher {
+  /// The number of commits to compare in full, once for the main branches and once for all.
+  private static final int MAX_COMPARED_COMMITS = 5;
+
+  private static final Pattern VERSION_FILE_PATTERN =
+      Pattern.compile("(?is).*(\\.py|version[^/]*|(pyproject|Cargo)\\.toml|setup\\.cfg)");
+
+  /// The release that an update replaces.
+  ///
+  /// @param commit supplies the ID of the commit that matches its files, if that is known
+  public record Baseline(Release release, Supplier<Optional<String>> commit) {}
+
+  /// A commit on a branch, and how the release differs from it.
+  ///
+  /// @param assumedTag the tag that the comparison gave the commit, to let its version differ
+  public record Match(
+      GitRepositoryCheckResult result, ComparisonResult differences, String assumedTag) {}
+
+  private final ReleaseCommitFinder finder;
+  private final SdistOrWheelWithGitBlobIds files;
+  private final GitRepositoryCheck.FileComparison comparison;
+  private final Optional<Baseline> baseline;
+  private final Release release;
+
+  BranchCommitMatcher(
+      ReleaseCommitFinder finder,
+      SdistOrWheelWithGitBlobIds files,
+      GitRepositoryCheck.FileComparison comparison,
+      Optional<Baseline> baseline) {
+    this.finder = finder;
+    this.files = files;
+    this.comparison = comparison;
+    this.baseline = baseline;
+    this.release = finder.tagMatcher().release();
+  }
+
+  /// Whether another commit may fit better than the one in `result`. A file that is only added, as
+  /// a generated one is, does not justify the search.
+  public static boolean mayImprove(GitRepositoryCheckResult result) {
+    boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();
+    // An untagged release already has the closest commit, so only its version number can be at
+    // fault.
+    return isOnNoBranch(result)
+        || findDifferences(result.findings().stream())
+            .anyMatch(finding ->
+                isTagged
+                    ? finding.existsInReference()
+                    : (finding.existsInReference()
+                            || finding.type() == FindingType.NOT_DECLARED_IN_COMMIT)
+                        && VERSION_FILE_PATTERN.matcher(finding.path()).matches());
+  }
+
+  private static boolean isOnNoBranch(GitRepositoryCheckResult result) {
+    return result.problems().stream()
+        .anyMatch(problem -> problem.reason() == ProblemReason.NOT_ON_BRANCH);
+  }
+
+  /// Leaves out the files that a release job often edits together with the version, such as a
+  /// changelog. This only guides the search: the caller still gets every difference.
+  private static Stream<VerificationFinding> findDifferences(Stream<VerificationFinding> findings) {
+    return findings.filter(finding ->
+        !finding.isNote()
+            && !AuxiliaryFiles.isOutsideWheels(finding.path())
+            && (finding.path().contains("/")
+                || FileKind.of(finding.path()) != FileKind.DATA
+                || VERSION_FILE_PATTERN.matcher(finding.path()).matches()));
+  }
+
+  private static Set<String> findDifferingPaths(Stream<VerificationFinding> findings) {
+    return findDifferences(findings).map(VerificationFinding::path).collect(Collectors.toSet());
+  }
+
+  /// Returns the commit that removes most of the differences in `original`, and adds none.
+  Optional<Match> find(GitRepositoryCheckResult original) throws InterruptedException {
+    Set<String> remainingPaths = findDifferingPaths(original.findings().stream());
+    Set<String> seenCommits = new HashSet<>();
+    Optional<Match> best = Optional.empty();
+    for (ReleaseCommitFinder.Scope scope : ReleaseCommitFinder.Scope.values()) {
+      for (CandidateCommit candidate : finder.findSimilar(scope, MAX_COMPARED_COMMITS)) {
+        if (!seenCommits.add(candidate.commit().id())) {
+          continue;
+        }
+        Match match = compare(candidate, original);
+        Set<String> paths = findDifferingPaths(match.differences().allFindings());
+        boolean needsBranch = best.isEmpty() && isOnNoBranch(original);
+        if (remainingPaths.containsAll(paths)
+            && (needsBranch || paths.size() < remainingPaths.size())
+            && followsBaseline(candidate)) {
+          best = Optional.of(match);
+          remainingPaths = paths;
+          if (!mayImprove(match.result())) {
+            return best;
+          }
+        }
+      }
+    }
+    return best;
+  }
+
+  private Match compare(CandidateCommit candidate, GitRepositoryCheckResult original)
+      throws InterruptedException {
+    String directory = finder.findProjectDirectory(candidate);
+    // A commit may have another version than the release only if it has the release's tag.
+    String tag = (directory.isEmpty() ? "" : release.name().value() + "-") + "v" + release.version();
+    ComparisonResult differences =
+        comparison.compare(
+            release,
+            files,
+            finder.gitClone().openTree(candidate.commit(), Optional.of(tag)),
+            directory);
+    SourceRevision source = original.source().orElseThrow();
+    return new Match(
+        new GitRepositoryCheckResult(
+            Optional.of(
+                new SourceRevision(
+                    source.repositoryUrl(),
+                    source.urlSource(),
+                    Optional.of(candidate.commit().id()),
+                    Optional.empty(),
+                    candidate.branch().map(GitRefs.Ref::name),
+                    directory)),
+            Stream.concat(
+                    differences.obstacles().stream(),
+                    original.problems().stream()
+                        .filter(problem ->
+                            problem.reason() == ProblemReason.NO_COMMIT
+                                && !differences.findings().isEmpty()))
+                .toList(),
+            differences.allFindings().toList(),
+            Stream.concat(
+                    Stream.of("the commit was found by content, apart from the version number"),
+                    differences.notes().stream())
+                .toList(),
+            original.comparedFile()),
+        differences,
+        tag);
+  }
+
+  /// Whether the commit has all that the replaced release had. Returns false if that release's
+  /// commit is unknown, because an uploader can cause that by deleting the release.
+  private boolean followsBaseline(CandidateCommit candidate) {
+    if (baseline.isEmpty()) {
+      return true;
+    }
+    CachedGitClone gitClone = finder.gitClone();
+    GitCommit commit = candidate.commit();
+    // If the replaced release came from a maintenance branch, the main branch has its fixes only as
+    // copies.
+    return findBaselineCommit(baseline.get())
+        .filter(old ->
+            gitClone.isAncestor(old.id(), commit.id())
+                || (candidate.branch().filter(finder.refs().mainBranches()::contains).isPresent()
+                    && !commit.time().isBefore(old.time())
+                    && !gitClone.mayBeAncestor(commit.id(), old.id())))
+        .isPresent();
+  }
+
+  private Optional<GitCommit> findBaselineCommit(Baseline old) {
+    CachedGitClone gitClone = finder.gitClone();
+    return old.commit()
+        .get()
+        .flatMap(gitClone::findCommit)
+        .or(() -> {
+          List<GitRefs.Ref> tags =
+              new ReleaseGitTagMatcher(old.release()).findMatchingTags(finder.refs().tags());
+          gitClone.fetchHistory(tags);
+          return tags.stream()
+              .flatMap(tag -> gitClone.findCommit(tag.commit()).stream())
+              .max(Comparator.comparing(GitCommit::time));
+        });
+  }
+}
