@@ -121,7 +121,8 @@ def get_jvm_class_data_sharing_archive_path(app_directory: str) -> str:
 def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[str]:
     if "--quick" in arguments:
         return QUICK_VERIFY_JIT_OPTIONS
-    options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS}
+    options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS,
+                          "review": QUICK_VERIFY_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS}
     return options_by_command.get(arguments[0], SHORT_RUN_JIT_OPTIONS) if arguments else SHORT_RUN_JIT_OPTIONS
 
 

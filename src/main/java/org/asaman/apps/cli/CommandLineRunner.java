@@ -31,6 +31,7 @@ import org.asaman.apps.cli.commands.EvidenceCommand;
 import org.asaman.apps.cli.commands.GenerateCommand;
 import org.asaman.apps.cli.commands.KeyCommand;
 import org.asaman.apps.cli.commands.LockCommand;
+import org.asaman.apps.cli.commands.ReviewCommand;
 import org.asaman.apps.cli.commands.SbomCommand;
 import org.asaman.apps.cli.commands.ServeCommand;
 import org.asaman.apps.cli.commands.StressCommand;
@@ -73,6 +74,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
 
   static {
     SUBCOMMANDS.put("sync", SyncCommand::new);
+    SUBCOMMANDS.put("review", ReviewCommand::new);
     SUBCOMMANDS.put("verify", VerifyCommand::new);
     SUBCOMMANDS.put("build", BuildCommand::new);
     SUBCOMMANDS.put("stress", StressCommand::new);

@@ -34,7 +34,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
         .filter(hints -> !hints.isEmpty())
         .findFirst()
         .ifPresent(fixes::addAll);
-    fixes.addAll(suggestRepositorySettings(report, report.settingsFile()));
+    fixes.addAll(suggestRepositorySettings(report));
     Set<String> ruleIds = new LinkedHashSet<>();
     for (WheelsWithSameFindings group : failures) {
       group.findings().forEach(finding -> ruleIds.add(finding.type().toString()));
@@ -121,7 +121,8 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
         .map(Hint::of);
   }
 
-  static List<Hint> suggestRepositorySettings(VerificationReport report, PackageSettingsFile file) {
+  static List<Hint> suggestRepositorySettings(VerificationReport report) {
+    PackageSettingsFile file = report.settingsFile();
     Map<String, String> repositories = new TreeMap<>();
     Map<String, String> movedRepositories = new TreeMap<>();
     Map<String, String> localClones = new TreeMap<>();

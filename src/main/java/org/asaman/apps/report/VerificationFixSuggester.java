@@ -42,13 +42,6 @@ public final class VerificationFixSuggester {
         .toList();
   }
 
-  /// Returns hints with the settings that name another repository for the failing packages, as after
-  /// a move.
-  public static List<Hint> suggestRepositorySettings(
-      VerificationReport report, PackageSettingsFile settingsFile) {
-    return VerificationFailureHints.suggestRepositorySettings(report, settingsFile);
-  }
-
   /// Returns a message that tells the user how to fix the failure of these wheels, such as removing
   /// a package that PyPI has quarantined. Returns empty if the user may choose to tolerate the
   /// failure instead.

@@ -17,6 +17,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.DiffPreviewSelector;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.UpdateCheckResult;
@@ -59,7 +60,17 @@ public final class VerificationJsonFormatter {
     Map<String, Object> document =
         JsonReportFormatter.createDocument("asaman/verify/1", programVersion);
     document.put("verdict", run.passes() ? "pass" : "fail");
-    document.put("summary", report.summaryWithHints());
+    document.put(
+        "summary",
+        Stream.concat(
+                report.summaryWithHints().stream(),
+                Stream.of(report.updates())
+                    .filter(rows -> !rows.isEmpty())
+                    .map(UpdateRow::formatTotals))
+            .toList());
+    if (report.isReview() || !report.updates().isEmpty()) {
+      document.put("updates", report.updates().stream().map(UpdateRowJson::of).toList());
+    }
     document.put("counts", report.counts());
     document.put(
         "failures",
@@ -185,6 +196,56 @@ public final class VerificationJsonFormatter {
           update.changes().problems().stream().map(problem -> problem.reason().toString()).toList(),
           update.changes().blockingFindings().stream().map(NoteJson::of).toList(),
           update.changes().notes().stream().map(NoteJson::of).toList());
+    }
+  }
+
+  /// The JSON form of an [UpdateRow].
+  ///
+  /// @param wheels the names of the wheels that were read
+  record UpdateRowJson(
+      String name,
+      String version,
+      Optional<String> previous,
+      String result,
+      Optional<String> unchecked,
+      Optional<String> repository,
+      Optional<String> commit,
+      Optional<String> tag,
+      Optional<String> branch,
+      @JsonProperty("compare-url") Optional<String> compareUrl,
+      Optional<SizeJson> size,
+      List<RemarkJson> news,
+      List<String> wheels) {
+    record SizeJson(int files, long added, long removed) {}
+
+    record RemarkJson(String kind, String subject) {}
+
+    static UpdateRowJson of(UpdateRow row) {
+      Optional<GitRepositoryCheckResult.SourceRevision> source = row.source();
+      return new UpdateRowJson(
+          row.name(),
+          row.firstResult().artifact().version(),
+          row.previous().map(Version::toString),
+          row.outcome().toString(),
+          row.firstResult()
+              .update()
+              .flatMap(UpdateCheckResult::unchecked)
+              .map(problem -> problem.reason().toString()),
+          source.map(revision -> revision.repositoryUrl()),
+          source.flatMap(revision -> revision.commit()),
+          source.flatMap(revision -> revision.tag()),
+          source.flatMap(revision -> revision.branch()),
+          row.compareUrl(),
+          row.description()
+              .size()
+              .map(size -> new SizeJson(size.files(), size.addedLines(), size.removedLines())),
+          row.description().remarks().stream()
+              .map(remark -> new RemarkJson(remark.kind().toString(), remark.subject()))
+              .toList(),
+          row.wheels().stream()
+              .map(wheel -> wheel.result().artifact().filename())
+              .filter(name -> !name.isEmpty())
+              .toList());
     }
   }
 

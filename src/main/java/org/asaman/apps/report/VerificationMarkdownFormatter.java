@@ -2,11 +2,13 @@ package org.asaman.apps.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.VerificationFinding;
@@ -29,12 +31,16 @@ public final class VerificationMarkdownFormatter {
   public static String format(VerificationReport report) {
     VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
     formatter.appendParagraph(
-        "## asaman verify: "
-            + (report.passes() ? "passed" : "failed")
+        "## asaman "
+            + report.command().subcommand()
+            + ": "
+            + formatVerdict(report)
             + (report.coverage().offline().isPresent() ? " offline" : ""));
+    formatter.appendUpdateTable(report.updates());
     List<String> summary = new ArrayList<>(report.summaryWithHints());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
     formatter.appendCodeBlock("text", summary);
+    formatter.appendStops(report);
     List<WheelsWithSameFindings> failures = report.mergeFailuresByRelease();
     int shownCount = 0;
     while (shownCount < Math.min(failures.size(), MAX_WHEELS)
@@ -48,14 +54,105 @@ public final class VerificationMarkdownFormatter {
     report
         .formatMissingSdistSummary()
         .ifPresent(line -> formatter.appendParagraph(formatCodeSpan(line)));
+    report.diffHint().ifPresent(formatter::appendHint);
     formatter.appendHints(VerificationFailureHints.forReport(report));
     formatter.appendVerifiedReleases(report.formatVerifiedReleases());
+    if (report.isReview()) {
+      formatter.appendWheelList(new ReviewSummaryFormatter(report.run()).listWheels());
+    }
     return formatter.output.toString();
+  }
+
+  /// Never says "passed" if an update is unchecked.
+  private static String formatVerdict(VerificationReport report) {
+    List<UpdateRow> rows = report.updates();
+    if (!report.passes()) {
+      return report.isReview() && UpdateRow.count(rows, UpdateRow.Outcome.STOPPED) > 0
+          ? formatShare(rows, UpdateRow.Outcome.STOPPED)
+          : "failed";
+    }
+    if (UpdateRow.count(rows, UpdateRow.Outcome.UNCHECKED) > 0) {
+      return formatShare(rows, UpdateRow.Outcome.UNCHECKED);
+    }
+    return !report.isReview()
+        ? "passed"
+        : rows.isEmpty() ? "no updates" : ProblemFormatter.pluralize(rows.size(), "update") + " passed";
+  }
+
+  private static String formatShare(List<UpdateRow> rows, UpdateRow.Outcome outcome) {
+    return "%s of %s %s"
+        .formatted(
+            UpdateRow.count(rows, outcome), ProblemFormatter.pluralize(rows.size(), "update"), outcome);
+  }
+
+  private void appendUpdateTable(List<UpdateRow> rows) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    output.append("| result | package | versions | commit | size | notes |\n");
+    output.append("| --- | --- | --- | --- | --- | --- |\n");
+    int shownCount = 0;
+    while (shownCount < rows.size() && output.length() < SOFT_LIMIT_CHARS) {
+      UpdateRow row = rows.get(shownCount++);
+      List<String> cells = row.cells();
+      output.append(
+          "| %s | %s | %s | %s | %s | %s |\n"
+              .formatted(
+                  row.outcome() == UpdateRow.Outcome.PASSED
+                      ? row.outcome()
+                      : "**" + row.outcome() + "**",
+                  formatCell(cells.get(1)),
+                  formatCell(cells.get(2)),
+                  formatCell(cells.get(3))
+                      + row.compareUrl().map(url -> " [compare](" + url + ")").orElse(""),
+                  cells.get(4),
+                  row.formatRemarks(/* isComplete= */ false).stream()
+                      .map(VerificationMarkdownFormatter::formatCell)
+                      .collect(Collectors.joining("<br>"))));
+    }
+    output.append('\n');
+    if (shownCount < rows.size()) {
+      appendParagraph("And " + (rows.size() - shownCount) + " more; the text report has them.");
+    }
+  }
+
+  /// A pipe ends a cell even inside a code span, and renderers disagree on its escape.
+  private static String formatCell(String untrustedText) {
+    return untrustedText.isEmpty() ? "" : formatCodeSpan(untrustedText).replace("|", "\\u007c");
+  }
+
+  private void appendStops(VerificationReport report) {
+    for (UpdateRow row : report.updates()) {
+      if (row.stops().isEmpty()) {
+        continue;
+      }
+      if (output.length() > 2 * SOFT_LIMIT_CHARS) {
+        appendParagraph("The text report has the other stopped updates.");
+        return;
+      }
+      appendParagraph("### " + formatCodeSpan(row.firstResult().displayName()) + ": stopped");
+      row.stops().forEach(stop -> appendDetails(stop, report, Optional.of(row)));
+      AcceptedEntryHints.forUpdate(row, report).ifPresent(this::appendHint);
+    }
+  }
+
+  private void appendWheelList(List<String> wheels) {
+    if (!wheels.isEmpty()) {
+      appendParagraph("<details><summary>The wheels that were read</summary>");
+      appendCodeBlock("text", wheels);
+      appendParagraph("</details>");
+    }
   }
 
   private void appendFailure(WheelsWithSameFindings group, VerificationReport report) {
 
     appendParagraph("### " + formatCodeSpan(group.subject()) + ": " + group.resultLabel());
+    appendDetails(group, report, Optional.empty());
+  }
+
+  /// @param row the update that the failure belongs to, if it has a row
+  private void appendDetails(
+      WheelsWithSameFindings group, VerificationReport report, Optional<UpdateRow> row) {
     String location =
         Stream.concat(
                 group.requirementLocation().map(LineLocation::toString).stream(),
@@ -80,12 +177,17 @@ public final class VerificationMarkdownFormatter {
         findingGroups.subList(0, Math.min(findingGroups.size(), MAX_FILES))) {
       VerificationFinding finding = similarFindings.getFirst();
       appendParagraph(formatCodeSpan(VerificationFindingFormatter.formatHeadline(similarFindings)));
+      Optional<VerificationFinding> change =
+          row.flatMap(update -> update.compareWithPrevious(finding));
       List<DiffPreviewSelector.Line> lines =
-          DiffPreviewSelector.selectLines(finding, MAX_PREVIEW_LINES + 1);
-      boolean isDiff = lines.stream().anyMatch(line -> !line.published());
+          DiffPreviewSelector.selectLines(change.orElse(finding), MAX_PREVIEW_LINES + 1);
+      boolean isDiff = change.isPresent() || lines.stream().anyMatch(line -> !line.published());
       if (isDiff) {
         // As in a pull request, `+` marks what was added to the source.
-        DiffSideLabels labels = group.diffLabels().forFinding(finding);
+        DiffSideLabels labels =
+            change.isPresent()
+                ? row.orElseThrow().versionLabels()
+                : group.diffLabels().forFinding(finding);
         appendParagraph("(`-` " + labels.reference() + ", `+` " + labels.checked() + ")");
       }
       appendCodeBlock(
@@ -95,7 +197,7 @@ public final class VerificationMarkdownFormatter {
               .map(line -> (!isDiff ? "" : line.published() ? "+" : "-") + line.text())
               .toList());
       if (lines.size() > MAX_PREVIEW_LINES) {
-        appendParagraph("There are more lines; `asaman verify -v` shows the file.");
+        appendParagraph("There are more lines; `asaman " + report.command().subcommand() + " -v` shows the file.");
       }
     }
     if (findingGroups.size() > MAX_FILES) {

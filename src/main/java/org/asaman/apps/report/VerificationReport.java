@@ -29,6 +29,7 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 ///   come before what could not be checked
 /// @param repositoryComparisons the results of comparing releases with their git repositories, most
 ///   severe first
+/// @param updates a row for each update that was checked, worst first
 public record VerificationReport(
     VerificationRunResult run,
     VerificationResultCounts counts,
@@ -38,7 +39,8 @@ public record VerificationReport(
     List<WheelsWithSameFindings> failures,
     List<WheelsWithSameFindings> repositoryComparisons,
     List<ObsoleteAllowlistEntry> obsoleteAllowEntries,
-    VerifyCommandLine command) {
+    VerifyCommandLine command,
+    List<UpdateRow> updates) {
   public static VerificationReport of(VerificationRunResult run) {
     return of(run, List.of(), PackageSettingsFile.DEFAULT, VerifyCommandLine.PLAIN);
   }
@@ -68,7 +70,45 @@ public record VerificationReport(
         failures,
         repositoryComparisons,
         obsoleteAllowEntries,
-        command);
+        command,
+        UpdateRow.listAll(run, failures, List.of()));
+  }
+
+  /// Creates the report of `asaman review`.
+  ///
+  /// @param uncheckable the new requirements that pin no release of an index
+  public static VerificationReport ofReview(
+      VerificationRunResult run,
+      List<WheelVerificationResult> uncheckable,
+      PackageSettingsFile settingsFile,
+      VerifyCommandLine command) {
+    VerificationReport report = of(run, List.of(), settingsFile, command);
+    List<UpdateRow> updates = UpdateRow.listAll(run, report.failures, uncheckable);
+    ReviewSummaryFormatter summary = new ReviewSummaryFormatter(run);
+    return new VerificationReport(
+        run,
+        report.counts,
+        Stream.concat(
+                Stream.of("no updates since " + run.coverage().loosenedSettings().orElseThrow().reference())
+                    .filter(_ -> updates.isEmpty() && run.passes()),
+                summary.formatLines().stream())
+            .toList(),
+        List.of(),
+        settingsFile,
+        report.failures,
+        report.repositoryComparisons,
+        List.of(),
+        command,
+        updates);
+  }
+
+  /// Returns the command that shows the changes of the worst update.
+  public Optional<Hint> diffHint() {
+    return updates.stream().flatMap(row -> row.diffHint().stream()).findFirst();
+  }
+
+  boolean isReview() {
+    return command.subcommand() == VerifyCommandLine.Subcommand.REVIEW;
   }
 
   /// Returns the hints that tell the user how to fix this failure.
@@ -85,13 +125,14 @@ public record VerificationReport(
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
-  /// Returns the failures to list in the report, combining the wheels of a release into one entry
+  /// Returns the failures that no update's row shows, combining the wheels of a release into one entry
   /// if they have the same result.
   List<WheelsWithSameFindings> mergeFailuresByRelease() {
     // Omit the releases without an sdist if a single summary line already lists them.
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
     return WheelsWithSameFindings.mergeByRelease(
         failures.stream()
+            .filter(group -> !UpdateRow.isInRow(group))
             .filter(group -> !hasMissingSdistSummary || !group.onlyLacksSdist())
             .toList());
   }

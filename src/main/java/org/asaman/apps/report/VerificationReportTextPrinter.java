@@ -16,7 +16,10 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
-public record VerificationReportTextPrinter(TextReportSink output, boolean quiet, boolean verbose) {
+///
+/// @param showsEntries whether each stopped update gets its entries for `asaman-accepted.toml`
+public record VerificationReportTextPrinter(
+    TextReportSink output, boolean quiet, boolean verbose, boolean showsEntries) {
   private static final String INDENT = "  ";
   private static final int MAX_WHEELS = 40;
   private static final int MAX_LOG_LINES = 5;
@@ -25,8 +28,15 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
   private static final int MAX_HIGH_RISK_FILES = 10;
   private static final int MAX_LISTED_COMMITS = 5;
 
+  public VerificationReportTextPrinter(TextReportSink output, boolean quiet, boolean verbose) {
+    this(output, quiet, verbose, /* showsEntries= */ false);
+  }
+
   public void print(VerificationReport report) {
     List<WheelsWithSameFindings> failures = report.mergeFailuresByRelease();
+    if (report.isReview()) {
+      printUpdates(report);
+    }
     if (!quiet) {
       report.summaryLines().forEach(output.prose());
       List<String> verifiedReleases = report.formatVerifiedReleases();
@@ -34,9 +44,12 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
         verifiedReleases.forEach(output.prose());
       }
       report.summaryHints().forEach(output.hint());
-      if (!report.failures().isEmpty()) {
-        printProse("");
-      }
+    }
+    if (!report.isReview()) {
+      printUpdates(report);
+    }
+    if (!quiet && !(report.updates().isEmpty() ? report.failures() : failures).isEmpty()) {
+      printProse("");
     }
     int subjectWidth =
         failures.stream().mapToInt(group -> group.subject().length()).reduce(1, Math::max);
@@ -73,6 +86,9 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
       printGeneralHints(report);
     }
     if (verbose) {
+      if (report.isReview()) {
+        new ReviewSummaryFormatter(report.run()).listWheels().forEach(name -> printProse("read " + name));
+      }
       SkippedPackagesFormatter.describeSkippedItems(report.coverage())
           .forEach((reason, description) -> {
             printParagraph("skipped: " + description);
@@ -81,6 +97,47 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
       Map<VerificationFinding, String> firstFileByFinding = new HashMap<>();
       report.describeComparisons().forEach(detail -> printDetail(detail, firstFileByFinding));
     }
+  }
+
+  /// Prints the rows, and only those hints that do not suggest `asaman verify`.
+  public void printUpdatesOfSync(VerificationReport report) {
+    printUpdates(report);
+    report.diffHint().ifPresent(output.hint());
+    VerificationFailureHints.suggestRepositorySettings(report).forEach(output.hint());
+  }
+
+  /// Prints a row for each update, and their totals. If `quiet`, prints only the stopped ones.
+  private void printUpdates(VerificationReport report) {
+    List<UpdateRow> rows =
+        report.updates().stream()
+            .filter(row -> !quiet || row.outcome() == UpdateRow.Outcome.STOPPED)
+            .toList();
+    if (rows.isEmpty()) {
+      return;
+    }
+    UpdateTable table = UpdateTable.fit(rows, output.width());
+    for (UpdateRow row : rows) {
+      table.format(row.cells()).forEach(this::printVerbatim);
+      row.stops().forEach(stop -> printStop(report, row, stop));
+      row.formatRemarks(verbose).forEach(line -> printProse(INDENT + line));
+      row.stops().stream()
+          .flatMap(stop -> report.hintsFor(stop).stream())
+          .distinct()
+          .forEach(output.hint());
+      if (showsEntries || (!quiet && row.hasGeneratedFiles())) {
+        AcceptedEntryHints.forUpdate(row, report).ifPresent(output.hint());
+      }
+    }
+    if (!quiet) {
+      printProse(UpdateRow.formatTotals(rows));
+    }
+  }
+
+  private void printStop(VerificationReport report, UpdateRow row, WheelsWithSameFindings stop) {
+    if (!stop.messageDescribesFirstFinding()) {
+      printProse(INDENT + stop.message().summary());
+    }
+    printDetails(report, stop, Optional.of(row));
   }
 
   private void printParagraph(String line) {
@@ -105,6 +162,13 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
       printVerbatim(heading.stripTrailing());
       printProse(INDENT + message.summary());
     }
+    printDetails(report, group, Optional.empty());
+  }
+
+  /// @param row the update that the failure belongs to, if it is printed below a row
+  private void printDetails(
+      VerificationReport report, WheelsWithSameFindings group, Optional<UpdateRow> row) {
+    Message message = group.message();
     message.causes().forEach(cause -> printProse(INDENT + "cause: " + cause));
     // After a cause, the end of a log is enough. `--verbose` shows the rest among the details.
     int skippedLines =
@@ -114,14 +178,17 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
     if (report.hasOtherWheelsInRelease(group.artifact()) && !group.formatFileNames().isEmpty()) {
       printProse(INDENT + "in " + group.formatFileNames());
     }
-    printFindings(group);
+    printFindings(group, row);
     group.formatBuildHookNote().ifPresent(note -> printProse(INDENT + note));
-    group.formatRepositoryAndCommit().ifPresent(source -> printProse(INDENT + source));
+    row.map(update -> update.source().map(source -> "repository: " + source.repositoryUrl()))
+        .orElseGet(group::formatRepositoryAndCommit)
+        .ifPresent(source -> printProse(INDENT + source));
   }
 
   private void printGeneralHints(VerificationReport report) {
     VerificationFailureHints advice = VerificationFailureHints.forReport(report);
-    List<Hint> hints = new ArrayList<>(advice.fixes());
+    List<Hint> hints = new ArrayList<>(report.diffHint().stream().toList());
+    hints.addAll(advice.fixes());
     if (!verbose && report.failures().stream().anyMatch(group -> !group.findings().isEmpty())) {
       hints.add(Hint.of("to see every difference, pass `-v`"));
     }
@@ -132,14 +199,15 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
               "read more in asaman's manual: "
                   + FindingTypeDocumentation.formatManualLinks(advice.ruleIds())));
     }
-    if (!hints.isEmpty()) {
+    if (!hints.isEmpty() && !report.failures().isEmpty()) {
       printProse("");
-      hints.forEach(output.hint());
     }
+    hints.forEach(output.hint());
   }
 
   /// Prints the group's most severe findings, followed by a count of the rest.
-  private void printFindings(WheelsWithSameFindings group) {
+  private void printFindings(WheelsWithSameFindings group, Optional<UpdateRow> row) {
+    boolean hasPrintedHeadline = group.messageDescribesFirstFinding() && row.isEmpty();
     List<VerificationFinding> findings = group.findings();
     List<List<VerificationFinding>> findingGroups =
         VerificationFindingFormatter.groupByDirectory(findings);
@@ -151,13 +219,15 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
                 : MAX_LOW_RISK_FILES)) {
       List<VerificationFinding> similarFindings = findingGroups.get(shownCount);
       VerificationFinding firstFinding = similarFindings.getFirst();
-      if (shownCount > 0 || !group.messageDescribesFirstFinding()) {
+      if (shownCount > 0 || !hasPrintedHeadline) {
         printProse(INDENT + VerificationFindingFormatter.formatHeadline(similarFindings));
       }
       if (shownCount == 0 || firstFinding.executionRisk() != FileExecutionRisk.DATA) {
+        Optional<VerificationFinding> change =
+            row.flatMap(update -> update.compareWithPrevious(firstFinding));
         VerificationFindingFormatter.formatPreview(
-                firstFinding,
-                group.diffLabels(),
+                change.orElse(firstFinding),
+                change.isPresent() ? row.orElseThrow().versionLabels() : group.diffLabels(),
                 shownCount == 0 || VerificationFindingFormatter.isHighRisk(firstFinding)
                     ? MAX_PREVIEW_LINES
                     : 1)
@@ -171,7 +241,7 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
     List<VerificationFinding> omittedFindings =
         Stream.concat(
                 findingGroups.stream()
-                    .limit(group.messageDescribesFirstFinding() ? 1 : 0)
+                    .limit(hasPrintedHeadline ? 1 : 0)
                     .flatMap(similarFindings -> similarFindings.stream().skip(1)),
                 findingGroups.stream().skip(shownCount).flatMap(List::stream))
             .toList();

@@ -29,12 +29,9 @@ import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.LoosenedVerificationSetting;
-import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
-import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -131,7 +128,6 @@ record VerificationSummaryFormatter(
                 wheel.localRebuild().recipe().flatMap(RebuildRecipe::hermetic).isPresent()));
     addUncheckedFileSelection();
     addRepositoryResults(repositoryComparisons);
-    outputLines.addAll(UpdateSummary.of(run.results()).formatLines());
     addTrustedBuilderResults();
     addCoverage();
     addUncountedReleases();
@@ -559,13 +555,14 @@ record VerificationSummaryFormatter(
     run.coverage()
         .pythonVersion()
         .ifPresent(python -> outputLines.add("for Python " + python + suffix));
-    for (LoosenedVerificationSetting change :
-        run.coverage()
-            .loosenedSettings()
-            .map(LoosenedVerificationSettingsReport::settings)
-            .orElse(List.of())) {
-      outputLines.add("review " + change.file() + ": " + change.describe());
-    }
+    outputLines.addAll(formatLoosenedSettings(run.coverage()));
+  }
+
+  static List<String> formatLoosenedSettings(VerificationScope coverage) {
+    return coverage.loosenedSettings().stream()
+        .flatMap(report -> report.settings().stream())
+        .map(change -> "review " + change.file() + ": " + change.describe())
+        .toList();
   }
 
   private void addUncountedReleases() {

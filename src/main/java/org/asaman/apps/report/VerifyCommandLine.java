@@ -3,42 +3,69 @@ package org.asaman.apps.report;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.WheelVerificationResult;
 
-/// The `asaman verify` command that produced a report. Hints suggest variations of this command.
+/// The command that produced a report. Hints suggest variations of this command.
 ///
 /// @param arguments the targets, and the options that choose what is checked, by their long names
 /// @param environment the virtual environment among the targets, if there is exactly one
 /// @param isSynced true if the project uses `asaman sync`
+/// @param acceptedFindingsFile returns the `asaman-accepted.toml` that decides on a result
 public record VerifyCommandLine(
-    List<String> arguments, Optional<Path> environment, boolean isSynced) {
+    Subcommand subcommand,
+    List<String> arguments,
+    Optional<Path> environment,
+    boolean isSynced,
+    Function<WheelVerificationResult, Path> acceptedFindingsFile) {
+  /// The commands that hints can repeat.
+  public enum Subcommand {
+    VERIFY,
+    REVIEW;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /// The command line for a report that does not come from `asaman verify`, as in `asaman serve`.
   public static final VerifyCommandLine PLAIN =
-      new VerifyCommandLine(List.of(), Optional.empty(), false);
+      forProject(Path.of(AcceptedFindingsFile.FILE_NAME));
+
+  /// Returns a plain `asaman verify` in the project that has this `asaman-accepted.toml`.
+  public static VerifyCommandLine forProject(Path acceptedFindingsFile) {
+    return new VerifyCommandLine(
+        Subcommand.VERIFY, List.of(), Optional.empty(), false, _ -> acceptedFindingsFile);
+  }
 
   boolean has(String flag) {
     return arguments.contains(flag);
   }
 
   VerifyCommandLine with(String... options) {
-    return new VerifyCommandLine(
-        Stream.concat(arguments.stream(), Stream.of(options)).toList(), environment, isSynced);
+    return withArguments(Stream.concat(arguments.stream(), Stream.of(options)));
   }
 
   VerifyCommandLine withoutQuick() {
+    return withArguments(arguments.stream().filter(argument -> !argument.equals("--quick")));
+  }
+
+  private VerifyCommandLine withArguments(Stream<String> newArguments) {
     return new VerifyCommandLine(
-        arguments.stream().filter(argument -> !argument.equals("--quick")).toList(),
-        environment,
-        isSynced);
+        subcommand, newArguments.toList(), environment, isSynced, acceptedFindingsFile);
   }
 
   /// Returns a hint such as "to check more, run", followed by this command.
   Hint toHint(String text) {
     return Hint.command(
-        text, Stream.concat(Stream.of("asaman", "verify"), arguments.stream()).toList());
+        text, Stream.concat(Stream.of("asaman", subcommand.toString()), arguments.stream()).toList());
   }
 
   /// Returns the command that restores a package's installed files, if the environment is known.

@@ -88,7 +88,16 @@ public record BuildLockStalenessReport(
   ///
   /// @param release the package whose entry is outdated; empty if the reason is not specific to one
   ///   package
-  public record Difference(Reason reason, Optional<Release> release, String message) {
+  /// @param changedRequirement the package for which the requirements select another file
+  public record Difference(
+      Reason reason,
+      Optional<Release> release,
+      Optional<ProjectName> changedRequirement,
+      String message) {
+    public Difference(Reason reason, Optional<Release> release, String message) {
+      this(reason, release, Optional.empty(), message);
+    }
+
     public Difference(Reason reason, String message) {
       this(reason, Optional.empty(), message);
     }
@@ -313,9 +322,7 @@ public record BuildLockStalenessReport(
                   comparePlatform(line, wheel, platform);
                 },
                 () ->
-                    addDifference(
-                        Reason.PUBLISHED_WHEELS,
-                        "it is missing the published wheel of " + line.target()));
+                    addChangedRequirement(Reason.PUBLISHED_WHEELS, line.target().name(), "it is missing the published wheel of " + line.target()));
         continue;
       }
       List<LockedPackage> candidates =
@@ -326,7 +333,7 @@ public record BuildLockStalenessReport(
           .findFirst()
           .ifPresentOrElse(
               entry -> entries.put(line, entry),
-              () -> addDifference(Reason.PACKAGES, describeMismatch(candidates, line)));
+              () -> addChangedRequirement(Reason.PACKAGES, line.target().name(), describeMismatch(candidates, line)));
     }
     Set<Release> usedReleases =
         entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
@@ -350,9 +357,7 @@ public record BuildLockStalenessReport(
     lock.publishedWheels().stream()
         .filter(wheel -> !selectedWheels.contains(wheel))
         .forEach(wheel ->
-            addDifference(
-                Reason.PUBLISHED_WHEELS,
-                "it locks the published "
+            addChangedRequirement(Reason.PUBLISHED_WHEELS, WheelName.tryParse(wheel.filename()).map(WheelName::name), "it locks the published "
                     + wheel.filename()
                     + ", which `only-binary` does not select"));
   }
@@ -501,6 +506,10 @@ public record BuildLockStalenessReport(
             .map(entries::get)
             .flatMap(entry -> entry.sdist().uploadTime())
             .isEmpty();
+  }
+
+  private void addChangedRequirement(Reason reason, Optional<ProjectName> name, String message) {
+    differences.add(new Difference(reason, Optional.empty(), name, message));
   }
 
   private void addDifference(Reason reason, String message) {

@@ -257,9 +257,11 @@ public final class TargetSystemFactory {
   public List<PythonInterpreter> findVerificationPythons(
       BuildRequest request, VerificationPythonFinder.Scope scope) {
     List<PythonInterpreter> pythons =
-        scope == VerificationPythonFinder.Scope.ALL
-            ? pythonFinder(request).findAll(listener)
-            : List.of(findDefaultPython(request));
+        switch (scope) {
+          case ALL -> pythonFinder(request).findAll(listener);
+          case TARGET -> List.of(findDefaultPython(request));
+          case TARGET_OR_DEFAULT -> List.of(pythonFinder(request).findTargetOrDefault(listener));
+        };
     if (!request.pythons().isEmpty()
         || request.rootfs().isPresent()
         || new ProjectPythonFinder(request.requirements(), resources.environment()).hasRequest()) {

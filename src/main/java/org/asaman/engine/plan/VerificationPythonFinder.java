@@ -29,6 +29,9 @@ public record VerificationPythonFinder(
   public enum Scope {
     /// Finds only the Python that the user will install the wheels into.
     TARGET,
+
+    /// Like [#TARGET], but takes the default Python if the project's is not installed.
+    TARGET_OR_DEFAULT,
     /// Finds all installed Pythons, because rebuilding a published wheel may need the version that
     /// its publisher used.
     ALL;
@@ -54,6 +57,25 @@ public record VerificationPythonFinder(
       return python;
     } catch (AsamanException _) {
       return findAll(listener).getFirst();
+    }
+  }
+
+  /// Returns the Python that the project runs on, or else any that can tell the platform.
+  PythonInterpreter findTargetOrDefault(ProgressListener listener) {
+    try {
+      return findTarget(listener);
+    } catch (AsamanException e) {
+      if (!request.pythons().isEmpty()) {
+        throw e;
+      }
+      PythonInterpreter python =
+          new VerificationPythonFinder(
+                  request.withOnlyInputs(List.of(), List.of()), environment, fileCache, rootfs)
+              .findTarget(listener);
+      listener.note(
+          "using Python " + python.minorVersion() + ", because the project's is not installed",
+          Hint.of("to read the wheels for the project's Python, install that Python"));
+      return python;
     }
   }
 

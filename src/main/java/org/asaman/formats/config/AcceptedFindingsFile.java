@@ -296,6 +296,23 @@ public final class AcceptedFindingsFile {
     return text;
   }
 
+  /// Returns the lines for a user to paste at the end of the file.
+  ///
+  /// @param startsFile true to add the line that a new file needs
+  public static List<String> renderEntries(List<AcceptedFinding> findings, boolean startsFile) {
+    List<String> lines = new ArrayList<>();
+    if (startsFile) {
+      lines.add("version = " + FORMAT_VERSION);
+    }
+    for (AcceptedFinding finding : findings) {
+      if (!lines.isEmpty()) {
+        lines.add("");
+      }
+      lines.addAll(renderTable(finding));
+    }
+    return lines;
+  }
+
   private static List<String> renderTable(AcceptedFinding finding) {
     // Keep `reason` and `check` away from the end of the TOML table, because their values often
     // repeat. If two branches add tables that end in the same lines, git's merge keeps those lines

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -34,6 +35,7 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -85,12 +87,7 @@ public final class BaselineLockFileReader {
     ProgressListener deduplicatingListener = WheelBuildService.deduplicateMessages(listener);
     for (InterpreterFilteredRequirements input : inputs) {
       try (ScratchFolder scratch = store.createScratchFolder("since")) {
-        Path absolutePath = input.path().toAbsolutePath();
-        Path currentFile =
-            absolutePath
-                .resolveSibling("")
-                .toRealPath()
-                .resolve(String.valueOf(absolutePath.getFileName()));
+        Path currentFile = resolveDirectory(input.path());
         LockFileBaseline.FileSnapshot snapshot =
             baseline.extractAtMergeBase(
                 currentFile, scratch.path().toRealPath(), deduplicatingListener);
@@ -123,13 +120,103 @@ public final class BaselineLockFileReader {
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
     return new LockFileChangeDetector(
-        new LoosenedVerificationSettingsReport(baseline.reference(), List.copyOf(loosenedSettings)),
+        loosenedSettings(),
         baselineDependencies,
         baselineLines,
         baselineDirectLines);
   }
 
-  private static Path computeProjectKey(InterpreterFilteredRequirements input) {
+  /// Returns the settings that have become less strict, in the files that were read so far.
+  LoosenedVerificationSettingsReport loosenedSettings() {
+    return new LoosenedVerificationSettingsReport(
+        baseline.reference(), List.copyOf(loosenedSettings));
+  }
+
+  /// Returns the file's path below the real path of its directory.
+  private static Path resolveDirectory(Path file) throws IOException {
+    Path absolutePath = file.toAbsolutePath();
+    return absolutePath
+        .resolveSibling("")
+        .toRealPath()
+        .resolve(String.valueOf(absolutePath.getFileName()));
+  }
+
+  /// Returns the requirements that a file had in the baseline, for all platforms. Returns none, and
+  /// warns, if the baseline lacks the file or it cannot be read there.
+  List<RequirementLine> readEarlierLines(
+      InterpreterFilteredRequirements input, DiskCacheStore store) {
+    try (ScratchFolder scratch = store.createScratchFolder("since")) {
+      Path currentFile = resolveDirectory(input.path());
+      LockFileBaseline.FileSnapshot snapshot =
+          baseline.extractAtMergeBase(currentFile, scratch.path().toRealPath(), _ -> {});
+      if (snapshot.revision().isPresent()) {
+        var _ =
+            compareSettings(
+                ExceptionTranslator.tryGet(snapshot::readSettings).orElse(ProjectConfig.NONE),
+                UnixFileOwnership.readVerifyConfig(
+                    ProjectDependencyFiles.settingsLookupPath(currentFile)),
+                snapshot);
+      }
+      try {
+        return readEarlierLines(input, currentFile, snapshot);
+      } catch (AsamanException e) {
+        return warnBaselineUnreadable(input, snapshot, e);
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(baseline.reference(), e);
+    }
+  }
+
+  private List<RequirementLine> readEarlierLines(
+      InterpreterFilteredRequirements input,
+      Path currentFile,
+      LockFileBaseline.FileSnapshot snapshot)
+      throws IOException {
+    if (!Files.isRegularFile(snapshot.file())) {
+      return treatAllAsNew(input, baseline + " does not contain this file");
+    }
+    snapshot.extractIncludedFiles(
+        new DependencyFileReader(baseline.environment(), python::markers, commandLineSelection));
+    InterpreterFilteredRequirements earlier =
+        new ParsedProjectFileCache(baseline.environment(), commandLineSelection)
+            .selectAllowingUnhashed(snapshot.file(), python.markers());
+    Optional<Path> sharedFile = findSharedFile(earlier, input);
+    if (sharedFile.isPresent()) {
+      return treatAllAsNew(input, baseline + " includes the current " + sharedFile.get());
+    }
+    var _ =
+        checkIndexesUnchanged(
+            input,
+            listIndexes(
+                    snapshot.revision().isPresent() ? snapshot.file() : currentFile,
+                    listIndexOptions(earlier))
+                .map(snapshot::toWorkingTreePaths)
+                .toList(),
+            listIndexes(currentFile, listIndexOptions(input)).toList());
+    return listLinesOnAllPlatforms(earlier).toList();
+  }
+
+  Stream<RequirementLine> listLinesOnAllPlatforms(InterpreterFilteredRequirements input) {
+    return Stream.concat(
+        input.lines().stream(),
+        OtherPlatformRequirementFinder.findRequirements(input, commandLineSelection).stream());
+  }
+
+  /// Returns a file that both versions include. Its earlier content is then unknown.
+  private static Optional<Path> findSharedFile(
+      InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements current)
+      throws IOException {
+    for (Path file : earlier.file().files()) {
+      for (Path currentFile : current.file().files()) {
+        if (Files.exists(currentFile) && Files.isSameFile(file, currentFile)) {
+          return Optional.of(currentFile);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  static Path computeProjectKey(InterpreterFilteredRequirements input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
@@ -158,12 +245,9 @@ public final class BaselineLockFileReader {
             UnixFileOwnership.readConfigBeside(
                     ProjectDependencyFiles.settingsLookupPath(input.path()))
                 .verify());
-    for (Path file : baselineInput.file().files()) {
-      for (Path currentFile : input.file().files()) {
-        if (Files.exists(currentFile) && Files.isSameFile(file, currentFile)) {
-          return treatAllAsNew(input, baseline + " includes the current " + currentFile);
-        }
-      }
+    Optional<Path> sharedFile = findSharedFile(baselineInput, input);
+    if (sharedFile.isPresent()) {
+      return treatAllAsNew(input, baseline + " includes the current " + sharedFile.get());
     }
     baselineDirectLines.addAll(baselineInput.lines());
     return checkIndexesUnchanged(
@@ -369,7 +453,7 @@ public final class BaselineLockFileReader {
     return constraints;
   }
 
-  private List<DependencyToVerify> warnBaselineUnreadable(
+  private <T> List<T> warnBaselineUnreadable(
       InterpreterFilteredRequirements input,
       LockFileBaseline.FileSnapshot snapshot,
       AsamanException cause) {
@@ -380,12 +464,12 @@ public final class BaselineLockFileReader {
                 ProblemFormatter.message(cause.problem()).mapText(snapshot::toWorkingTreePaths)));
   }
 
-  private List<DependencyToVerify> treatAllAsNew(
+  private <T> List<T> treatAllAsNew(
       InterpreterFilteredRequirements input, String reason) {
     return treatAllAsNew(input, Message.of(reason));
   }
 
-  private List<DependencyToVerify> treatAllAsNew(
+  private <T> List<T> treatAllAsNew(
       InterpreterFilteredRequirements input, Message reason) {
     // The file cannot be compared reliably with its earlier version, so none of its dependencies
     // may be skipped.

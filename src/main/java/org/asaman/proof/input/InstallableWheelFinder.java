@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -66,17 +67,22 @@ public record InstallableWheelFinder(
       Map<String, String> yanked) {
     /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
     public WheelSelection withAllWheelsSkipped() {
+      return retain(_ -> false, VerificationScope.SkipReason.NO_BINARY);
+    }
+
+    /// Returns a copy in which the wheels that fail `filter` are marked as skipped.
+    WheelSelection retain(
+        Predicate<WheelToVerify.Published> filter, VerificationScope.SkipReason reason) {
       return new WheelSelection(
-          List.of(),
+          wheels.stream().filter(filter).toList(),
           Stream.concat(
                   leftOut.stream(),
                   wheels.stream()
-                      .map(wheel ->
-                          new VerificationScope.SkippedItem(
-                              VerificationScope.SkipReason.NO_BINARY, wheel.filename())))
+                      .filter(filter.negate())
+                      .map(wheel -> new VerificationScope.SkippedItem(reason, wheel.filename())))
               .toList(),
           missing,
-          Map.of());
+          yanked);
     }
   }
 
@@ -303,6 +309,18 @@ public record InstallableWheelFinder(
                 && wheelFilter == PublishedDistributionFetcher.WheelFilter.PURE)
         ? wheelsOfKind
         : installableWheels;
+  }
+
+  /// Returns the sdist that an installer would build for the dependency.
+  public Optional<DistributionFile> findSdist(DependencyToVerify dependency) {
+    Release release = dependency.release();
+    return findSdist(
+        release,
+        filterByRelease(release, indexClient.listFilesFromAllIndexes(release.name())).stream()
+            .filter(file -> !file.isWheel())
+            .map(file -> withComputedHashes(file, dependency))
+            .toList(),
+        dependency);
   }
 
   /// Returns the sdist to compare the release's wheels with. Prefers an sdist whose hash is locked,

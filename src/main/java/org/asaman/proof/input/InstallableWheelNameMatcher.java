@@ -16,6 +16,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
 /// Decides from a wheel's file name whether a given Python can install the wheel. Accepts malformed
@@ -83,6 +84,12 @@ public final class InstallableWheelNameMatcher {
   boolean isForOtherPlatform(String filename) {
     return filename.endsWith(".whl")
         && (isVariant(filename) || !hasSupportedTag(splitFileName(filename)));
+  }
+
+  /// Returns true if the wheel is for the target platform, even if it needs another Python.
+  boolean hasSupportedPlatform(WheelName wheel) {
+    return wheel.tags().stream()
+        .anyMatch(tag -> supportedTagsByPlatform.containsKey(tag.platform()));
   }
 
   private boolean hasSupportedTag(List<String> parts) {

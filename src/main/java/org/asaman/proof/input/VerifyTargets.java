@@ -105,6 +105,19 @@ public record VerifyTargets(
         .allMatch(List::isEmpty);
   }
 
+  /// Returns true if there are lock or requirements files on disk, and no other targets.
+  public boolean hasOnlyDependencyFiles() {
+    return !dependencyFiles.isEmpty()
+        && Stream.of(
+                pipedFiles,
+                unversionedProjects,
+                dependencies,
+                wheelsAndRecipes,
+                wheelsWithRecords,
+                environments)
+            .allMatch(List::isEmpty);
+  }
+
   /// Returns a copy that verifies only the dependencies that were added or changed since
   /// `newBaseline`.
   public VerifyTargets withBaseline(LockFileBaseline newBaseline) {

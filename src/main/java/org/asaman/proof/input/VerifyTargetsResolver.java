@@ -199,6 +199,36 @@ public final class VerifyTargetsResolver {
                 VerificationScope.SkipReason.UNCHANGED, dependency.release().displayName())));
   }
 
+  /// Collects only the requirements that the lock and requirements files have gained since the
+  /// baseline, for all platforms.
+  public void resolveUpdates(
+      WheelBuildService.RebuildSession session,
+      GroupAndExtraSelection selection,
+      DiskCacheStore store,
+      ProgressListener listener) {
+    resolve(session, listener);
+    addOtherPlatforms(session.inputs(), selection);
+    LockFileUpdateFinder finder =
+        new LockFileUpdateFinder(
+            session.inputs(),
+            new BaselineLockFileReader(
+                targets.baseline().orElseThrow(),
+                session.python(),
+                selection,
+                otherPlatformReleases,
+                listener),
+            store);
+    changeDetector = Optional.of(finder.createDetector());
+    Set<List<?>> gainedKeys =
+        finder.gainedLines().stream()
+            .flatMap(line -> DependencyToVerify.of(line).stream())
+            .map(DependencyToVerify::deduplicationKey)
+            .collect(Collectors.toSet());
+    dependencies.removeIf(dependency -> !gainedKeys.contains(dependency.deduplicationKey()));
+    unverifiableResults.removeIf(
+        result -> !finder.gainedLines().contains(linesByUnverifiableResult.get(result)));
+  }
+
   private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
         requirementsByFile.computeIfAbsent(input.path(), _ -> new HashMap<>());

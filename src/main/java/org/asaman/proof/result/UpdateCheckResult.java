@@ -15,12 +15,41 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
 /// @param generatedPatterns patterns for the files that this release and the previous one both
 ///   generate; empty unless such a file stops the update
+/// @param coversQuickCheck whether `changes` includes the differences between the wheel and its
+///   sdist that count against the update, so that the others do not fail
 public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
     Optional<RepositoryProblem> unchecked,
     boolean sourceDiffers,
-    List<PathGlob> generatedPatterns) {
+    List<PathGlob> generatedPatterns,
+    boolean coversQuickCheck,
+    UpdateDescription description) {
+
+  /// Returns the result for an update that failed before the update check could read it.
+  public static UpdateCheckResult ofUnread(Optional<Version> previous) {
+    return new UpdateCheckResult(
+        previous,
+        new GitRepositoryCheckResult(
+            Optional.empty(), List.of(), List.of(), List.of(), Optional.empty()),
+        Optional.of(new RepositoryProblem(GitRepositoryCheckResult.ProblemReason.UNREADABLE, "")),
+        /* sourceDiffers= */ false,
+        List.of(),
+        /* coversQuickCheck= */ false,
+        UpdateDescription.ofUnread(previous.isEmpty()));
+  }
+
+  public UpdateCheckResult withChanges(GitRepositoryCheckResult newChanges) {
+    return new UpdateCheckResult(
+        previous,
+        newChanges,
+        unchecked,
+        sourceDiffers,
+        generatedPatterns,
+        coversQuickCheck,
+        description);
+  }
+
   /// Whether a code host did not answer, so that a later run may be able to check more.
   public boolean isIncomplete() {
     return unchecked.filter(RepositoryProblem::isUnanswered).isPresent();
@@ -47,7 +76,9 @@ public record UpdateCheckResult(
             .withFindings(union(changes.findings(), other.changes.findings())),
         other.isIncomplete() ? other.unchecked : unchecked.or(other::unchecked),
         sourceDiffers || other.sourceDiffers,
-        union(generatedPatterns, other.generatedPatterns));
+        union(generatedPatterns, other.generatedPatterns),
+        coversQuickCheck || other.coversQuickCheck,
+        description.merge(other.description));
   }
 
   private static <T> List<T> union(List<T> first, List<T> second) {

@@ -228,6 +228,17 @@ public record WheelVerificationResult(
             artifact.release().map(Release::withoutLocal).map(updates::get).or(() -> update));
   }
 
+  public WheelVerificationResult withUpdate(UpdateCheckResult newUpdate) {
+    return copyWith(copy -> copy.update = Optional.of(newUpdate));
+  }
+
+  /// Whether the quick check has compared the wheel with its sdist, or found that it has none.
+  public boolean isScreened() {
+    return !isAltered()
+        && (wheelComparison instanceof QuickVerificationResult
+            || hasCause(VerificationResultCause.NO_SDIST));
+  }
+
   public boolean isWithdrawn() {
     return publication.status() == WheelPublicationInfo.Status.WITHDRAWN;
   }

@@ -20,13 +20,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.update.HiddenRequirementFinder;
-import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
-import org.asaman.proof.check.update.UpdateBuild;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
@@ -221,31 +217,11 @@ final class PublishedWheelVerificationRunner {
                           .allMatch(sdist -> dependency.allows(wheel.release(), sdist)))
               .isEmpty()) {
         ExceptionTranslator.tryGet(() ->
-                new PackageUpdate(
-                    wheel.name(),
-                    fetcher.store().verifiedPath(fetcher.download(wheel)),
-                    PackageUpdate.WheelOrigin.PUBLISHED,
-                    fetcher.findSdistOrWheel(wheel),
-                    PackageHistory.withoutRecord(old.map(this::toReplaced)),
-                    UpdateBuild.NONE,
-                    HiddenRequirementFinder.NONE))
+                new PublishedUpdateFactory(fetcher, wheelListCache::selectWheels).ofWheel(wheel, old))
             .ifPresent(updates::add);
       }
     }
     return updates;
-  }
-
-  /// Leaves out the old release's wheels for other platforms, which nothing has checked.
-  private PackageHistory.Replaced toReplaced(DependencyToVerify old) {
-    List<Hash> wheels =
-        old.hashes().isEmpty()
-            ? List.of()
-            : ExceptionTranslator.tryGet(() -> wheelListCache.selectWheels(old)).stream()
-                .flatMap(selection -> selection.wheels().stream())
-                .map(wheel -> Hash.sha256(wheel.sha256()))
-                .filter(old.hashes()::contains)
-                .toList();
-    return PackageHistory.Replaced.ofLock(old.release(), old.hashes(), wheels);
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {

@@ -1,6 +1,7 @@
 package org.asaman.proof.service;
 
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
@@ -76,6 +77,32 @@ public record VerifyOptions(
         DEFAULT_MAX_BUILD_ATTEMPTS,
         WhenToRebuildWheelLocally.MISSING,
         config.trust(),
+        policy);
+  }
+
+  /// Creates the options for `asaman review`, which reads every group and extra of a lock file.
+  public static VerifyOptions forReview(
+      String asamanVersion,
+      BuildRequest buildRequest,
+      boolean checksAllPlatforms,
+      VerificationPolicy policy) {
+    return new VerifyOptions(
+        asamanVersion,
+        buildRequest,
+        new GroupAndExtraSelection(
+            /* forInstall= */ true,
+            Set.of(),
+            Set.of(),
+            /* allGroups= */ true,
+            /* allExtras= */ true),
+        PublishedDistributionFetcher.WheelFilter.BEST,
+        true,
+        checksAllPlatforms,
+        false,
+        false,
+        DEFAULT_MAX_BUILD_ATTEMPTS,
+        WhenToRebuildWheelLocally.NEVER,
+        Optional.empty(),
         policy);
   }
 

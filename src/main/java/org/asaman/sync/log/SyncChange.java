@@ -8,6 +8,7 @@ import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
+import org.asaman.proof.result.policy.VerificationRunResult;
 
 /// A change that `asaman sync` made to the project's files or environment.
 public sealed interface SyncChange {
@@ -30,6 +31,9 @@ public sealed interface SyncChange {
   /// @param rules the file and line of each ignore rule, such as `.gitignore:17`
   /// @param packagingHints the build settings that the project needs once it commits its wheels
   record Ignored(List<Path> paths, List<String> rules, List<Hint> packagingHints) {}
+
+  /// The updates that have passed their check.
+  record Checked(VerificationRunResult updates) implements SyncChange {}
 
   record Patched(CratePatch patch) implements SyncChange {}
 

@@ -19,7 +19,7 @@ public final class StoppedUpdateException extends RuntimeException {
     return policy;
   }
 
-  /// Returns the updates that were stopped.
+  /// Returns all updates of the sync, including those that have passed.
   public VerificationRunResult updates() {
     return updates;
   }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -32,6 +31,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -161,23 +161,22 @@ public final class UpdateStep {
     releaseNotes.putAll(trusted);
     updates.keySet().removeAll(trusted.keySet());
     Map<Release, UpdateCheckResult> results = check.run(updates, baseline, _ -> true);
-    List<WheelVerificationVerdict> stopped =
-        findStopped(
+    VerificationRunResult run =
+        evaluate(
             updates.values().stream().flatMap(List::stream).toList(),
             results,
             policy,
             check.plan().project());
-    if (!stopped.isEmpty()) {
-      throw new StoppedUpdateException(
-          policy, new VerificationRunResult(stopped, VerificationScope.NONE));
+    if (!run.passes()) {
+      throw new StoppedUpdateException(policy, run);
     }
     ReleaseNoteFactory notes = new ReleaseNoteFactory(check, baseline);
     updates.forEach((release, wheels) ->
         addNote(notes.ofResult(wheels, Objects.requireNonNull(results.get(release)))));
-    report(results);
+    report(run);
   }
 
-  private List<WheelVerificationVerdict> findStopped(
+  private VerificationRunResult evaluate(
       List<PlannedWheel> wheels,
       Map<Release, UpdateCheckResult> results,
       VerificationPolicy policy,
@@ -189,14 +188,14 @@ public final class UpdateStep {
     VerificationPolicy strictPolicy =
         VerificationPolicy.of(
             Optional.empty(), policy.config().withFlagIf(BooleanVerificationSetting.STRICT, true));
-    List<WheelVerificationVerdict> stopped = new ArrayList<>();
+    List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
       Release release = planned.lockedRelease().withoutLocal();
       WheelVerificationVerdict verdict =
           (earlierStops.contains(release) ? strictPolicy : policy)
               .evaluate(toResult(planned.chosenWheel()).withUpdateFrom(results));
+      verdicts.add(verdict);
       if (verdict.fails()) {
-        stopped.add(verdict);
         earlierStops.add(release);
         if (project.listed().has(planned.chosenWheel())) {
           log.warn(
@@ -205,7 +204,7 @@ public final class UpdateStep {
         }
       }
     }
-    return stopped;
+    return new VerificationRunResult(verdicts, VerificationScope.NONE);
   }
 
   /// Returns a result in which the wheel matches its sdist, so that only the update check can fail.
@@ -236,10 +235,11 @@ public final class UpdateStep {
                     true));
   }
 
-  private void report(Map<Release, UpdateCheckResult> results) {
-    UpdateSummary summary = new UpdateSummary(results);
-    summary.formatLines().forEach(line -> log.console().onEvent(new ProgressEvent.Overview(line)));
-    summary
+  private void report(VerificationRunResult run) {
+    if (!run.evaluatedWheels().isEmpty()) {
+      log.report(new SyncChange.Checked(run));
+    }
+    UpdateSummary.of(run.results())
         .createWarning()
         .ifPresent(warning -> {
           log.memory().markUncacheable();

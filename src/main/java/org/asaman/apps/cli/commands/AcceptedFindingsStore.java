@@ -95,7 +95,7 @@ public final class AcceptedFindingsStore {
                 _ -> true)));
   }
 
-  private static Path resolveFindingsFile(Path input) {
+  static Path resolveFindingsFile(Path input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input));
   }
 

@@ -16,9 +16,9 @@ import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
-import org.asaman.apps.cli.terminal.StoppedUpdatePrinter;
 import org.asaman.apps.cli.terminal.SyncChangeFormatter;
 import org.asaman.apps.cli.terminal.SyncReportFormatter;
+import org.asaman.apps.cli.terminal.SyncUpdatePrinter;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.SkippedCheckCollector;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -34,6 +34,9 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.sync.DryRun;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncReport;
@@ -218,14 +221,18 @@ public final class SyncCommand extends AbstractCliCommand {
       } catch (StoppedUpdateException e) {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
-          new StoppedUpdatePrinter(console, input, projectLayout.get().rootSettings().orDefaultIfFileMissing().settingsFile(), redactCommandLine(), commonOptions.verbose)
-              .print(e.updates());
+          createUpdatePrinter().printStopped(e.updates());
           return ExitCode.FAILED;
         }
         acceptOptions.updateAcceptedFindings(
             AcceptedFindingsStore.forUpdates(input, e.policy()), e.updates(), console);
       }
     }
+  }
+
+  private SyncUpdatePrinter createUpdatePrinter() {
+    return new SyncUpdatePrinter(
+        console, projectLayout.get().input(), redactCommandLine(), commonOptions.verbose);
   }
 
   private int sync() throws InterruptedException {
@@ -293,6 +300,16 @@ public final class SyncCommand extends AbstractCliCommand {
 
   /// @param report empty if the sync failed. A failed sync may still have written files to commit
   private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
+    List<WheelVerificationVerdict> updates =
+        changes.stream()
+            .flatMap(change ->
+                change instanceof SyncChange.Checked(VerificationRunResult run)
+                    ? run.evaluatedWheels().stream()
+                    : Stream.empty())
+            .toList();
+    if (!updates.isEmpty()) {
+      createUpdatePrinter().printPassed(new VerificationRunResult(updates, VerificationScope.NONE));
+    }
     SyncChangeFormatter.formatChanges(changes, report.isPresent()).forEach(console::printWrapped);
     report.map(SyncReportFormatter::formatLines).orElse(List.of()).forEach(console::printWrapped);
     for (SyncChange change : changes) {

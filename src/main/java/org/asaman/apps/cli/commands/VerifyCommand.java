@@ -457,7 +457,11 @@ public class VerifyCommand extends AbstractCliCommand {
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(projectFile));
     checkRebuildMode(config);
     Optional<SigningKey> key = signingOptions.readKey(console);
-    checkSamePolicy(selectedTargets, config);
+    checkSamePolicy(
+        Stream.concat(
+            selectedTargets.dependencyFiles().stream(),
+            listSyncOutputDirectories().map(SyncOutputFolder::settings)),
+        config);
     // Remove the local signing key from the trusted builders, so that this machine is not counted
     // twice.
     Optional<TrustedBuildersConfig> trustedBuilders =
@@ -529,11 +533,9 @@ public class VerifyCommand extends AbstractCliCommand {
             "evidence = \"https://evidence.example.org/\""));
   }
 
-  private void checkSamePolicy(VerifyTargets selectedTargets, ProjectConfig config) {
+  static void checkSamePolicy(Stream<Path> projectFiles, ProjectConfig config) {
     List<String> conflicts =
-        Stream.concat(
-                selectedTargets.dependencyFiles().stream(),
-                listSyncOutputDirectories().map(SyncOutputFolder::settings))
+        projectFiles
             .map(ProjectDependencyFiles::settingsLookupPath)
             .filter(path -> !UnixFileOwnership.readVerifyConfig(path).hasSameVerifyPolicy(config))
             .map(path -> "the settings differ for " + path)
@@ -670,10 +672,12 @@ public class VerifyCommand extends AbstractCliCommand {
   private VerifyCommandLine describeCommandLine(VerificationPlan plan) {
     List<VirtualEnvironment> environments = plan.targets().environments();
     return new VerifyCommandLine(
+        VerifyCommandLine.Subcommand.VERIFY,
         RepeatableVerifyArguments.of(
             targets, spec.commandLine().getParseResult(), readDefaultArguments()),
         environments.size() == 1 ? Optional.of(environments.getFirst().root()) : Optional.empty(),
-        console.isSyncedProject());
+        console.isSyncedProject(),
+        _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()));
   }
 
   private VerifyTargets parseTargets() {

@@ -215,6 +215,11 @@ public final class Console {
     messagePrinter().status(text);
   }
 
+  /// Whether a CI job runs the command, so that the reader cannot answer a prompt.
+  public boolean isCi() {
+    return !environment.getOrDefault("CI", "").matches("(?i)|0|false");
+  }
+
   public boolean isSyncedProject() {
     return isSyncedProject;
   }

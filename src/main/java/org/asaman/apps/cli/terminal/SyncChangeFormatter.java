@@ -3,6 +3,7 @@ package org.asaman.apps.cli.terminal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockDiff;
-import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -92,7 +92,7 @@ public final class SyncChangeFormatter {
               "updated " + environment, removedReleases, addedReleases, alreadyListedReleases);
       case SyncChange.Replaced(Path environment, String oldPython) ->
           Stream.of("removed " + environment + ", which had Python " + oldPython);
-      case SyncChange.ToCommit _ -> Stream.empty();
+      case SyncChange.ToCommit _, SyncChange.Checked _ -> Stream.empty();
     };
   }
 
@@ -200,22 +200,32 @@ public final class SyncChangeFormatter {
                 "would write to " + settingsChange.settings(),
                 "   ",
                 formatSettingsLines(settingsChange)));
+    // An update takes one line, which also stands for its changed pin and its removed wheel.
+    Collection<Release> oldReleases = preview.replaced().values();
+    List<String> buildInputChanges =
+        preview.upgrade().stream().flatMap(SyncChangeFormatter::formatBuildInputChanges).toList();
+    if (!preview.lock().isEmpty() || !buildInputChanges.isEmpty()) {
+      lines.add("would write " + preview.lockFile());
+      preview.lock().stream()
+          .filter(difference ->
+              oldReleases.stream()
+                  .noneMatch(old -> difference.changedRequirement().equals(Optional.of(old.name()))))
+          .map(difference -> "   " + difference.message())
+          .distinct()
+          .forEach(lines::add);
+      lines.addAll(buildInputChanges);
+    }
+    addSection(lines, "would fetch, or else build", " + ", addOldVersions(preview.fetch(), preview));
+    addSection(lines, "would build", " + ", addOldVersions(preview.build(), preview));
+    addSection(lines, "would add a build tag to", " ~ ", preview.tag());
+    addSection(lines, "would download the published wheel of", " + ", addOldVersions(preview.published(), preview));
     addSection(
         lines,
-        "would write " + preview.lockFile(),
-        "",
-        Stream.concat(
-                preview.lock().stream()
-                    .map(BuildLockStalenessReport.Difference::message)
-                    .distinct()
-                    .map("   "::concat),
-                preview.upgrade().stream().flatMap(SyncChangeFormatter::formatBuildInputChanges))
+        "would remove",
+        " - ",
+        preview.remove().stream()
+            .filter(wheel -> !oldReleases.contains(WheelName.of(wheel).release()))
             .toList());
-    addSection(lines, "would fetch, or else build", " + ", preview.fetch());
-    addSection(lines, "would build", " + ", preview.build());
-    addSection(lines, "would add a build tag to", " ~ ", preview.tag());
-    addSection(lines, "would download the published wheel of", " + ", preview.published());
-    addSection(lines, "would remove", " - ", preview.remove());
     preview.verifiedFile().ifPresent(file -> lines.add("would write " + file));
     if (!preview.keep().isEmpty()) {
       lines.add(
@@ -230,6 +240,15 @@ public final class SyncChangeFormatter {
                     ? "would create " + directory + " again, with another Python"
                     : "would bring " + directory + " up to date"));
     return lines.isEmpty() ? List.of("would make no changes") : lines;
+  }
+
+  private static List<String> addOldVersions(List<String> subjects, SyncPreview preview) {
+    return subjects.stream()
+        .map(subject ->
+            Optional.ofNullable(preview.replaced().get(subject))
+                .map(old -> subject + " (replaces " + old.version() + ")")
+                .orElse(subject))
+        .toList();
   }
 
   private static void addSection(

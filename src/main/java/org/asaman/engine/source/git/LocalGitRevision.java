@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -68,6 +69,28 @@ public record LocalGitRevision(GitRunner git, String commit) {
         git,
         resolveCommit(git, baseRevision)
             .orElseThrow(() -> unknownRevisionError(git, baseRevision)));
+  }
+
+  /// Returns the name of the repository's default branch, such as `origin/main`. Prefers a remote's
+  /// branch, because a local one may have commits that nobody has reviewed.
+  public static Optional<String> findDefaultBranch(Path folder, Map<String, String> environment) {
+    List<String> refs =
+        new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
+            .run("for-each-ref", "--format=%(refname) %(symref)", "refs/remotes", "refs/heads")
+            .lines()
+            .map(String::strip)
+            .toList();
+    return Stream.of(
+            "refs/remotes/origin/HEAD .+",
+            "refs/remotes/origin/main",
+            "refs/remotes/origin/master",
+            "refs/remotes/[^/]+/HEAD .+",
+            "refs/heads/main",
+            "refs/heads/master",
+            "refs/heads/trunk")
+        .flatMap(pattern -> refs.stream().filter(ref -> ref.matches(pattern)))
+        .map(ref -> ref.replaceFirst("^(.* )?refs/(remotes|heads)/", ""))
+        .findFirst();
   }
 
   /// Returns true if git might track the file at this relative path.

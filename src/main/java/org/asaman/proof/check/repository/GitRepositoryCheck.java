@@ -230,6 +230,15 @@ public final class GitRepositoryCheck {
     }
   }
 
+  /// Returns the repository's branches and tags, as this run first listed them.
+  public Optional<GitRefs> findRefs(GitRemote remote) {
+    return ExceptionTranslator.tryGet(() -> {
+      try (CachedGitClone gitClone = cloneCache.open(remote)) {
+        return gitClone.refs();
+      }
+    });
+  }
+
   /// Whether the host lists the repository's branches now.
   public boolean isReachable(GitRemote remote) {
     return ExceptionTranslator.tryGet(

@@ -14,7 +14,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Recognises the Git tags that may mark a release, such as `v1.2`, `rel_1_2_0` or `mypackage-1.2`.
-record ReleaseGitTagMatcher(Release release) {
+public record ReleaseGitTagMatcher(Release release) {
   /// Limits the tags to examine, because hundreds of projects in a monorepo can have a tag with the
   /// same version.
   private static final int MAX_MATCHING_TAGS = 6;
@@ -33,7 +33,7 @@ record ReleaseGitTagMatcher(Release release) {
     OTHER
   }
 
-  List<Ref> findMatchingTags(List<Ref> tags) {
+  public List<Ref> findMatchingTags(List<Ref> tags) {
     return tags.stream()
         .filter(tag -> classifyPrefix(tag.name()).isPresent())
         .sorted(Comparator.comparing(tag -> classifyPrefix(tag.name()).orElseThrow()))

@@ -3,14 +3,19 @@ package org.asaman.proof.check.update;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.VerificationFinding;
 
 /// A wheel that a project is about to install in place of an earlier one, or for the first time.
 ///
 /// @param source the release's sdist, or its wheel if it has no sdist
 /// @param hiddenRequirements finds the new packages that only published metadata requires
+/// @param quickFindings how the wheel differs from its sdist. If present, the update check decides
+///   on these differences too, in place of the quick check
 public record PackageUpdate(
     WheelName name,
     Path wheel,
@@ -18,7 +23,8 @@ public record PackageUpdate(
     DistributionFile source,
     PackageHistory history,
     UpdateBuild build,
-    HiddenRequirementFinder hiddenRequirements) {
+    HiddenRequirementFinder hiddenRequirements,
+    Optional<List<VerificationFinding>> quickFindings) {
   /// A malicious release is usually found and removed within this time. So a first sync checks only
   /// releases that are younger than this, and a release that young is not trusted as the baseline
   /// for an update.
@@ -29,7 +35,37 @@ public record PackageUpdate(
     /// asaman built the wheel from the sdist.
     BUILT,
     /// The wheel comes from the index, so it may contain files that the sdist lacks.
-    PUBLISHED
+    PUBLISHED,
+
+    /// An installer will build the wheel. The update's `wheel` is the sdist, and its `name` is that
+    /// of a pure wheel.
+    UNBUILT
+  }
+
+  public PackageUpdate(
+      WheelName name,
+      Path wheel,
+      WheelOrigin origin,
+      DistributionFile source,
+      PackageHistory history,
+      UpdateBuild build,
+      HiddenRequirementFinder hiddenRequirements) {
+    this(name, wheel, origin, source, history, build, hiddenRequirements, Optional.empty());
+  }
+
+  public PackageUpdate withQuickFindings(List<VerificationFinding> findings) {
+    return new PackageUpdate(
+        name, wheel, origin, source, history, build, hiddenRequirements, Optional.of(findings));
+  }
+
+  /// Whether the update comes from `asaman review`.
+  boolean isForReview() {
+    return quickFindings.isPresent() || origin == WheelOrigin.UNBUILT;
+  }
+
+  /// Returns the name of the archive at [#wheel].
+  String fileName() {
+    return origin == WheelOrigin.UNBUILT ? source.filename() : name.fileName();
   }
 
   /// Whether the file was uploaded within the last two weeks.

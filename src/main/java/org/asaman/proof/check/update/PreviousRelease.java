@@ -30,7 +30,6 @@ import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// The release that an update is compared with. Most updates match their commit, so this release's
@@ -47,6 +46,8 @@ final class PreviousRelease implements AutoCloseable {
   private final Supplier<Optional<RepositoryClaims>> repositories =
       new Lazy<>(this::loadRepositories);
   private final Supplier<RepositoryClaims> sourceClaims = new Lazy<>(this::loadSourceClaims);
+  private final Supplier<Optional<SdistOrWheelWithGitBlobIds>> sdist =
+      new Lazy<>(() -> findSdist().map(this::open));
   private final List<SdistOrWheelWithGitBlobIds> openFiles = new ArrayList<>();
 
   PreviousRelease(PackageUpdate update, UpdateCheck.Resources resources) {
@@ -252,9 +253,7 @@ final class PreviousRelease implements AutoCloseable {
   /// Returns the files that the release installs.
   Optional<FileTreeWithRenamedPaths> installedFiles() {
     return openWheel()
-        .map(files ->
-            ((WheelFileTree) files.files())
-                .toInstalledLayout(WheelName.parse(files.fileName()).release()));
+        .map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
   }
 
   /// Returns empty if the release cannot be compared with its commit.
@@ -273,11 +272,27 @@ final class PreviousRelease implements AutoCloseable {
             .map(differences -> GeneratedAssets.of(installedFiles().orElseThrow(), differences));
   }
 
+  /// Opens the wheel to compare the update with, or the sdist if the update is an sdist.
   Optional<SdistOrWheelWithGitBlobIds> openWheel() {
     return wheel.get();
   }
 
+  /// Returns empty if only a build could give a wheel that is comparable with the update's.
+  Optional<SdistOrWheelWithGitBlobIds> openWheelWithoutBuild() {
+    return update.origin() != PackageUpdate.WheelOrigin.BUILT
+            || replaced.filter(old -> !old.wheels().isEmpty()).isPresent()
+        ? openWheel()
+        : findPublishedWheel().map(this::open);
+  }
+
+  Optional<SdistOrWheelWithGitBlobIds> openSdist() {
+    return sdist.get();
+  }
+
   private Optional<SdistOrWheelWithGitBlobIds> loadWheel() throws InterruptedException {
+    if (update.origin() == PackageUpdate.WheelOrigin.UNBUILT) {
+      return openSdist();
+    }
     Optional<Path> ownWheel =
         replaced.stream()
             .flatMap(old -> old.wheels().stream())
@@ -294,9 +309,7 @@ final class PreviousRelease implements AutoCloseable {
     DiskCacheStore store = resources.store();
     return built
         .map(file -> open(file.fileName(), store.verifiedPath(file.digest())))
-        .or(() ->
-            findPublishedWheel()
-                .map(file -> open(file.filename(), store.verifiedPath(download(file)))));
+        .or(() -> findPublishedWheel().map(this::open));
   }
 
   private Optional<PublishedWheelRebuilder.RebuiltWheel> build(Release release)
@@ -321,6 +334,10 @@ final class PreviousRelease implements AutoCloseable {
 
   private Digest download(DistributionFile file) {
     return resources.fetcher().findOrDownload(update.name().name(), file);
+  }
+
+  private SdistOrWheelWithGitBlobIds open(DistributionFile file) {
+    return open(file.filename(), resources.store().verifiedPath(download(file)));
   }
 
   private SdistOrWheelWithGitBlobIds open(String fileName, Path file) {

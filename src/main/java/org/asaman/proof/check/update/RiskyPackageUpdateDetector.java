@@ -68,11 +68,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
             .findAddedSince(closestWheels.stream().map(this::scanCapabilities).toList())
             .forEach(entry -> addFinding.accept(entry.getKey(), entry.getValue()));
         if (closestWheels.getFirst().source().isPresent() && wheel.source().isEmpty()) {
-          addFinding.accept(
-              "",
-              new Ability(
-                  ReasonCode.LOST_SDIST.with(previousVersion),
-                  "has no source distribution, but " + previousVersion + " had one"));
+          addFinding.accept("", describeLostSdist(previousVersion));
         }
         findAttestationChange(
                 fetcher.findWheelFile(wheel), fetcher.findWheelFile(closestWheels.getFirst()))
@@ -92,6 +88,12 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
     return findings.stream()
         .filter(finding -> seenKeys.add(List.of(finding.path(), finding.messageDetail())))
         .toList();
+  }
+
+  static Ability describeLostSdist(Version previousVersion) {
+    return new Ability(
+        ReasonCode.LOST_SDIST.with(previousVersion),
+        "has no source distribution, but " + previousVersion + " had one");
   }
 
   static VerificationFinding createFinding(
@@ -122,7 +124,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
     }
   }
 
-  private Optional<Ability> findAttestationChange(
+  Optional<Ability> findAttestationChange(
       DistributionFile currentFile, DistributionFile previousFile) {
     return fetcher
         .index()

@@ -319,7 +319,7 @@ final class UncommittedFileFinder {
         && unloadedFiles.contains(installedPath(finding));
   }
 
-  private boolean isInherited(VerificationFinding finding) {
+  boolean isInherited(VerificationFinding finding) {
     // A file has no installed path if installers disagree about where it goes.
     String path = installedPaths.get(finding.path());
     return path != null

@@ -27,6 +27,7 @@ import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
+import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -36,6 +37,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateDescription;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Decides which findings stop a package update, for `asaman sync` and for `asaman verify --since`.
@@ -94,10 +96,28 @@ public final class UpdateCheck {
   }
 
   private UpdateCheckResult check(PackageUpdate update) throws InterruptedException {
+    try {
+      return compare(update);
+    } catch (AsamanException e) {
+      // One broken file must not end the review of the other updates.
+      if (!update.isForReview() || e.problem().isTransient()) {
+        throw e;
+      }
+      return UpdateCheckResult.ofUnread(
+              update.history().replaced().map(old -> old.release().version()))
+          .withChanges(
+              GitRepositoryCheckResult.ofEarlyFailure(
+                  ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
+    } finally {
+      JvmHeapTrimmer.collectGarbageIfHeapGrew();
+    }
+  }
+
+  private UpdateCheckResult compare(PackageUpdate update) throws InterruptedException {
     try (PreviousRelease previous = new PreviousRelease(update, resources);
         SdistOrWheelWithGitBlobIds wheel =
             SdistOrWheelWithGitBlobIds.read(
-                update.name().fileName(), update.wheel(), resources.store())) {
+                update.fileName(), update.wheel(), resources.store())) {
       try {
         Digest _ = resources.fetcher().findOrDownload(update.name().name(), update.source());
       } catch (AsamanException e) {
@@ -114,8 +134,14 @@ public final class UpdateCheck {
               update.source(),
               selection.candidates(),
               previous.toBaseline());
-      UncommittedFileFinder finder = new UncommittedFileFinder(update, wheel, previous, resources);
-      List<VerificationFinding> files = finder.find(comparison);
+      Optional<UncommittedFileFinder> finder =
+          Optional.of(wheel)
+              .filter(SdistOrWheelWithGitBlobIds::isWheel)
+              .map(files -> new UncommittedFileFinder(update, files, previous, resources));
+      List<VerificationFinding> files =
+          finder.isPresent()
+              ? finder.get().find(comparison)
+              : findInUnbuiltSdist(update, wheel.files(), comparison, previous);
       List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);
       Set<String> reportedPaths =
           startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());
@@ -126,8 +152,7 @@ public final class UpdateCheck {
               previous,
               update.history().getsNote(),
               comparison.findOutage());
-      return new UpdateCheckResult(
-          previous.version(),
+      GitRepositoryCheckResult changes =
           comparison
               .result()
               .withProblems(
@@ -137,11 +162,38 @@ public final class UpdateCheck {
               .withAddedFindings(
                   files.stream()
                       .filter(finding -> !reportedPaths.contains(finding.path()))
-                      .toList()),
-          repository.findObstacle(),
+                      .toList());
+      Optional<RepositoryProblem> obstacle = repository.findObstacle();
+      if (update.quickFindings().isPresent()) {
+        changes =
+            new QuickFindingFilter(update, wheel.files(), previous, finder.orElseThrow())
+                .addTo(changes, /* isCompared= */ obstacle.isEmpty());
+      }
+      return new UpdateCheckResult(
+          previous.version(),
+          changes,
+          obstacle,
           comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences),
-          finder.findPatterns(files));
+          finder.isPresent() ? finder.get().findPatterns(files) : List.of(),
+          update.quickFindings().isPresent(),
+          new UpdateDescriber(update, wheel, previous, resources)
+              .describe(changes, selection.candidates()));
     }
+  }
+
+  /// Returns the new differences between an sdist and its commit. Nothing shows which files its
+  /// build reads, so every one counts.
+  private List<VerificationFinding> findInUnbuiltSdist(
+      PackageUpdate update, FileTree sdist, CommitComparison comparison, PreviousRelease previous) {
+    InheritedFiles inherited = new InheritedFiles(update, previous, resources);
+    return SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
+        comparison.differences().stream()
+            .flatMap(differences -> differences.unexplainedFiles().findings().values().stream())
+            .filter(finding ->
+                !inherited.hasSourceFile(sdist, finding)
+                    && !inherited.hasVersionFile(sdist, finding.path()))
+            .toList(),
+        sdist);
   }
 
   /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
@@ -170,7 +222,9 @@ public final class UpdateCheck {
         changes.withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher())),
         Optional.of(problem),
         /* sourceDiffers= */ true,
-        List.of());
+        List.of(),
+        /* coversQuickCheck= */ false,
+        UpdateDescription.ofUnread(update.history().replaced().isEmpty()));
   }
 
   /// Returns the new files that run when Python starts. Files are compared by content and not by

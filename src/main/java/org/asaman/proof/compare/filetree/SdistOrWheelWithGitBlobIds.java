@@ -19,6 +19,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelPath;
 
 /// The files of an sdist or wheel, together with the blob ID that Git would assign to each file.
@@ -91,6 +92,13 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
   /// Returns the archive's files, as either a [WheelFileTree] or an [SdistFileTree].
   public FileTree files() {
     return files;
+  }
+
+  /// Returns a wheel's files under the paths at which they are installed, or an sdist's as they are.
+  public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
+    return files instanceof WheelFileTree wheel
+        ? wheel.toInstalledLayout(release)
+        : FileTreeWithRenamedPaths.ofSubdirectory(files, "");
   }
 
   public boolean isWheel() {

@@ -2,6 +2,7 @@ package org.asaman.proof.result.policy;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -33,6 +34,25 @@ public record MultiProjectVerificationPolicy(
     projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));
     return new VerificationPolicy(
         policy.requiredLevel(), policy.config().withAcceptedFindings(commonFindings));
+  }
+
+  /// Returns a copy for a run that checks too few wheels to know that an entry is obsolete.
+  public MultiProjectVerificationPolicy keepingAllEntries() {
+    return new MultiProjectVerificationPolicy(
+        policy,
+        projects.stream()
+            .map(project ->
+                new ProjectAcceptedFindings(
+                    project.file(), project.acceptedFindings(), project.listsDistribution(), _ -> true))
+            .toList());
+  }
+
+  /// Returns the file of a project in which the wheel fails, or else of the first that uses it.
+  public Path findAcceptedFindingsFile(WheelVerificationResult wheel) {
+    return findProjectsUsing(wheel).stream()
+        .min(Comparator.comparing(project -> !createPolicyFor(project).evaluate(wheel).fails()))
+        .orElseThrow()
+        .file();
   }
 
   public VerificationRunResult evaluate(VerificationRunResult run) {

@@ -21,6 +21,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
@@ -81,6 +82,13 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   /// it. An index removes the files of a release that it quarantines.
   public boolean rejectsUnlistedRelease() {
     return checksUpdates() || strictness() == VerificationStrictness.STRICT;
+  }
+
+  /// Whether `asaman review` may leave a requirement unchecked that pins no release of an index.
+  public boolean mayStayUnchecked(WheelVerificationResult requirement) {
+    return strictness() != VerificationStrictness.STRICT
+        && (requirement.hasCause(VerificationResultCause.DIRECT_REFERENCE)
+            || requirement.artifact().release().isEmpty());
   }
 
   public boolean requiresRepository() {
@@ -206,6 +214,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   private PolicyDecisionStatus determineInitialStatus(
       WheelVerificationResult wheel, boolean isRepositoryVerified) {
+    if (wheel.isScreened()
+        && wheel.update().filter(UpdateCheckResult::coversQuickCheck).isPresent()) {
+      return PolicyDecisionStatus.PASSES;
+    }
     boolean isQuorumSatisfied =
         wheel.builderResults().map(TrustedBuilderResults::reachesQuorum).orElse(true);
     boolean isPureWheel = wheel.artifact().filename().endsWith("-none-any.whl");

@@ -28,6 +28,10 @@
 /// - The settings of a synced project take the published wheel, which has no sdist, and the wheel
 ///   has the hash in the user's lock file (`DownloadedWheelVerificationPlanner`).
 ///
+/// In `asaman review`, the update check decides in place of the quick check
+/// (`UpdateCheckResult.coversQuickCheck`), and a requirement that pins no release of an index stays
+/// unchecked (`mayStayUnchecked`).
+///
 /// The user can waive a failure in two ways:
 ///
 /// - An entry of the `allow` setting names the release, with or without a quorum (`findAllowEntry`,

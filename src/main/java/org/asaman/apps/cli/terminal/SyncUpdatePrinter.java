@@ -5,45 +5,63 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.apps.report.VerificationFixSuggester;
+import org.asaman.apps.report.TextReportSink;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerificationReportTextPrinter;
+import org.asaman.apps.report.VerifyCommandLine;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// Explains why a sync stopped a package update, and how to undo or accept that update.
+/// Prints the updates that a sync has checked, and how to undo or accept a stopped one.
 ///
 /// @param input the application's lock or requirements file
 /// @param command the command line of the sync
-public record StoppedUpdatePrinter(
-    Console console, Path input, PackageSettingsFile settingsFile, List<String> command, boolean verbose) {
-  public void print(VerificationRunResult updates) {
-    Map<Release, UpdateCheckResult> results = UpdateSummary.of(updates.results()).results();
-    List<String> names = new ArrayList<>();
-    results.forEach((release, result) ->
-        names.add(
-            release.displayName()
-                + result.previous().map(version -> " (from " + version + ")").orElse("")));
-    console.error(Message.of("stopped the update to " + ProblemFormatter.abbreviateList(names, 8)));
-    VerificationReport report = VerificationReport.of(updates);
-    new VerificationReportTextPrinter(
-            console.messagePrinter().toReportOutput(), /* quiet= */ true, verbose)
-        .print(report);
+public record SyncUpdatePrinter(
+    Console console, Path input, List<String> command, boolean verbose) {
+  /// Prints the rows of the updates that have let a sync go on.
+  public void printPassed(VerificationRunResult updates) {
+    printRows(updates, console.resultReportOutput());
+  }
+
+  private void printRows(VerificationRunResult updates, TextReportSink output) {
+    Path settings = ProjectDependencyFiles.settingsLookupPath(input);
+    VerificationReport report =
+        VerificationReport.of(
+            updates,
+            List.of(),
+            UnixFileOwnership.readConfigBeside(settings).orDefaultIfFileMissing().settingsFile(),
+            VerifyCommandLine.forProject(AcceptedFindingsFile.pathFor(settings)));
+    new VerificationReportTextPrinter(output, /* quiet= */ false, verbose, console.isCi())
+        .printUpdatesOfSync(report);
+  }
+
+  public void printStopped(VerificationRunResult updates) {
+    Map<Release, UpdateCheckResult> results =
+        UpdateSummary.of(
+                updates.evaluatedWheels().stream()
+                    .filter(WheelVerificationVerdict::fails)
+                    .map(WheelVerificationVerdict::result)
+                    .toList())
+            .results();
+    console.error(Message.of("stopped " + ProblemFormatter.pluralize(results.size(), "update")));
+    printRows(updates, console.messagePrinter().toReportOutput());
     List<Release> previousReleases = new ArrayList<>();
     results.forEach((release, result) ->
         result
             .previous()
             .filter(version -> !version.equals(release.version()))
             .ifPresent(version -> previousReleases.add(new Release(release.name(), version))));
-    VerificationFixSuggester.suggestRepositorySettings(report, settingsFile).forEach(console::hint);
     PackageManager manager = PackageManager.of(input);
     console.hint(
         previousReleases.size() == results.size()

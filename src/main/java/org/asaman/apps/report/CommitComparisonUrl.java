@@ -1,0 +1,35 @@
+package org.asaman.apps.report;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Builds the URL of a code host's page that compares two commits.
+final class CommitComparisonUrl {
+  /// Matches a repository's URL only if no character of it has a meaning in Markdown's links.
+  private static final Pattern REPOSITORY_PATTERN =
+      Pattern.compile("(https://([\\w.-]+)(?::\\d+)?(?:/[\\w~-][\\w.~-]*?){1,20})(?:\\.git)?/?");
+
+  private CommitComparisonUrl() {}
+
+  /// Returns empty for a repository without a web page, such as a local clone.
+  static Optional<String> of(String repositoryUrl, String oldCommit, String newCommit) {
+    Matcher repository = REPOSITORY_PATTERN.matcher(repositoryUrl);
+    if (!repository.matches() || !(oldCommit + newCommit).matches("\\p{XDigit}+")) {
+      return Optional.empty();
+    }
+    String host = repository.group(2);
+    String range = oldCommit + "..." + newCommit;
+    return Optional.of(
+        repository.group(1)
+            + switch (host) {
+              case "bitbucket.org" -> "/branches/compare/" + newCommit + "%0D" + oldCommit;
+              // SourceHut has no such page, so link to the history.
+              case "git.sr.ht" -> "/log/" + newCommit;
+              default ->
+                  (host.startsWith("gitlab.") || host.equals("salsa.debian.org") ? "/-" : "")
+                      + "/compare/"
+                      + range;
+            });
+  }
+}

@@ -1,0 +1,334 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.UpdateRemark;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
+
+/// One update in a report. `asaman review`, `asaman sync` and `asaman verify` show the same rows.
+///
+/// @param wheels the results of the release's files; empty for a requirement that pins no release
+/// @param stops the failures to show below the row
+public record UpdateRow(
+    WheelVerificationResult firstResult,
+    Outcome outcome,
+    List<WheelVerificationVerdict> wheels,
+    List<WheelsWithSameFindings> stops) {
+  private static final int SHORT_COMMIT_CHARS = 7;
+  private static final int MAX_REF_CHARS = 40;
+  private static final int MAX_LISTED_REMARKS = 6;
+
+  /// The results of an update, worst first.
+  enum Outcome {
+    STOPPED,
+    UNCHECKED,
+    PASSED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Returns a row for each update, worst first.
+  ///
+  /// @param uncheckable the new requirements that pin no release of an index
+  static List<UpdateRow> listAll(
+      VerificationRunResult run,
+      List<WheelsWithSameFindings> failures,
+      List<WheelVerificationResult> uncheckable) {
+    return Stream.concat(
+            WheelsWithSameFindings.groupBy(
+                    run.evaluatedWheels().stream()
+                        .filter(wheel -> wheel.result().update().isPresent()),
+                    wheel -> wheel.result().displayName())
+                .map(wheels -> of(wheels, failures)),
+            uncheckable.stream()
+                .map(result -> new UpdateRow(result, Outcome.UNCHECKED, List.of(), List.of())))
+        .sorted(
+            Comparator.comparing(UpdateRow::outcome)
+                .thenComparing(row -> row.description().remarks().isEmpty())
+                .thenComparing(UpdateRow::name))
+        .toList();
+  }
+
+  private static UpdateRow of(
+      List<WheelVerificationVerdict> wheels, List<WheelsWithSameFindings> failures) {
+    WheelVerificationResult result = wheels.getFirst().result();
+    return new UpdateRow(
+        result,
+        wheels.stream().anyMatch(WheelVerificationVerdict::fails)
+            ? Outcome.STOPPED
+            : result.update().orElseThrow().unchecked().isPresent()
+                ? Outcome.UNCHECKED
+                : Outcome.PASSED,
+        wheels,
+        WheelsWithSameFindings.mergeByRelease(
+            failures.stream()
+                .filter(group -> group.subject().equals(result.displayName()) && isInRow(group))
+                .toList()));
+  }
+
+  /// Whether a row shows this failure. That of a rebuild, or of `--repository`, has its own entry.
+  static boolean isInRow(WheelsWithSameFindings failure) {
+    WheelVerificationResult result = failure.firstResult();
+    return result
+        .update()
+        .filter(update ->
+            failure.repositoryResult().isPresent()
+                ? result.repositoryCheck().isEmpty()
+                : update.coversQuickCheck() || update.changes().comparedFile().isEmpty())
+        .isPresent();
+  }
+
+  /// Returns a line such as `4 updates: 2 passed, 1 unchecked, 1 stopped`.
+  static String formatTotals(List<UpdateRow> rows) {
+    return ProblemFormatter.pluralize(rows.size(), "update")
+        + ": "
+        + List.of(Outcome.values()).reversed().stream()
+            .filter(outcome -> count(rows, outcome) > 0)
+            .map(outcome -> count(rows, outcome) + " " + outcome)
+            .collect(Collectors.joining(", "));
+  }
+
+  static long count(List<UpdateRow> rows, Outcome outcome) {
+    return rows.stream().filter(row -> row.outcome == outcome).count();
+  }
+
+  String name() {
+    return firstResult.artifact().name();
+  }
+
+  UpdateDescription description() {
+    return firstResult
+        .update()
+        .map(UpdateCheckResult::description)
+        .orElse(UpdateDescription.ofUnread(/* isNewPackage= */ false));
+  }
+
+  /// Returns the version that the project had before.
+  Optional<Version> previous() {
+    return firstResult
+        .update()
+        .filter(update -> !update.description().isNewPackage())
+        .flatMap(UpdateCheckResult::previous);
+  }
+
+  Optional<SourceRevision> source() {
+    return firstResult.update().flatMap(update -> update.changes().source());
+  }
+
+  /// Returns the texts of the columns: outcome, name, versions, commit and size.
+  List<String> cells() {
+    return Stream.of(
+            outcome.toString(),
+            name(),
+            formatVersions(),
+            formatCommit(),
+            description().size().map(UpdateRow::formatSize).orElse(""))
+        .map(DisplayTextSanitizer::escape)
+        .toList();
+  }
+
+  private String formatVersions() {
+    String version = firstResult.artifact().version();
+    return description().isNewPackage()
+        ? "new, " + version
+        : previous()
+            .map(old -> isSameRelease() ? version + ", new file" : old + " -> " + version)
+            .orElse(version);
+  }
+
+  private boolean isSameRelease() {
+    return previous().equals(firstResult.artifact().release().map(Release::version));
+  }
+
+  private String formatCommit() {
+    if (firstResult.update().isEmpty()) {
+      return firstResult.hasCause(VerificationResultCause.DIRECT_REFERENCE)
+          ? "not from an index"
+          : "not pinned";
+    }
+    return firstResult
+        .update()
+        .get()
+        .unchecked()
+        .map(UpdateRow::formatObstacle)
+        .orElseGet(() -> formatRevision(source().orElseThrow()));
+  }
+
+  private static String formatRevision(SourceRevision source) {
+    return source
+            .tag()
+            .map(tag -> "tag " + DisplayTextSanitizer.truncate(tag, MAX_REF_CHARS))
+            .orElseGet(
+                () -> "commit " + source.commit().orElseThrow().substring(0, SHORT_COMMIT_CHARS))
+        + " on "
+        + DisplayTextSanitizer.truncate(source.branch().orElse("no branch"), MAX_REF_CHARS);
+  }
+
+  private static String formatObstacle(RepositoryProblem problem) {
+    return switch (problem.reason()) {
+      case NO_REPOSITORY -> "names no repository";
+      case NEW_REPOSITORY, OTHER_REPOSITORY -> "unconfirmed repository";
+      case HOST_NOT_ALLOWED -> "unknown code host";
+      case UNREACHABLE, SUBMODULE ->
+          problem.repositoryNotFound() ? "repository not found" : "repository unreachable";
+      case TOO_LARGE -> "repository too large";
+      case UNREADABLE -> "could not be read";
+      case NO_COMMIT, GENERATED, NOT_ON_BRANCH, TAG_MOVED -> "no matching commit";
+    };
+  }
+
+  private static String formatSize(UpdateDescription.Size size) {
+    return ProblemFormatter.pluralize(size.files(), "file")
+        + (size.files() == 0 ? "" : ", +" + size.addedLines() + " -" + size.removedLines());
+  }
+
+  /// Returns the lines below the row that do not stop the update.
+  ///
+  /// @param isComplete true to list everything, and not only the first items of each line
+  List<String> formatRemarks(boolean isComplete) {
+    List<String> lines = new ArrayList<>();
+    BiConsumer<String, Stream<String>> addLine =
+        (label, texts) -> {
+          List<String> items = texts.distinct().toList();
+          int shownCount = isComplete ? items.size() : Math.min(items.size(), MAX_LISTED_REMARKS);
+          if (!items.isEmpty()) {
+            lines.add(
+                label
+                    + String.join("; ", items.subList(0, shownCount))
+                    + (shownCount < items.size()
+                        ? "; and " + (items.size() - shownCount) + " more"
+                        : ""));
+          }
+        };
+    addLine.accept(
+        "new: ",
+        description().remarks().stream()
+            .sorted(Comparator.comparing(UpdateRemark::kind))
+            .map(UpdateRemark::describe));
+    addLine.accept(
+        "yanked: ",
+        wheels.stream().flatMap(wheel -> wheel.result().publication().yankReason().stream()));
+    List<VerificationFinding> notes =
+        firstResult.update().map(update -> update.changes().notes()).orElse(List.of());
+    if (isComplete) {
+      notes.forEach(note -> lines.add("note: " + VerificationFindingFormatter.formatHeadline(note)));
+    } else if (!notes.isEmpty()) {
+      lines.add(
+          "note: "
+              + VerificationFindingFormatter.formatHeadline(notes.getFirst())
+              + VerificationMessageFormatter.formatMoreFilesSuffix(notes.size() - 1));
+    }
+    addLine.accept(
+        "accepted: ",
+        wheels.stream()
+            .flatMap(wheel -> wheel.repositoryDecision().stream())
+            .flatMap(decision ->
+                Stream.concat(
+                    decision.violations().acceptedViolations().values().stream()
+                        .map(AcceptedFinding::reason),
+                    decision.allowEntries().stream().map(VerificationConfig.AllowEntry::reason))));
+    return lines;
+  }
+
+  /// Returns a finding that shows how its file differs from the previous release, if that has it.
+  Optional<VerificationFinding> compareWithPrevious(VerificationFinding finding) {
+    return Optional.ofNullable(description().diffs().get(finding.path()))
+        .map(diff ->
+            new VerificationFinding(FindingType.CHANGED_FILE, finding.path(), true, true, diff));
+  }
+
+  /// Returns the labels for the two sides of [#compareWithPrevious].
+  DiffSideLabels versionLabels() {
+    return isSameRelease()
+        ? new DiffSideLabels("new", "old")
+        : new DiffSideLabels(
+            firstResult.artifact().version(),
+            firstResult
+                .update()
+                .flatMap(UpdateCheckResult::previous)
+                .map(Version::toString)
+                .orElse("old"));
+  }
+
+  /// Returns the command that shows every changed line.
+  Optional<Hint> diffHint() {
+    return previous()
+        .filter(_ -> !isSameRelease() && description().size().isPresent())
+        .map(old ->
+            Hint.command(
+                "to read an update, run",
+                "asaman",
+                "diff",
+                name() + "==" + old,
+                name() + "==" + firstResult.artifact().version()));
+  }
+
+  /// Returns the code host's page that compares the two commits.
+  Optional<String> compareUrl() {
+    return source()
+        .flatMap(source ->
+            source
+                .commit()
+                .flatMap(commit ->
+                    description()
+                        .previousCommit()
+                        .flatMap(old -> CommitComparisonUrl.of(source.repositoryUrl(), old, commit))));
+  }
+
+  /// Whether files that every release generates stop the update.
+  boolean hasGeneratedFiles() {
+    return wheels.stream().anyMatch(wheel -> !wheel.suggestPatterns("").isEmpty());
+  }
+
+  /// Returns the entries of `asaman-accepted.toml` that let the update pass. They use a pattern for
+  /// the files that every release generates.
+  List<AcceptedFinding> suggestEntries(String reason) {
+    List<AcceptedFinding> patterns =
+        wheels.stream().flatMap(wheel -> wheel.suggestPatterns(reason).stream()).toList();
+    return WheelsWithSameFindings.groupBy(
+            Stream.concat(
+                patterns.stream(),
+                AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+                        stops.stream().flatMap(stop -> stop.wheels().stream()).toList())
+                    .stream()
+                    .filter(violation ->
+                        patterns.stream()
+                            .noneMatch(entry ->
+                                entry.subject() instanceof AcceptedFinding.Paths(PathGlob pattern)
+                                    && entry.check().appliesTo(violation.check())
+                                    && violation.matches(pattern)))
+                    .map(violation -> violation.toAcceptedFinding(ProjectName.of(name()), reason))),
+            entry -> List.of(entry.check(), entry.subject()))
+        .map(List::getFirst)
+        .toList();
+  }
+}

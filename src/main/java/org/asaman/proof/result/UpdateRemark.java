@@ -1,0 +1,40 @@
+package org.asaman.proof.result;
+
+import java.util.Locale;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+
+/// Something about an update that a reviewer should know, but that never stops the update.
+///
+/// @param subject a path or a name, as each [Kind] says. It comes from the package and is untrusted
+public record UpdateRemark(Kind kind, String subject) {
+  /// The kinds of remark, most important first.
+  public enum Kind {
+    UNREADABLE_MODULE("unreadable module %s"),
+    LOST_ATTESTATION("no attestation of %s any more"),
+    OTHER_PUBLISHER("publisher %s"),
+    LOST_SDIST("no source distribution, which %s had"),
+    FIRST_NETWORK_USE("first use of the network in %s"),
+    FIRST_PROCESS_USE("first use of processes in %s"),
+    FIRST_NATIVE_LIBRARY_USE("first use of native libraries in %s"),
+    FIRST_MACHINE_CODE("first machine code in %s"),
+    IMPORTED_SYMBOL("machine code that imports %s"),
+    NEW_BRANCH("commit on the branch %s"),
+    DEPENDENCY("dependency %s"),
+    ENTRY_POINT("entry point %s");
+
+    private final String template;
+
+    Kind(String template) {
+      this.template = template;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  public String describe() {
+    return kind.template.replace("%s", DisplayTextSanitizer.truncate(subject, 100));
+  }
+}

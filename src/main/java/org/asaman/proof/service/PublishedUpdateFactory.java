@@ -1,0 +1,84 @@
+package org.asaman.proof.service;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.update.HiddenRequirementFinder;
+import org.asaman.proof.check.update.PackageHistory;
+import org.asaman.proof.check.update.PackageUpdate;
+import org.asaman.proof.check.update.UpdateBuild;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DependencyToVerify;
+
+/// Downloads a published file that a lock has gained, and describes it for the [UpdateCheck].
+///
+/// @param wheelSelector selects the wheels of a release that this run would read
+record PublishedUpdateFactory(
+    PublishedDistributionFetcher fetcher,
+    Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector) {
+
+  PackageUpdate ofWheel(WheelToVerify.Published wheel, Optional<DependencyToVerify> replaced) {
+    return new PackageUpdate(
+        wheel.name(),
+        fetcher.store().verifiedPath(fetcher.download(wheel)),
+        PackageUpdate.WheelOrigin.PUBLISHED,
+        fetcher.findSdistOrWheel(wheel),
+        PackageHistory.withoutRecord(replaced.map(old -> toReplaced(old, wheel.name()))),
+        UpdateBuild.NONE,
+        HiddenRequirementFinder.NONE);
+  }
+
+  PackageUpdate ofSdist(
+      Release release, DistributionFile sdist, Optional<DependencyToVerify> replaced) {
+    WheelName name =
+        WheelName.parse(
+            release.name().value().replace('-', '_')
+                + "-"
+                + release.version()
+                + "-py3-none-any.whl");
+    return new PackageUpdate(
+        name,
+        fetcher.store().verifiedPath(fetcher.findOrDownload(release.name(), sdist)),
+        PackageUpdate.WheelOrigin.UNBUILT,
+        sdist,
+        PackageHistory.withoutRecord(replaced.map(old -> toReplaced(old, name))),
+        UpdateBuild.NONE,
+        HiddenRequirementFinder.NONE);
+  }
+
+  /// Leaves out the old release's wheels for other platforms, which nothing has checked, unless
+  /// the update's wheel has their tag.
+  private PackageHistory.Replaced toReplaced(DependencyToVerify old, WheelName update) {
+    List<Hash> wheels =
+        old.hashes().isEmpty()
+            ? List.of()
+            : Stream.concat(
+                    ExceptionTranslator.tryGet(() -> wheelSelector.apply(old)).stream()
+                        .flatMap(selection -> selection.wheels().stream())
+                        .map(wheel -> Hash.sha256(wheel.sha256())),
+                    fetcher.index().listFilesUnfiltered(update.name()).stream()
+                        .filter(file -> file.belongsTo(old.release()))
+                        .filter(file ->
+                            WheelName.tryParse(file.filename())
+                                .filter(name -> shareTag(name, update))
+                                .isPresent())
+                        .flatMap(file -> file.hashes().stream()))
+                .filter(old.hashes()::contains)
+                .distinct()
+                .toList();
+    return PackageHistory.Replaced.ofLock(old.release(), old.hashes(), wheels);
+  }
+
+  private static boolean shareTag(WheelName first, WheelName second) {
+    return !Collections.disjoint(first.tags(), second.tags());
+  }
+}
