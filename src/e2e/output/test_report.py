@@ -299,8 +299,21 @@ def test_html_report_of_diff_shows_changed_compiler_before_changed_files(report_
     )
 
 
+def test_html_report_of_diff_shows_every_line_of_two_releases_as_text(report_tab, project):
+    lines = [*(f"line{number}" for number in range(3000)), " " * 5000 + "</script><b>far</b>\u202e"]
+    project.write(packages.make_wheel("demo", "1.0", {"gone.py": "removed = 1\n"}))
+    project.write(packages.make_wheel("demo", "1.1", {"<i>.py": "\n".join(lines), "long.py": "\n" * 500_001}))
+    project.run("asaman diff demo==1.0 demo==1.1 --no-index --find-links . --html page.html", "the diff is cut", code=1)
+    report_tab.open_file(project / "page.html")
+    report_tab.assert_element_contains(
+        ".changes", r"This diff is incomplete … +line0+line1 … +line2999 … </script><b>far</b>\u202e … -removed = 1 … exceeds the limit of 16 MB"
+    )
+    assert report_tab.evaluate("[$$('.changes b, .changes i').length, $('#file-0 .unified:last-child > :last-child').dataset.new]") == [0, "3001"]
+    report_tab.assert_page_fits_all_window_widths()
+
+
 def test_html_report_of_diff_omits_differences_section_for_identical_wheels(report_tab, diff_report_data):
-    report_tab.render_and_open_report({**diff_report_data, "grade": "identical", "inputs": [], "differences": []})
+    report_tab.render_and_open_report({**diff_report_data, "grade": "identical", "inputs": [], "differences": [], "files": []})
     report_tab.assert_element_contains("#overview", "IdenticalThe same bytes.")
     assert report_tab.evaluate("$('.block') === null")
 

@@ -5,10 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.diff.ArchiveComparisonResult;
 import org.asaman.proof.compare.diff.BuildInputDifference;
+import org.asaman.proof.compare.diff.ChangedFile;
+import org.asaman.proof.compare.diff.ChangedFiles;
 import org.asaman.proof.reproducibility.NondeterminismFinding;
 import org.asaman.proof.reproducibility.NondeterminismFindingFormatter;
 import org.asaman.proof.reproducibility.WheelReproducibilityResult;
@@ -57,13 +60,81 @@ public final class JsonReportFormatter {
       String programVersion,
       ArchiveComparisonResult comparison,
       List<BuildInputDifference> inputDifferences) {
+    return serialize(createDiffDocument(programVersion, comparison, inputDifferences));
+  }
+
+  /// Like [#formatDiffReport], but with every changed line, which the web page shows.
+  public static String formatDiffReportWithLines(
+      String programVersion,
+      ArchiveComparisonResult comparison,
+      List<BuildInputDifference> inputDifferences,
+      ChangedFiles changes) {
+    Map<String, Object> document = createDiffDocument(programVersion, comparison, inputDifferences);
+    document.put("files", changes.files().stream().map(ChangedFileJson::new).toList());
+    return serialize(document);
+  }
+
+  /// Returns the JSON report of `asaman diff` if a side is `NAME==VERSION`.
+  ///
+  /// @param notes what the reader must know about the choice of the two files
+  public static String formatReleaseDiffReport(
+      String programVersion,
+      String leftName,
+      String rightName,
+      List<String> notes,
+      ChangedFiles changes) {
+    ArchiveComparisonResult comparison =
+        new ArchiveComparisonResult(
+            leftName,
+            rightName,
+            changes.leftDigest(),
+            changes.rightDigest(),
+            changes.grade(),
+            changes.files().stream().map(ChangedFile::toDifference).toList());
+    Map<String, Object> document = createDiffDocument(programVersion, comparison, List.of());
+    document.put("notes", notes);
+    document.put("files", changes.files().stream().map(ChangedFileJson::new).toList());
+    return serialize(document);
+  }
+
+  private record ChangedFileJson(
+      String path,
+      String status,
+      String left,
+      String right,
+      long added,
+      long removed,
+      String omitted,
+      List<String> notes,
+      List<String> lines) {
+    ChangedFileJson(ChangedFile file) {
+      this(
+          file.path(),
+          file.status().toString(),
+          file.left(),
+          file.right(),
+          file.countAddedLines(),
+          file.countRemovedLines(),
+          file.omission().map(ChangedFile.Omission::toString).orElse(""),
+          Stream.concat(
+                  file.notes().stream(),
+                  file.omission().map(ChangedFile.Omission::describe).stream())
+              .toList(),
+          file.lines());
+    }
+  }
+
+  private static Map<String, Object> createDiffDocument(
+      String programVersion,
+      ArchiveComparisonResult comparison,
+      List<BuildInputDifference> inputDifferences) {
     Map<String, Object> document = createDocument("asaman/diff/1", programVersion);
     document.put("left", new ComparedArchiveJson(comparison.left(), comparison.leftDigest()));
     document.put("right", new ComparedArchiveJson(comparison.right(), comparison.rightDigest()));
     document.put("grade", comparison.grade());
     document.put("inputs", inputDifferences);
     document.put("differences", comparison.differences());
-    return serialize(document);
+    return document;
   }
 
   private record ComparedArchiveJson(String file, String sha256, long size) {

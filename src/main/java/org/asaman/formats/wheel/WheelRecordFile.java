@@ -79,7 +79,7 @@ public final class WheelRecordFile {
   }
 
   /// Encodes a hash as RECORD requires: URL-safe Base64 without padding.
-  static String encodeHash(byte[] hash) {
+  public static String encodeHash(byte[] hash) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
   }
 

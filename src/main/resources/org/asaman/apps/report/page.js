@@ -7,12 +7,75 @@ function comparison() {
   const members = count(new Set(data.differences.map((difference) => difference.member)).size, "member");
   return [
     make(`h2.headline.${data.grade}`, make("span.figure", data.grade === "equivalent" ? "Same files" : capital(data.grade))),
-    make("p.lead", RESULTS[data.grade]?.[1]),
+    make("p.lead", data.notes && data.grade === "metadata-only"
+      ? "Only metadata differs, which includes dependencies and entry points."
+      : RESULTS[data.grade]?.[1]),
     make("div.files", side("- left", data.left), side("+ right", data.right)),
     block(["Inputs", "Where the build records differ."], table("table.inputs", ["Input", "- left", "+ right"], data.inputs.map((each) =>
       make("tr", make("th", kind(each.input), " ", each.what), make("td.minus", code(each.left)), make("td.plus", code(each.right)))))),
-    block(["Differences", `${places} in ${members}`], differences(data.differences)),
+    // The report of two releases has notes, and its differences only repeat its files.
+    data.notes ? data.notes.map((note) => make("p.scope", note, ".")) : block(["Differences", `${places} in ${members}`], differences(data.differences)),
+    data.files?.length > 0 && changedFiles(data.files),
   ];
+}
+
+/** The page starts with this many lines of a diff. A browser takes too long for more, so further files open on request. */
+const MAX_OPEN_LINES = 100_000;
+const LINES_PER_CHUNK = 200;
+
+function changedFiles(files) {
+  const size = (added, removed) => `+${added} -${removed}`;
+  const sum = (field) => files.reduce((total, file) => total + file[field], 0);
+  const omitted = Map.groupBy(files.filter((file) => file.omitted), (file) => (file.omitted === "binary" ? "binary" : "limit"));
+  const path = (file) => new Text(readable(file.path, true));
+  let openLines = 0;
+  const boxes = files.map((file, number) => {
+    const box = Object.assign(make("details.difference.changed",
+      make("summary", kind(file.status), " ", make("code", path(file)), " ", file.lines.length > 0 && make("span.size", size(file.added, file.removed))),
+      file.notes.map((note) => make(/limit/.test(file.omitted) ? "p.place.grave" : "p.place", capital(note), ".")),
+      file.omitted && [["Old", file.left], ["New", file.right]].map(([name, text]) => text && make("p.place", `${name}: ${text}`))),
+    { id: `file-${number}`, open: openLines + file.lines.length <= MAX_OPEN_LINES });
+    const fill = () => box.append(make("div", unifiedDiff(file.lines)));
+    if (box.open) {
+      openLines += file.lines.length;
+      fill();
+    } else {
+      box.addEventListener("toggle", fill, { once: true });
+    }
+    return box;
+  });
+  const closed = boxes.filter((box) => !box.open).length;
+  return make("div.changes",
+    make("h3", `Changed lines: ${count(files.length, "file")}, ${size(sum("added"), sum("removed"))}`),
+    omitted.has("limit") && make("p.grave", `This diff is incomplete. It leaves out ${count(omitted.get("limit").length, "file")} `,
+      "beyond its size limit. To read such a file, download and unpack both archives."),
+    omitted.has("binary") && make("p", `The content of ${count(omitted.get("binary").length, "binary file")} is not shown.`),
+    closed > 0 && make("p", `This diff is long, so you must click to open ${count(closed, "file")}. Until then, your browser cannot search them.`),
+    files.length > 1 && make("ul.members", files.map((file, number) => make("li", kind(file.status), " ", link("a", `file-${number}`, path(file)), " ",
+      make("span.size", file.omitted ? "not shown" : size(file.added, file.removed))))),
+    boxes);
+}
+
+/** The lines of a unified diff with their old and new numbers, in chunks that the browser lays out only when they come into view. */
+function unifiedDiff(lines) {
+  const chunks = [];
+  let [oldNumber, newNumber] = [0, 0];
+  lines.forEach((text, index) => {
+    const hunk = text.match(/^@@ -(\d+),\d+ \+(\d+)/);
+    if (hunk) {
+      [oldNumber, newNumber] = [Number(hunk[1]), Number(hunk[2])];
+    }
+    // Long lines are not cut, as code may hide at their end.
+    const row = make(`div.${hunk ? "hunk" : { "-": "minus", "+": "plus" }[text[0]] ?? ""}`, new Text(readable(text, true)));
+    row.dataset.old = hunk || text[0] === "+" ? "" : oldNumber++;
+    row.dataset.new = hunk || text[0] === "-" ? "" : newNumber++;
+    if (index % LINES_PER_CHUNK === 0) {
+      chunks.push(make("div.lines.unified"));
+      chunks.at(-1).style.containIntrinsicHeight = `auto ${Math.min(LINES_PER_CHUNK, lines.length - index) * 1.6}em`;
+    }
+    chunks.at(-1).append(row);
+  });
+  return chunks;
 }
 
 /* Many wheels */

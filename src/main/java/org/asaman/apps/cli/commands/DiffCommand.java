@@ -1,65 +1,228 @@
 package org.asaman.apps.cli.commands;
 
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.asaman.apps.cli.terminal.AsamanVersion;
+import org.asaman.apps.cli.terminal.ChangedFilesPrinter;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.report.JsonReportFormatter;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.compare.diff.ArchiveComparisonResult;
 import org.asaman.proof.compare.diff.ArchiveSimilarityLevel;
 import org.asaman.proof.compare.diff.BuildInputComparer;
 import org.asaman.proof.compare.diff.BuildInputDifference;
+import org.asaman.proof.compare.diff.ChangedFileFinder;
+import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.service.ReleaseComparer;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Implements `asaman diff`, which shows the differences between two wheels or two sdists.
+/// Implements `asaman diff`, which shows the differences between two wheels, sdists or releases.
 @Command(
     name = "diff",
-    customSynopsis = "asaman diff A B [--json FILE] [--html FILE]",
-    header = "Show how two wheels or source distributions differ.",
+    customSynopsis = "asaman diff A B [OPTIONS]",
+    header = "Show how two releases, wheels or source distributions differ.",
     description =
-        "The result is `identical`, `same files`, `metadata-only` or `different`. If"
-            + " asaman's build records are next to both wheels, differences between their build"
-            + " inputs are shown first.",
-    exitCodeList = {"0:the files are identical", "1:the files differ"})
+        "The result is `identical`, `same files`, `metadata-only` or `different`. For"
+            + " NAME==VERSION, downloads a file that your project has locked, if there is one, and"
+            + " shows the changed lines. If asaman's build records are next to two wheels,"
+            + " differences between their build inputs are shown first.",
+    exitCodeList = {"0:the files are identical", "1:the files differ"},
+    footer = {
+      "asaman diff six==1.16.0 six==1.17.0   read an update",
+      "asaman diff old.whl new.whl           compare two builds"
+    })
 public final class DiffCommand extends AbstractCliCommand {
   private static final int MAX_PRINTED_DIFFERENCES = 200;
 
-  @Parameters(index = "0", paramLabel = "A", description = "A wheel or a source distribution.")
-  Path leftArchive = Path.of("");
+  @Parameters(
+      index = "0",
+      paramLabel = "A",
+      description = "NAME==VERSION, a wheel or a source distribution.")
+  String leftArgument = "";
 
-  @Parameters(index = "1", paramLabel = "B", description = "The file to compare it with.")
-  Path rightArchive = Path.of("");
+  @Parameters(
+      index = "1",
+      paramLabel = "B",
+      description = "The release or file to compare it with.")
+  String rightArgument = "";
+
+  @Option(
+      names = {"-r", "--requirement"},
+      paramLabel = "FILE",
+      description =
+          "The lock or requirements file that has the hashes and the index of the releases"
+              + " (default: found in the current directory).")
+  List<Path> requirementsFiles = List.of();
 
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public Integer call() {
+  public CommandLine createCommandLine(Console commandConsole) {
+    CommandLine commandLine =
+        removeOptions(
+            super.createCommandLine(commandConsole),
+            "--sde",
+            "--no-hash",
+            "--with-index",
+            "--jobs",
+            "--exclude-newer",
+            "--sandbox",
+            "--root",
+            "--timeout",
+            "--toolchain-mirror");
+    CommandSpec command = commandLine.getCommandSpec();
+    setOptionDescription(command, "--verbose", "Show every changed line of two releases.");
+    setOptionDescription(command, "--quiet", "Hide the progress of downloads.");
+    setOptionDescription(
+        command,
+        "--python",
+        "Compare the wheels for this Python: a version such as 3.12, or a path (default: the"
+            + " project's, or python3).");
+    return commandLine;
+  }
+
+  @Override
+  public List<String> readDefaultArguments() {
+    if (!isRelease(leftArgument) && !isRelease(rightArgument)) {
+      return List.of();
+    }
+    Path file =
+        findDependencyFiles().stream()
+            .findFirst()
+            .map(ProjectDependencyFiles::settingsLookupPath)
+            .orElse(Path.of("pyproject.toml"));
+    ProjectConfig config = UnixFileOwnership.readConfigBeside(file);
+    // Take the index of `asaman sync` too, but not its Pythons, which need not be installed.
+    return config.forInput(file).options().stream()
+        .filter(option -> !option.startsWith("--python=") || config.options().contains(option))
+        .toList();
+  }
+
+  private List<Path> findDependencyFiles() {
+    return requirementsFiles.isEmpty()
+        ? VerifyCommandArgumentParser.findDependencyFiles(Path.of(""))
+        : requirementsFiles.stream().map(ProjectDependencyFiles::resolveDependencyFile).toList();
+  }
+
+  /// Returns true for an argument such as `demo==1.0` that names no file.
+  private static boolean isRelease(String argument) {
+    return argument.matches("[^/\\\\]*==[^/\\\\]*")
+        && ExceptionTranslator.tryParse(() -> Path.of(argument)).filter(Files::exists).isEmpty();
+  }
+
+  private static Path parsePath(String argument) {
+    return ExceptionTranslator.parseArgument(() -> Path.of(argument), "invalid path: ");
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
     reportWriter.prepare(console);
+    if (!isRelease(leftArgument) && !isRelease(rightArgument)) {
+      return toExitCode(compareFiles(parsePath(leftArgument), parsePath(rightArgument)));
+    }
+    try {
+      return toExitCode(compareReleases());
+    } catch (AsamanException e) {
+      console.printProblem(e.problem());
+      // Other commands exit with 1 if a download fails. Here that would mean "the files differ".
+      return Math.max(ExitCode.USAGE, ExitCode.forProblem(e.problem()));
+    }
+  }
+
+  private static int toExitCode(ArchiveSimilarityLevel grade) {
+    return grade == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private ArchiveSimilarityLevel compareReleases() throws InterruptedException {
+    ReleaseComparer.Side left = parseSide(leftArgument);
+    ReleaseComparer.Side right = parseSide(rightArgument);
+    BuildRequest request =
+        commonOptions.createRequest(findDependencyFiles(), RemoteServerOptions.NONE);
+    ReleaseComparer.Result result =
+        runWithBuildService(
+            commonOptions,
+            (service, progress) ->
+                new ReleaseComparer(service, request, progress).compare(left, right));
+    printGrade(result.changes().grade(), result.leftName(), result.rightName());
+    result.notes().forEach(note -> console.printWrapped("note: " + note));
+    new ChangedFilesPrinter(console, commonOptions.verbose).print(result.changes().files());
+    Supplier<String> report =
+        new Lazy<>(() ->
+            JsonReportFormatter.formatReleaseDiffReport(
+                AsamanVersion.nameAndVersion(),
+                result.leftName(),
+                result.rightName(),
+                result.notes(),
+                result.changes()));
+    reportWriter.writeReports(console, report, report);
+    return result.changes().grade();
+  }
+
+  private static ReleaseComparer.Side parseSide(String argument) {
+    if (isRelease(argument)) {
+      return new ReleaseComparer.Side.Published(
+          ExceptionTranslator.parseArgument(
+              () -> Release.parse(argument),
+              "'" + argument + "' is neither a file nor a package version: ",
+              Hint.of("pass an existing path, or a version such as `six==1.17.0`")));
+    }
+    throwUsageIf(
+        !argument.endsWith(".whl") && !ArchiveFileExtensions.isSdist(argument),
+        "'" + argument + "' is not a wheel, an sdist or a package version",
+        Hint.of("pass the path of a .whl or .tar.gz file, or a version such as `six==1.17.0`"));
+    return new ReleaseComparer.Side.OnDisk(parsePath(argument));
+  }
+
+  private ArchiveSimilarityLevel compareFiles(Path leftArchive, Path rightArchive) {
     ArchiveComparisonResult comparison =
         new ArchiveComparer(/* comparesFunctions= */ true).compare(leftArchive, rightArchive);
-    List<BuildInputDifference> inputDifferences = compareBuildInputs();
+    List<BuildInputDifference> inputDifferences = compareBuildInputs(leftArchive, rightArchive);
     printComparison(comparison, inputDifferences);
+    String program = AsamanVersion.nameAndVersion();
     reportWriter.writeReports(
         console,
-        JsonReportFormatter.formatDiffReport(
-            AsamanVersion.nameAndVersion(), comparison, inputDifferences));
-    return comparison.grade() == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
+        () -> JsonReportFormatter.formatDiffReport(program, comparison, inputDifferences),
+        () ->
+            JsonReportFormatter.formatDiffReportWithLines(
+                program,
+                comparison,
+                inputDifferences,
+                ChangedFileFinder.find(leftArchive, rightArchive)));
+    return comparison.grade();
   }
 
   /// Compares the build inputs that asaman recorded in a `.build.json` file next to each archive.
   /// Returns an empty list if a `.build.json` file is missing.
-  private List<BuildInputDifference> compareBuildInputs() {
+  private static List<BuildInputDifference> compareBuildInputs(
+      Path leftArchive, Path rightArchive) {
     Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
     Path rightRecord = Path.of(rightArchive + BuildRecord.SUFFIX);
     return Files.isRegularFile(leftRecord) && Files.isRegularFile(rightRecord)
@@ -72,10 +235,7 @@ public final class DiffCommand extends AbstractCliCommand {
   /// archive member.
   private void printComparison(
       ArchiveComparisonResult comparison, List<BuildInputDifference> inputDifferences) {
-    // Print "same files", because `asaman verify` uses "equivalent" for matching machine code.
-    Object similarityLabel =
-        comparison.grade() == ArchiveSimilarityLevel.EQUIVALENT ? "same files" : comparison.grade();
-    console.printLine(similarityLabel + ": " + comparison.left() + " and " + comparison.right());
+    printGrade(comparison.grade(), comparison.left(), comparison.right());
     if (!inputDifferences.isEmpty()) {
       printHeading("inputs");
       for (BuildInputDifference input : inputDifferences) {
@@ -100,6 +260,12 @@ public final class DiffCommand extends AbstractCliCommand {
       console.printLine("and " + omittedCount + " more");
       console.printResultHint(Hint.of("to list all differences, pass `--json` with a file name"));
     }
+  }
+
+  private void printGrade(ArchiveSimilarityLevel grade, String leftName, String rightName) {
+    // Print "same files", because `asaman verify` uses "equivalent" for matching machine code.
+    Object label = grade == ArchiveSimilarityLevel.EQUIVALENT ? "same files" : grade;
+    console.printLine(label + ": " + leftName + " and " + rightName);
   }
 
   private void printHeading(String text) {

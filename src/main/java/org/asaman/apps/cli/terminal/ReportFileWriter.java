@@ -5,6 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.asaman.apps.report.HtmlReportFormatter;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -27,8 +28,15 @@ public final class ReportFileWriter {
   /// Writes `reportJson` to the `--json` file and renders it into the `--html` file, if those
   /// options are set.
   public void writeReports(Console console, String reportJson) {
-    jsonFile.ifPresent(file -> writeJson(console, file, reportJson));
-    htmlFile.ifPresent(file -> writeFile(file, HtmlReportFormatter.render(reportJson), "--html"));
+    writeReports(console, () -> reportJson, () -> reportJson);
+  }
+
+  /// Like [#writeReports(Console, String)], for a web page that shows more than the JSON file.
+  public void writeReports(
+      Console console, Supplier<String> reportJson, Supplier<String> pageJson) {
+    jsonFile.ifPresent(file -> writeJson(console, file, reportJson.get()));
+    htmlFile.ifPresent(
+        file -> writeFile(file, HtmlReportFormatter.render(pageJson.get()), "--html"));
   }
 
   /// Writes `text` to `file` atomically.

@@ -79,7 +79,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
     return areWheels;
   }
 
-  private static Digest hashFile(Path file) {
+  static Digest hashFile(Path file) {
     if (!Files.isRegularFile(file)) {
       String message = Files.exists(file) ? "the path is not a file" : "file not found";
       throw AsamanException.badFile(file, message, Hint.of("pass the path of a wheel or an sdist"));
@@ -87,7 +87,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
     return ExceptionTranslator.read(file, () -> Digest.ofFile(file));
   }
 
-  private static DiffableArchive open(Path file) {
+  static DiffableArchive open(Path file) {
     try {
       return DiffableArchive.open(file, ArchiveLimits.DEFAULT);
     } catch (AsamanException e) {

@@ -119,18 +119,21 @@ record ArchiveContentsComparer(
     // Ignore RECORD and its signature files: normalizing a wheel regenerates RECORD and drops the
     // signatures.
     String recordFileRegex = ArchiveFileNameMatcher.DIST_INFO_REGEX + "RECORD(\\.jws|\\.p7s)?";
-    String metadataPathRegex =
-        areWheels
-            ? ArchiveFileNameMatcher.DIST_INFO_REGEX + ".*"
-            : ".*\\.egg-info/.*|[^/]*/PKG-INFO";
     List<String> significantPaths =
         differingPaths.stream()
             .filter(path -> !(areWheels && path.matches(recordFileRegex)))
             .toList();
     return significantPaths.isEmpty()
         ? ArchiveSimilarityLevel.EQUIVALENT
-        : significantPaths.stream().allMatch(path -> path.matches(metadataPathRegex))
+        : significantPaths.stream().allMatch(path -> isMetadata(path, areWheels))
             ? ArchiveSimilarityLevel.METADATA_ONLY
             : ArchiveSimilarityLevel.DIFFERENT;
+  }
+
+  static boolean isMetadata(String path, boolean isInWheel) {
+    return path.matches(
+        isInWheel
+            ? ArchiveFileNameMatcher.DIST_INFO_REGEX + ".*"
+            : ".*\\.egg-info/.*|[^/]*/PKG-INFO");
   }
 }

@@ -2,6 +2,7 @@ package org.asaman.proof.compare.diff;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.Patch;
@@ -10,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.result.ArchiveDifference;
 
@@ -19,6 +22,9 @@ public final class TextLineComparer {
   private static final int MAX_LINES_TO_ALIGN = 4000;
   private static final int MAX_DIFF_LINES = 50;
   private static final int CONTEXT_LINES = 3;
+
+  /// Bounds the time for [#formatCompleteDiff]. It is enough to align about 10,000 changed lines.
+  private static final long MAX_LINE_COMPARISONS = 50_000_000;
 
   private TextLineComparer() {}
 
@@ -85,6 +91,37 @@ public final class TextLineComparer {
             .toList());
   }
 
+  /// Returns the hunks of a unified diff with all their lines. If the files are too different to
+  /// align, one hunk replaces everything from the first to the last changed line.
+  static List<String> formatCompleteDiff(List<String> left, List<String> right) {
+    Patch<String> patch = replaceChangedRange(left, right);
+    AbstractDelta<String> range = patch.getDeltas().getFirst();
+    if (range.getSource().size() > 0 && range.getTarget().size() > 0) {
+      patch = tryAlign(left, right).orElse(patch);
+    }
+    List<String> lines = UnifiedDiffUtils.generateUnifiedDiff("", "", left, patch, CONTEXT_LINES);
+    return left.equals(right) ? List.of() : lines.subList(2, lines.size());
+  }
+
+  private static Optional<Patch<String>> tryAlign(List<String> left, List<String> right) {
+    long[] comparisonCount = {0};
+    try {
+      return Optional.of(
+          DiffUtils.diff(
+              left,
+              right,
+              (leftLine, rightLine) -> {
+                if (++comparisonCount[0] > MAX_LINE_COMPARISONS) {
+                  throw new CancellationException();
+                }
+                // A string caches its hash code, so long lines that differ are cheap to compare.
+                return leftLine.hashCode() == rightLine.hashCode() && leftLine.equals(rightLine);
+              }));
+    } catch (CancellationException _) {
+      return Optional.empty();
+    }
+  }
+
   /// Returns the text of the first removed (`-`) or added (`+`) line of a diff, or an empty string
   /// if there is none.
   static String findFirstChangedLine(char sign, List<String> diff) {
@@ -111,6 +148,16 @@ public final class TextLineComparer {
 
   /// Computes the diff between two lists of lines.
   private static Patch<String> computePatch(List<String> left, List<String> right) {
+    Patch<String> patch = replaceChangedRange(left, right);
+    AbstractDelta<String> range = patch.getDeltas().getFirst();
+    // Aligning more lines would be too slow, so report them as a single change.
+    return range.getSource().size() + range.getTarget().size() <= MAX_LINES_TO_ALIGN
+        ? DiffUtils.diff(left, right)
+        : patch;
+  }
+
+  /// Returns a diff with one change, which reaches from the first to the last line that differs.
+  private static Patch<String> replaceChangedRange(List<String> left, List<String> right) {
     int minLineCount = Math.min(left.size(), right.size());
     int commonPrefixLines = 0;
     while (commonPrefixLines < minLineCount
@@ -125,10 +172,6 @@ public final class TextLineComparer {
     }
     List<String> removedLines = left.subList(commonPrefixLines, left.size() - commonSuffixLines);
     List<String> addedLines = right.subList(commonPrefixLines, right.size() - commonSuffixLines);
-    if (removedLines.size() + addedLines.size() <= MAX_LINES_TO_ALIGN) {
-      return DiffUtils.diff(left, right);
-    }
-    // Aligning this many lines would be too slow, so report them as a single change.
     Patch<String> patch = new Patch<>();
     patch.addDelta(
         new ChangeDelta<>(

@@ -1,0 +1,106 @@
+package org.asaman.apps.cli.terminal;
+
+import static org.asaman.formats.problem.ProblemFormatter.pluralize;
+
+import java.util.List;
+import org.asaman.formats.problem.Hint;
+import org.asaman.proof.compare.diff.ChangedFile;
+
+/// Prints the changes between two releases as a unified diff. A long diff is cut, but it still
+/// names every file.
+public final class ChangedFilesPrinter {
+  private static final int MAX_LINES = 2000;
+  private static final int MAX_LINE_CHARS = 1000;
+
+  private final Console console;
+  private final boolean printsEverything;
+  private int printedLineCount;
+  private boolean isCut;
+
+  public ChangedFilesPrinter(Console console, boolean printsEverything) {
+    this.console = console;
+    this.printsEverything = printsEverything;
+  }
+
+  public void print(List<ChangedFile> files) {
+    if (files.isEmpty()) {
+      return;
+    }
+    files.forEach(this::printFile);
+    console.printLine("");
+    console.printLine(
+        "%s, +%d -%d"
+            .formatted(
+                pluralize(files.size(), "file"),
+                files.stream().mapToLong(ChangedFile::countAddedLines).sum(),
+                files.stream().mapToLong(ChangedFile::countRemovedLines).sum()));
+    long oversizedCount = files.stream().filter(ChangedFile::exceedsLimit).count();
+    long binaryCount =
+        files.stream().filter(file -> file.omission().isPresent()).count() - oversizedCount;
+    if (binaryCount > 0) {
+      console.printLine("not shown: " + pluralize(binaryCount, "binary file"));
+    }
+    if (oversizedCount > 0) {
+      console.printLine(
+          "not shown: " + pluralize(oversizedCount, "file") + " beyond the size limit");
+      console.printResultHint(Hint.of("to read such a file, download and unpack both archives"));
+    }
+    if (isCut) {
+      console.printResultHint(
+          Hint.of("the diff is cut; to see every line, add `--verbose` or `--html diff.html`"));
+    }
+  }
+
+  private void printFile(ChangedFile file) {
+    console.printLine("");
+    String size =
+        file.lines().isEmpty()
+            ? ""
+            : " (+%d -%d)".formatted(file.countAddedLines(), file.countRemovedLines());
+    console.printStyledLine("", file.status() + " " + file.path() + size, "bold");
+    file.notes().forEach(this::printRemark);
+    file.omission()
+        .ifPresent(omission -> {
+          printRemark(omission.describe());
+          if (!file.left().isEmpty()) {
+            printRemark("old: " + file.left());
+          }
+          if (!file.right().isEmpty()) {
+            printRemark("new: " + file.right());
+          }
+        });
+    int lineCount = file.lines().size();
+    int shownCount =
+        printsEverything ? lineCount : Math.min(lineCount, MAX_LINES - printedLineCount);
+    file.lines().subList(0, shownCount).forEach(this::printDiffLine);
+    printedLineCount += shownCount;
+    if (shownCount < lineCount) {
+      printCut(pluralize(lineCount - shownCount, "line") + " of this diff");
+    }
+  }
+
+  private void printDiffLine(String line) {
+    String colour =
+        switch (line.charAt(0)) {
+          case '-' -> "red";
+          case '+' -> "green";
+          case '@' -> "cyan";
+          default -> "";
+        };
+    int length = printsEverything ? line.length() : Math.min(line.length(), MAX_LINE_CHARS);
+    console.printStyledLine("", line.substring(0, length), colour);
+    if (length < line.length()) {
+      printCut(pluralize(line.length() - length, "character") + " of this line");
+    }
+  }
+
+  private void printCut(String omittedPart) {
+    isCut = true;
+    printRemark("cut: " + omittedPart);
+  }
+
+  /// Prints a remark after a backslash, as git does. No line of a file can start with one.
+  private void printRemark(String text) {
+    console.printStyledLine("", "\\ " + text, "yellow");
+  }
+}

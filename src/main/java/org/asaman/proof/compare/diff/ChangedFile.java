@@ -1,0 +1,82 @@
+package org.asaman.proof.compare.diff;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.proof.result.ArchiveDifference;
+
+/// A file that differs between two archives, with all its changed lines. Every text is escaped for
+/// display.
+///
+/// @param left a description of the file in the first archive; empty if the file was added
+/// @param right a description of the file in the second archive; empty if the file was removed
+/// @param notes the changes that the lines do not show, such as other line endings
+/// @param omission why `lines` is empty although the content differs
+/// @param lines the hunks of a unified diff
+public record ChangedFile(
+    String path,
+    Status status,
+    String left,
+    String right,
+    List<String> notes,
+    Optional<Omission> omission,
+    List<String> lines) {
+  public enum Status {
+    ADDED,
+    REMOVED,
+    CHANGED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public enum Omission {
+    BINARY("it is a binary file"),
+    FILE_LIMIT("it exceeds the limit of " + ChangedFileFinder.FILE_LIMIT + " for one file"),
+    TOTAL_LIMIT("the diff has reached its limit of " + ChangedFileFinder.TOTAL_LIMIT);
+
+    private final String reason;
+
+    Omission(String reason) {
+      this.reason = reason;
+    }
+
+    public String describe() {
+      return "the content is not shown, because " + reason;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  public long countAddedLines() {
+    return lines.stream().filter(line -> line.startsWith("+")).count();
+  }
+
+  public long countRemovedLines() {
+    return lines.stream().filter(line -> line.startsWith("-")).count();
+  }
+
+  public boolean exceedsLimit() {
+    return omission.filter(reason -> reason != Omission.BINARY).isPresent();
+  }
+
+  /// Describes this change in one entry, without its lines.
+  public ArchiveDifference toDifference() {
+    ArchiveDifference.Kind kind =
+        status != Status.CHANGED
+            ? ArchiveDifference.Kind.MEMBER
+            : omission.isPresent() ? ArchiveDifference.Kind.BINARY : ArchiveDifference.Kind.TEXT;
+    String place =
+        switch (status) {
+          case ADDED -> "only right";
+          case REMOVED -> "only left";
+          case CHANGED -> "content";
+        };
+    return new ArchiveDifference(path, kind, place, left, right, List.of());
+  }
+}

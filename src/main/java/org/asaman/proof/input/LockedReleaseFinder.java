@@ -1,0 +1,117 @@
+package org.asaman.proof.input;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.result.DependencyToVerify;
+
+/// Finds the hashes with which a project locks a release, or locked it in an earlier commit.
+///
+/// An uploader can add files to any release. A diff could then show a harmless file in place of the
+/// new one, or an old file that already has the new code.
+///
+/// @param dependencyFiles the project's lock or requirements files
+public record LockedReleaseFinder(
+    List<Path> dependencyFiles, Map<String, String> environment, DiskCacheStore store) {
+  /// Selects everything that a lock file can install.
+  public static final GroupAndExtraSelection ALL_GROUPS_AND_EXTRAS =
+      new GroupAndExtraSelection(
+          /* forInstall= */ true, Set.of(), Set.of(), /* allGroups= */ true, /* allExtras= */ true);
+
+  /// How many commits that add or remove the version number are searched.
+  private static final int MAX_COMMITS = 20;
+
+  /// The files of a release that a lock allows.
+  ///
+  /// @param files the files that the lock lists by name; empty for a requirements file
+  /// @param location the lock, such as `uv.lock` or `uv.lock at commit 3f1c9a7`
+  public record LockedRelease(List<Hash> hashes, List<LockedFile> files, String location) {}
+
+  /// Returns empty if the project has never locked a hash of the release.
+  public Optional<LockedRelease> find(Release release) {
+    return dependencyFiles.stream()
+        .flatMap(file -> findIn(file, release, file.toString()).stream())
+        .findFirst()
+        .or(() ->
+            dependencyFiles.stream()
+                .flatMap(file ->
+                    ExceptionTranslator.tryFind(() -> findInHistory(file, release)).stream())
+                .findFirst());
+  }
+
+  private Optional<LockedRelease> findInHistory(Path file, Release release) {
+    Path directory = PathCanonicalizer.of(file.toAbsolutePath().resolveSibling(""));
+    Path realFile = directory.resolve(String.valueOf(file.getFileName()));
+    LocalGitRevision head = LocalGitRevision.resolve(directory, "HEAD", environment);
+    String versionPattern =
+        "[-=] *" + release.version().toString().replaceAll("[.+]", "[$0]") + "([^.0-9]|[.][a-z]|$)";
+    return findInCommit(head, realFile, release)
+        .or(() ->
+            head
+                .findLastChanges(
+                    head.git().folder().relativize(realFile), versionPattern, MAX_COMMITS)
+                .stream()
+                .flatMap(change ->
+                    ExceptionTranslator.tryFind(() ->
+                        findInCommit(
+                            LocalGitRevision.resolve(directory, change.commit() + "^", environment),
+                            realFile,
+                            release))
+                        .stream())
+                .findFirst());
+  }
+
+  private Optional<LockedRelease> findInCommit(
+      LocalGitRevision revision, Path file, Release release) {
+    try (ScratchFolder scratch = store.createScratchFolder("locked")) {
+      LockFileBaseline.FileSnapshot snapshot =
+          LockFileBaseline.extract(revision, file, scratch.path().toRealPath());
+      if (!Files.isRegularFile(snapshot.file())) {
+        return Optional.empty();
+      }
+      snapshot.extractIncludedFiles(
+          new DependencyFileReader(environment, Map::of, ALL_GROUPS_AND_EXTRAS));
+      String location = file.getFileName() + " at commit " + revision.commit().substring(0, 7);
+      return findIn(snapshot.file(), release, location);
+    } catch (IOException e) {
+      throw store.ioError(e);
+    }
+  }
+
+  private Optional<LockedRelease> findIn(Path file, Release release, String location) {
+    DependencyFileReader.ParsedFile contents =
+        new DependencyFileReader(environment, Map::of, ALL_GROUPS_AND_EXTRAS).parse(file);
+    List<RequirementLine> lines =
+        Stream.concat(
+                contents.allEntries().stream(),
+                contents.requirements().stream()
+                    .flatMap(requirements -> requirements.constraints().stream()))
+            .filter(line ->
+                DependencyToVerify.of(line)
+                    .filter(dependency -> dependency.release().isBuildOf(release))
+                    .isPresent())
+            .toList();
+    return Optional.of(
+            new LockedRelease(
+                lines.stream().flatMap(line -> line.hashes().stream()).toList(),
+                lines.stream().flatMap(line -> line.files().stream()).toList(),
+                location))
+        .filter(locked -> !locked.hashes().isEmpty());
+  }
+}

@@ -1,0 +1,119 @@
+package org.asaman.proof.service;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.asaman.engine.buildenv.resolver.BestWheelSelector;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.diff.ChangedFileFinder;
+import org.asaman.proof.compare.diff.ChangedFiles;
+import org.asaman.proof.input.LockedReleaseFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.ReleaseFiles;
+
+/// Downloads one file of each release that `asaman diff` names, and lists the changed lines. It
+/// runs no code of the package.
+///
+/// @param request the project's lock or requirements files, and the index options
+public record ReleaseComparer(
+    WheelBuildService buildService, BuildRequest request, ProgressListener listener) {
+  /// An argument of `asaman diff`.
+  public sealed interface Side {
+    record Published(Release release) implements Side {}
+
+    record OnDisk(Path file) implements Side {}
+  }
+
+  /// The changes between the two files that were chosen.
+  ///
+  /// @param notes whether the files are locked, and which files were not compared
+  public record Result(
+      String leftName, String rightName, List<String> notes, ChangedFiles changes) {}
+
+  private record Archive(Path file, String name, List<String> notes) {
+    Archive(Path file) {
+      this(file, file.toString(), List.of());
+    }
+  }
+
+  public Result compare(Side left, Side right) throws InterruptedException {
+    try (WheelBuildService.RebuildSession session =
+        buildService.openRebuildSession(
+            request,
+            LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS,
+            VerificationPythonFinder.Scope.TARGET,
+            listener)) {
+      LockedReleaseFinder locks =
+          new LockedReleaseFinder(
+              request.requirements(), buildService.environment(), buildService.store());
+      Function<Release, ReleaseFiles> fileLister =
+          release ->
+              new ReleaseFiles(
+                  release,
+                  locks.find(release),
+                  new PublishedDistributionFetcher(buildService.store(), session.index()),
+                  new BestWheelSelector(session.python()::tags));
+      if (left instanceof Side.Published(Release oldRelease)
+          && right instanceof Side.Published(Release newRelease)) {
+        ReleaseFiles oldFiles = fileLister.apply(oldRelease);
+        ReleaseFiles newFiles = fileLister.apply(newRelease);
+        DistributionFile newFile = newFiles.chooseToCompareWith(oldFiles);
+        return compare(
+            download(oldFiles, oldFiles.chooseReplacedBy(newFile)), download(newFiles, newFile));
+      }
+      return compare(resolve(left, right, fileLister), resolve(right, left, fileLister));
+    }
+  }
+
+  private static Result compare(Archive left, Archive right) {
+    List<String> notes = new ArrayList<>(left.notes());
+    notes.addAll(right.notes());
+    if (left.name().endsWith(".whl") != right.name().endsWith(".whl")) {
+      notes.add("a wheel is compared with an sdist, so unchanged files may seem added or removed");
+    }
+    return new Result(
+        left.name(),
+        right.name(),
+        notes.stream().distinct().toList(),
+        ChangedFileFinder.find(left.file(), right.file()));
+  }
+
+  /// Returns the file of `side`, where one of the two sides is a file of the user.
+  private static Archive resolve(
+      Side side, Side otherSide, Function<Release, ReleaseFiles> fileLister) {
+    return switch (side) {
+      case Side.OnDisk(Path file) -> new Archive(file);
+      case Side.Published(Release release) -> {
+        ReleaseFiles files = fileLister.apply(release);
+        Path otherFile = ((Side.OnDisk) otherSide).file();
+        yield download(files, files.chooseLike(String.valueOf(otherFile.getFileName())));
+      }
+    };
+  }
+
+  private static Archive download(ReleaseFiles files, DistributionFile file) {
+    String origin =
+        files
+            .lockLocation()
+            .map(location -> " is locked in " + location)
+            .orElse(" has no locked hash");
+    String otherFiles =
+        files.count() > 1
+            ? "; not compared: " + ProblemFormatter.pluralize(files.count() - 1L, "other file")
+            : "";
+    List<String> notes = new ArrayList<>(List.of(files.release() + origin + otherFiles));
+    files
+        .findInstallableWheel()
+        .filter(wheel -> !wheel.equals(file))
+        .ifPresent(wheel ->
+            notes.add("an installer takes " + wheel.filename() + ", which was not compared"));
+    return new Archive(files.download(file), file.filename(), notes);
+  }
+}
