@@ -1,13 +1,20 @@
+- id: asaman-review
+  name: updates are reviewed
+  language: script
+  entry: asaman review
+  pass_filenames: false
+  verbose: true  # Otherwise pre-commit hides what a passing update changes.
+  files: &dependency-files |
+    (?x)(^|/)(
+      (uv|poetry|pdm|Pipfile|[^/]+\.py)\.lock | (pylock[^/]*|asaman(-accepted)?|pyproject|uv|poetry|pdm)\.toml |
+      Pipfile | \.python-version | [^/]*(requirements|constraints).*\.txt
+    )$
 - id: asaman-verify
   name: wheels are traced to their source
   language: script
   entry: asaman verify --quick
   pass_filenames: false
-  files: |
-    (?x)(^|/)(
-      (uv|poetry|pdm|Pipfile|[^/]+\.py)\.lock | (pylock[^/]*|asaman(-accepted)?|pyproject|uv|poetry|pdm)\.toml |
-      Pipfile | \.python-version | [^/]*(requirements|constraints).*\.txt
-    )$
+  files: *dependency-files
 - id: asaman-sync
   name: environment has your own wheels
   language: script

@@ -1,11 +1,11 @@
 name: asaman
-description: Verifies that Python wheels match their source, or builds reproducible ones
+description: Reviews updates of Python packages, verifies that wheels match their source, or builds reproducible ones
 inputs:
   mode:
-    description: What to run, one of "sync", "verify" or "build". "install" only installs asaman into $RUNNER_TEMP/asaman/bin
+    description: What to run, "review", "sync", "verify" or "build". "install" only installs asaman into $RUNNER_TEMP/asaman/bin
     default: build
   targets:
-    description: The lock files, requirements files or wheel directories to verify, one per line. Defaults to the project's lock
+    description: The lock or requirements files to review or verify, or wheel directories, one per line. Defaults to the project's lock
     default: ""
   quick:
     description: Verify without building. Set to "false" to rebuild the wheels, which requires a sandbox
@@ -14,7 +14,9 @@ inputs:
     description: Set to "true" to also verify each release against its Git repository
     default: "false"
   since:
-    description: Only verify files added since this commit, branch or tag. If empty, verify everything
+    description: >-
+      Only check files added since this commit, branch or tag. If empty, verify mode checks everything, and review mode compares
+      with the base of the merge group, the commit before a push to the default branch, or else the default branch
     default: ${{ github.event.pull_request.base.sha }}
   requirements:
     description: The lock or requirements file to sync or build. Defaults to the project's. Build mode prefers requirements.txt
@@ -41,10 +43,10 @@ inputs:
     description: The URL of an asaman wheel to install instead of this action's checkout. Must end with "#sha256=HASH"
     default: ""
   cache:
-    description: Whether to keep the built asaman in the Actions cache. "auto" does so in verify mode, except for forks and tags
+    description: Whether to keep the built asaman in the Actions cache. "auto" does so to review or verify, except for forks and tags
     default: auto
   token:
-    description: A token for this GitHub host, used to fetch the repositories of packages during verification
+    description: A token for this GitHub host, to fetch the repositories of packages. Review mode defaults to the job's token
     default: ""
 outputs:
   wheels:
@@ -145,11 +147,12 @@ runs:
         fi
         exit "$status"
 
-    - name: Verify wheels
-      if: inputs.mode == 'verify'
+    - name: Review updates or verify wheels
+      if: inputs.mode == 'review' || inputs.mode == 'verify'
       id: verify
       shell: bash
       env:
+        MODE: ${{ inputs.mode }}
         TARGETS: ${{ inputs.targets }}
         QUICK: ${{ inputs.quick }}
         REPOSITORY: ${{ inputs.repository }}
@@ -159,14 +162,21 @@ runs:
         SINCE: ${{ inputs.since }}
         ARGUMENTS: ${{ inputs.arguments }}
         TOKEN: ${{ inputs.token }}
+        JOB_TOKEN: ${{ inputs.mode == 'review' && github.token || '' }}
+        MERGE_GROUP_BASE: ${{ github.event.merge_group.base_sha }}
+        PUSH_BEFORE: ${{ github.event.before }}
+        DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
         PULL_BASE: ${{ github.event.pull_request.base.sha }}
         PULL_HEAD: ${{ github.event.pull_request.head.sha }}
       run: |
         bash "$GITHUB_ACTION_PATH/tools/action/switches.sh"
         if [ -n "$TOKEN" ]; then
           export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$TOKEN"
+        elif [ -n "$JOB_TOKEN" ]; then
+          # The last entry for a host counts, so the workflow's own tokens stay in force.
+          export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$JOB_TOKEN${ASAMAN_GIT_TOKENS:+ $ASAMAN_GIT_TOKENS}"
         fi
-        unset TOKEN
+        unset TOKEN JOB_TOKEN
         refuse() {
           echo "error: $1" >&2
           exit 2
@@ -181,11 +191,11 @@ runs:
         echo "json=$results/asaman.json" >> "$GITHUB_OUTPUT"
 
         arguments=(--format markdown --json "$results/asaman.json")
-        if [ "$QUICK" != false ]; then
-          arguments+=(--quick)
-        fi
-        if [ "$REPOSITORY" = true ]; then
-          arguments+=(--repository)
+        if [ "$MODE" = verify ]; then
+          [ "$QUICK" = false ] || arguments+=(--quick)
+          [ "$REPOSITORY" != true ] || arguments+=(--repository)
+        elif [ -z "$SINCE" ]; then
+          SINCE=$(bash "$GITHUB_ACTION_PATH/tools/action/review-base.sh")
         fi
         if [ -n "$SINCE" ]; then
           base=$(bash "$GITHUB_ACTION_PATH/tools/action/since.sh")
@@ -201,7 +211,7 @@ runs:
         done <<< "$ARGUMENTS"$'\n--\n'"$TARGETS"
 
         status=0
-        "$RUNNER_TEMP/asaman/bin/asaman" verify "${arguments[@]}" | tee "$results/summary.md" || status=$?
+        "$RUNNER_TEMP/asaman/bin/asaman" "$MODE" "${arguments[@]}" | tee "$results/summary.md" || status=$?
         if [ ! -s "$results/summary.md" ]; then
           echo "asaman stopped with exit code $status. See the log of this job." > "$results/summary.md"
         fi

@@ -45,13 +45,17 @@ except InvalidSpecifier:
 PYTHON
 }
 
+is_checking_published_wheels() {
+  [ "$MODE" = review ] || [ "$MODE" = verify ]
+}
+
 # Succeeds if this job should keep the compiled asaman in the GitHub Actions cache. By default, two kinds of job avoid that cache:
 # - A job that might publish wheels avoids it, because another job could have tampered with the cached asaman.
 # - A pull request from a fork avoids it, because the author could poison the cache with one commit and then hide that commit from reviewers.
 should_use_github_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;
-    auto) [ "$MODE" = verify ] && [ "${GITHUB_REF_TYPE-}" != tag ] && [ "${FORK-}" = false ] ;;
+    auto) is_checking_published_wheels && [ "${GITHUB_REF_TYPE-}" != tag ] && [ "${FORK-}" = false ] ;;
     *) false ;;
   esac
 }
@@ -80,7 +84,7 @@ install_asaman_as_symlinks_to_git_checkout() {
 
 [ "${RUNNER_OS-}" != Windows ] \
   || exit_with_error 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
-[[ $MODE =~ ^(sync|verify|build|install)$ ]] || exit_with_error 'the input "mode" must be sync, verify, build or install'
+[[ $MODE =~ ^(review|sync|verify|build|install)$ ]] || exit_with_error 'the input "mode" must be review, sync, verify, build or install'
 [[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || exit_with_error 'the input "cache" must be auto, true or false'
 [[ $VERSION =~ ^\ *([\<\>=~!]|$) ]] || VERSION="==$VERSION"
 rm -rf "$install_directory" "$download_directory"
@@ -90,7 +94,7 @@ if [ -n "${WHEEL-}" ]; then
   [[ $WHEEL =~ ^[a-z]+://[^\ #]+\.whl#sha256=[0-9a-f]{64}$ ]] \
     || exit_with_error 'the input "wheel" must be an address that ends with .whl#sha256=HASH'
   install_asaman_wheel_with_pinned_dependencies "asaman @ $WHEEL"
-elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_maven_and_jdk; }; }; } \
+elif { [ -n "$VERSION" ] || { ! is_checking_published_wheels && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_maven_and_jdk; }; }; } \
   && download_asaman_wheel_from_pip_find_links "${VERSION:->=1}"; then
   install_asaman_wheel_with_pinned_dependencies "$download_directory"/*.whl
 elif [ -z "$VERSION" ] || does_checked_out_asaman_match_version_specifier "$VERSION"; then

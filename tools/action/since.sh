@@ -1,5 +1,5 @@
 #!/bin/bash
-# Resolves the GitHub Action's `since` input ($SINCE) and prints a git revision for `asaman verify --since`. Fetches the revision if needed.
+# Resolves the GitHub Action's `since` input ($SINCE) and prints a git revision for asaman's `--since`. Fetches the revision if needed.
 # The script fails if $SINCE is the name of both a branch and a tag on the remote.
 # This script must make that check, because asaman itself sees only the local branches and tags.
 set -euo pipefail

@@ -120,6 +120,7 @@ class Action:
     install = functools.partialmethod(run_action_steps, slice(-2))
     build = functools.partialmethod(run_action_steps, slice(-2, None))
     verify = functools.partialmethod(run_action_steps, slice(-2, None), mode="verify")
+    review = functools.partialmethod(run_action_steps, slice(-2, None), mode="review")
 
     def replace_asaman_with_script(self, script):
         self.bin.unlink()

@@ -50,8 +50,8 @@ def test_ci_yaml_files_pass_yamllint(shared, project):
 def test_action_never_interpolates_expressions_into_shell_scripts(shared, project):
     steps = Action(shared, project).steps
     assert [step["name"] for step in steps if "${{" in step.get("run", "")] == []
-    # The GitHub token must reach only the step that runs `asaman verify`.
-    assert [step["id"] for step in steps if "inputs.token" in str(step)] == ["verify"]
+    # The GitHub token must reach only the step that runs `asaman review` or `asaman verify`.
+    assert [step["id"] for step in steps if ".token" in str(step)] == ["verify"]
 
 
 def test_action_outputs_point_to_built_wheels_and_json_report(github_action_after_build):

@@ -49,9 +49,10 @@ def test_action_uses_its_own_copy_of_asaman_if_the_version_matches(github_action
     assert (github_action.bin / "asaman").samefile(CHECKOUT / "asaman")
 
 
-def test_action_ignores_find_links_in_verify_mode(github_action, local_asaman_wheel):
+@pytest.mark.parametrize("mode", ["review", "verify"])
+def test_action_ignores_find_links_when_checking_published_wheels(github_action, local_asaman_wheel, mode):
     github_action.env["PIP_FIND_LINKS"] = local_asaman_wheel.parent
-    github_action.install(mode="verify")
+    github_action.install(mode=mode)
     assert (github_action.bin / "asaman").samefile(CHECKOUT / "asaman")
 
 
