@@ -173,7 +173,12 @@ public final class DiffCommand extends AbstractCliCommand {
                 new ReleaseComparer(service, request, progress).compare(left, right));
     printGrade(result.changes().grade(), result.leftName(), result.rightName());
     result.notes().forEach(note -> console.printWrapped("note: " + note));
-    new ChangedFilesPrinter(console, commonOptions.verbose).print(result.changes().files());
+    ChangedFilesPrinter printer = new ChangedFilesPrinter(console, commonOptions.verbose);
+    printer.print(result.changes().files());
+    if (printer.isCut()) {
+      console.printResultHint(
+          Hint.of("the diff is cut; to see every line, add `--verbose` or `--html diff.html`"));
+    }
     Supplier<String> report =
         new Lazy<>(() ->
             JsonReportFormatter.formatReleaseDiffReport(

@@ -45,10 +45,11 @@ public final class ChangedFilesPrinter {
           "not shown: " + pluralize(oversizedCount, "file") + " beyond the size limit");
       console.printResultHint(Hint.of("to read such a file, download and unpack both archives"));
     }
-    if (isCut) {
-      console.printResultHint(
-          Hint.of("the diff is cut; to see every line, add `--verbose` or `--html diff.html`"));
-    }
+  }
+
+  /// Returns true if [#print] left out text to keep the output short.
+  public boolean isCut() {
+    return isCut;
   }
 
   private void printFile(ChangedFile file) {
