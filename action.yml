@@ -5,7 +5,7 @@ inputs:
     description: What to run, "review", "sync", "verify" or "build". "install" only installs asaman into $RUNNER_TEMP/asaman/bin
     default: build
   targets:
-    description: The lock or requirements files to review or verify, or wheel directories, one per line. Defaults to the project's lock
+    description: The lock files, requirements files or wheel directories to check, one per line. Defaults to the project's lock
     default: ""
   quick:
     description: Verify without building. Set to "false" to rebuild the wheels, which requires a sandbox
@@ -43,7 +43,7 @@ inputs:
     description: The URL of an asaman wheel to install instead of this action's checkout. Must end with "#sha256=HASH"
     default: ""
   cache:
-    description: Whether to keep the built asaman in the Actions cache. "auto" does so to review or verify, except for forks and tags
+    description: Whether to cache the built asaman. "auto" does so in review and verify mode, except for forks and tags
     default: auto
   token:
     description: A token for this GitHub host, to fetch the repositories of packages. Review mode defaults to the job's token

@@ -61,7 +61,11 @@ public record LockedReleaseFinder(
     LocalGitRevision head = LocalGitRevision.resolve(directory, "HEAD", environment);
     String versionPattern =
         "[-=] *" + release.version().toString().replaceAll("[.+]", "[$0]") + "([^.0-9]|[.][a-z]|$)";
-    return findInCommit(head, realFile, release)
+    // Start where `asaman review` does, as nobody has reviewed the later commits of a branch.
+    return LocalGitRevision.findDefaultBranch(directory, environment)
+        .map(branch -> LocalGitRevision.findMergeBase(directory, branch, environment))
+        .flatMap(base -> findInCommit(base, realFile, release))
+        .or(() -> findInCommit(head, realFile, release))
         .or(() ->
             head
                 .findLastChanges(

@@ -48,7 +48,7 @@ public record ReleaseComparer(
         buildService.openRebuildSession(
             request,
             LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS,
-            VerificationPythonFinder.Scope.TARGET,
+            VerificationPythonFinder.Scope.TARGET_OR_DEFAULT,
             listener)) {
       LockedReleaseFinder locks =
           new LockedReleaseFinder(

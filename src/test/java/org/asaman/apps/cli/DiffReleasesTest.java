@@ -110,7 +110,7 @@ final class DiffReleasesTest {
   @Test
   void ignoresWheelsThatTheUploaderAddedToLockedReleases() throws Exception {
     String url = IndexAndGitRepositoryFixture.REPOSITORY_URL;
-    repositories.runGit(url, "init");
+    repositories.runGit(url, "init", "-b", "main");
     Path lock = repositories.getRepositoryDirectory(url).resolve("requirements.txt");
     for (IndexFile wheel : List.of(oldWheel, newWheel)) {
       Files.writeString(
@@ -132,6 +132,15 @@ final class DiffReleasesTest {
             "tool==1.0 is locked in requirements.txt at commit ",
             "tool==1.1 is locked in " + lock,
             "+print('not in the source')");
+
+    // A commit on a branch cannot pass the decoy off as the file that the project had locked.
+    repositories.runGit(url, "checkout", "-b", "bot");
+    repositories.runGit(url, "branch", "-f", "main", "HEAD~");
+    String newLock = Files.readString(lock);
+    Files.writeString(lock, "tool==1.0 --hash=sha256:" + oldDecoy.statedHash());
+    repositories.runGit(url, "commit", "-am", "Lock the decoy");
+    Files.writeString(lock, newLock);
+    assertThat(diffUpdate("-r", lock).out()).contains("+print('not in the source')");
 
     fixture.publish("/own/", List.of(oldWheel, newDecoy));
     Result result = diffUpdate("-r", lock);
