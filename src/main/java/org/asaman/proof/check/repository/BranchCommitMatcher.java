@@ -15,6 +15,7 @@ import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.FileKind;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
@@ -98,35 +99,57 @@ public final class BranchCommitMatcher {
                 || VERSION_FILE_PATTERN.matcher(finding.path()).matches()));
   }
 
-  private static Set<String> findDifferingPaths(Stream<VerificationFinding> findings) {
-    return findDifferences(findings).map(VerificationFinding::path).collect(Collectors.toSet());
+  /// Whether each line that the release changes has its version number, as in a download URL.
+  private boolean changesOnlyVersionLines(VerificationFinding finding) {
+    List<String> lines = VerificationFinding.toDiffLines(finding.differences());
+    List<String> newLines = lines.stream().filter(line -> line.startsWith("-")).toList();
+    return finding.isModifiedFile()
+        && !lines.isEmpty()
+        && lines.size() == 2 * newLines.size()
+        && newLines.stream().allMatch(line -> line.contains(release.version().toString()));
   }
 
-  /// Returns the commit that removes most of the differences in `original`, and adds none.
+  /// Returns the most similar commit that fits the release better than the one in `original`.
   Optional<Match> find(GitRepositoryCheckResult original) throws InterruptedException {
-    Set<String> remainingPaths = findDifferingPaths(original.findings().stream());
     Set<String> seenCommits = new HashSet<>();
-    Optional<Match> best = Optional.empty();
     for (ReleaseCommitFinder.Scope scope : ReleaseCommitFinder.Scope.values()) {
       for (CandidateCommit candidate : finder.findSimilar(scope, MAX_COMPARED_COMMITS)) {
-        if (!seenCommits.add(candidate.commit().id())) {
-          continue;
-        }
-        Match match = compare(candidate, original);
-        Set<String> paths = findDifferingPaths(match.differences().allFindings());
-        boolean needsBranch = best.isEmpty() && isOnNoBranch(original);
-        if (remainingPaths.containsAll(paths)
-            && (needsBranch || paths.size() < remainingPaths.size())
-            && followsBaseline(candidate)) {
-          best = Optional.of(match);
-          remainingPaths = paths;
-          if (!mayImprove(match.result())) {
-            return best;
+        if (seenCommits.add(candidate.commit().id())) {
+          Match match = compare(candidate, original);
+          if (fitsBetter(match.result(), original) && followsBaseline(candidate)) {
+            return Optional.of(match);
           }
         }
       }
     }
-    return best;
+    return Optional.empty();
+  }
+
+  /// Whether the release changes none of the commit's files, and adds only what it adds to the
+  /// original commit too, such as generated files.
+  private boolean fitsBetter(GitRepositoryCheckResult match, GitRepositoryCheckResult original) {
+    Set<String> originalPaths =
+        findDifferences(original.findings().stream())
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
+    List<VerificationFinding> findings =
+        findDifferences(match.findings().stream())
+            .filter(finding -> !changesOnlyVersionLines(finding))
+            .toList();
+    List<String> paths = findings.stream().map(VerificationFinding::path).toList();
+    // A publisher may build from edited build settings, and commit them later with other changes.
+    boolean fixesSource =
+        originalPaths.stream().anyMatch(path -> !isBuildSettings(path) && !paths.contains(path));
+    return findings.stream()
+            .allMatch(finding ->
+                isBuildSettings(finding.path())
+                    ? fixesSource || originalPaths.contains(finding.path())
+                    : !finding.existsInReference() && originalPaths.contains(finding.path()))
+        && (isOnNoBranch(original) || !paths.containsAll(originalPaths));
+  }
+
+  private static boolean isBuildSettings(String path) {
+    return StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(path);
   }
 
   private Match compare(CandidateCommit candidate, GitRepositoryCheckResult original)

@@ -8,11 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.rules.FindingCollector;
@@ -22,6 +26,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
@@ -29,6 +34,9 @@ import org.asaman.proof.result.VerificationFindingDetail;
 /// Finds the files that an update installs or compiles, but that are neither in its commit nor in
 /// the previous release.
 final class UncommittedFileFinder {
+  private static final Pattern DEVELOPMENT_VERSION_PATTERN =
+      Pattern.compile("(?<![\\w.])\\d[\\d.]{1,20}-?dev\\d{0,9}");
+
   private final PackageUpdate update;
   private final SdistOrWheelWithGitBlobIds wheel;
   private final WheelFileTree wheelFiles;
@@ -255,6 +263,8 @@ final class UncommittedFileFinder {
             !explainedCopies.contains(identify(finding))
                 || mayReplaceAnotherFile(
                     finding, source.files(), sourceDifferences.unexplainedFiles()))
+        .filter(finding ->
+            !hasOnlyNewVersion(finding.path(), findingsByCopy.getOrDefault(identify(finding), finding)))
         .filter(finding -> !isInherited(finding))
         .filter(finding -> !isPatched(finding, changedSources))
         .map(finding ->
@@ -326,6 +336,28 @@ final class UncommittedFileFinder {
         && (WheelDeclarations.isIn(path)
             ? findNewDeclarations(path).isEmpty()
             : inherited.hasInstalledFile(installed, path, finding));
+  }
+
+  /// Whether the file is the commit's, with the release's version in place of the previous version
+  /// or of a development version.
+  ///
+  /// @param finding the finding about the wheel's file at `path`, or about its original in the sdist
+  private boolean hasOnlyNewVersion(String path, VerificationFinding finding) {
+    if (!finding.isModifiedFile() || !wheelFiles.fingerprint(path).isText()) {
+      return false;
+    }
+    String text = wheelFiles.readText(path);
+    String version = update.release().version().toString();
+    return Stream.concat(
+            previous.version().map(Version::toString).stream(),
+            VerificationFinding.toDiffLines(finding.differences()).stream()
+                .flatMap(line -> DEVELOPMENT_VERSION_PATTERN.matcher(line).results())
+                .map(MatchResult::group)
+                .limit(1))
+        .filter(oldVersion -> !text.replace(version, "").contains(oldVersion))
+        .map(oldVersion -> Digest.ofUtf8(text.replace(version, oldVersion)).hash())
+        .anyMatch(hash ->
+            finding.fingerprint().map(FindingFingerprint::source).equals(Optional.of(hash)));
   }
 
   private List<String> findNewDeclarations(String path) {

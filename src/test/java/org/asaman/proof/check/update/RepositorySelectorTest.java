@@ -5,6 +5,7 @@ import static org.asaman.proof.check.update.HostedPackageFixture.DISALLOWED;
 import static org.asaman.proof.check.update.HostedPackageFixture.HOST;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.asaman.proof.check.update.HostedPackageFixture.SILENT;
+import static org.asaman.proof.check.update.UpdateCheckFixture.locked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,28 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.config.GitRepositoryConfig;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
-import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationStrictness;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,10 +56,6 @@ final class RepositorySelectorTest {
     demo.close();
   }
 
-  private static PackageHistory locked(Upload old) {
-    return PackageHistory.withoutRecord(Optional.of(Replaced.ofLock(old.release(), old.hashes())));
-  }
-
   private static PackageHistory recorded(
       Upload old, String url, RepositoryEvidence evidence, Path... wheels) {
     return new PackageHistory(
@@ -92,59 +75,16 @@ final class RepositorySelectorTest {
     return recorded(old, REAL, RepositoryEvidence.COMPARED);
   }
 
-  /// Returns what stops the update, or else why it is unchecked, or else its repository.
   private String check(Upload upload, PackageHistory history) throws Exception {
-    PackageIndexClient index =
-        new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT,
-            () -> IndexConfiguration.of(demo.index.indexUrl()),
-            Map.of());
-    try (DiskCacheStore store = DiskCacheStore.open(directory.resolve("cache"))) {
-      Supplier<GitRepositoryCheck> repositories =
-          new Lazy<>(() ->
-              new GitRepositoryCheck(
-                  store,
-                  index,
-                  config,
-                  hasGit ? demo.gitEnvironment() : Map.of("PATH", directory.toString()),
-                  _ -> {},
-                  GitRetryPolicy.FAIL_FAST));
-      result =
-          new UpdateCheck(
-                  new UpdateCheck.Resources(
-                      new PublishedDistributionFetcher(store, index),
-                      repositories,
-                      List::of,
-                      ProjectConfig.NONE,
-                      config))
-              .run(
-                  List.of(
-                      new PackageUpdate(
-                          WheelName.of(upload.wheel),
-                          upload.wheel,
-                          PackageUpdate.WheelOrigin.PUBLISHED,
-                          index.listFiles(upload.release()).stream()
-                              .filter(file -> !file.isWheel())
-                              .findFirst()
-                              .orElseThrow(),
-                          history,
-                          UpdateBuild.NONE,
-                          HiddenRequirementFinder.NONE)))
-              .get(upload.release());
-      return result
-          .findBlockingChanges(VerificationStrictness.DEFAULT)
-          .map(changes ->
-              Stream.concat(
-                      changes.problems().stream().map(problem -> problem.reason().toString()),
-                      changes.blockingFindings().stream().map(VerificationFinding::path))
-                  .collect(Collectors.joining(" ", "stopped: ", "")))
-          .or(() ->
-              result
-                  .unchecked()
-                  .map(problem ->
-                      result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
-          .orElseGet(() -> result.changes().source().orElseThrow().repositoryUrl());
-    }
+    result =
+        UpdateCheckFixture.run(
+            demo,
+            directory.resolve("cache"),
+            config,
+            hasGit ? demo.gitEnvironment() : Map.of("PATH", directory.toString()),
+            upload,
+            history);
+    return UpdateCheckFixture.summarize(result);
   }
 
   @Test

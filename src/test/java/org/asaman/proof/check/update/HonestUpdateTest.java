@@ -1,0 +1,226 @@
+package org.asaman.proof.check.update;
+
+import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the rules that let an honest update pass, each together with an upload that abuses it.
+final class HonestUpdateTest {
+  private static final String FIX = "FIXED = True\n";
+  private static final String LINUX = "py3-none-linux_x86_64";
+  private static final String BINARY = "\u007fELF\2\1\1" + "\0".repeat(99);
+
+  @TempDir Path directory;
+  private HostedPackageFixture demo;
+  private UpdateCheckResult result;
+
+  @BeforeEach
+  void setUp() throws IOException {
+    demo = new HostedPackageFixture(directory);
+  }
+
+  @AfterEach
+  void tearDown() {
+    demo.close();
+  }
+
+  private String check(Upload upload, Upload old) throws Exception {
+    result =
+        UpdateCheckFixture.run(
+            demo,
+            directory.resolve("cache"),
+            GitRepositoryConfig.NONE,
+            demo.gitEnvironment(),
+            upload.upload(),
+            UpdateCheckFixture.locked(old));
+    return UpdateCheckFixture.summarize(result);
+  }
+
+  private void git(String arguments) throws Exception {
+    demo.host.git("team/demo", arguments.split(" ", -1));
+  }
+
+  private Upload fixed(String version) {
+    return demo.release(version).append("module.py", FIX);
+  }
+
+  private Upload commitUntagged(Upload upload) throws Exception {
+    upload.commitTo(REAL);
+    git("tag -d v" + upload.version);
+    return upload;
+  }
+
+  private Upload commitToNoBranch(Upload upload) throws Exception {
+    git("checkout -q --detach");
+    upload.commitTo(REAL);
+    git("checkout -q main");
+    return upload;
+  }
+
+  private void assertCommit(Upload upload, String branch) {
+    assertThat(result.changes().source().orElseThrow())
+        .returns(Optional.of(upload.commit), SourceRevision::commit)
+        .returns(Optional.of(branch), SourceRevision::branch)
+        .returns(Optional.empty(), SourceRevision::tag);
+  }
+
+  @Test
+  void passesPostReleaseWithoutCommit() throws Exception {
+    Upload old = demo.publish("1.0");
+    fixed("1.1").commitTo(REAL);
+    assertThat(check(demo.release("1.0.post1"), old)).isEqualTo(REAL);
+    assertCommit(old, "main");
+    assertThat(check(demo.release("1.0.post2").withMarker(), old)).endsWith(" module.py");
+  }
+
+  @Test
+  void passesTagOnNoBranchOnlyIfItChangesNothingButTheVersion() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload parent =
+        commitUntagged(fixed("1.0.1.dev0").append("module.py", "AGENT = 'demo/1.0.1.dev0'\n"));
+    Upload bump =
+        commitToNoBranch(
+            fixed("1.1").append("module.py", "AGENT = 'demo/1.1'\n").append("NEWS", "a fix\n"));
+    assertThat(check(bump, old)).isEqualTo(REAL);
+    assertCommit(parent, "main");
+
+    // A tag that has passed this way does not excuse the next one.
+    assertThat(check(commitToNoBranch(fixed("1.2").withMarker()), bump))
+        .isEqualTo("stopped: not-on-branch");
+    Upload disguised = fixed("1.3").append("module.py", "AGENT = 'demo/1.3'; " + MARKER);
+    assertThat(check(commitToNoBranch(disguised), bump)).isEqualTo("stopped: module.py");
+  }
+
+  @Test
+  void passesReleaseOfAnotherCommitThanItsTag() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload earlier = commitUntagged(fixed("1.0.1.dev0"));
+    fixed("1.1").append("module.py", "MORE = 1\n").commitTo(REAL);
+    assertThat(check(fixed("1.1"), old)).isEqualTo(REAL);
+    assertCommit(earlier, "main");
+
+    git("tag v1.2");
+    git("checkout -qb stable");
+    Upload later = commitUntagged(fixed("1.2").append("module.py", "OTHER = 1\n"));
+    assertThat(check(later, old)).isEqualTo(REAL);
+    assertCommit(later, "stable");
+  }
+
+  @Test
+  void stopsCodeFromBeforeTheLockedRelease() throws Exception {
+    commitUntagged(demo.release("0.9"));
+    git("checkout -qb stale");
+    commitUntagged(demo.release("0.9.1").append("module.py", "STALE = 1\n"));
+    git("checkout -q main");
+    Upload old = commitUntagged(fixed("1.0")).upload();
+    assertThat(check(demo.release("1.1"), old)).startsWith("stopped: no-commit");
+    assertThat(check(demo.release("1.2").append("module.py", "STALE = 1\n"), old))
+        .startsWith("stopped: no-commit");
+
+    // An uploader gains nothing from a release that matches no commit exactly, or from a deletion.
+    Upload inexact = fixed("1.3").append("scratch.py", "x = 1\n");
+    assertThat(check(inexact, old)).isEqualTo(REAL);
+    assertThat(check(demo.release("1.4"), inexact)).startsWith("stopped: no-commit");
+    old.delete();
+    assertThat(check(demo.release("1.5"), old)).startsWith("stopped: ");
+  }
+
+  @Test
+  void stopsCodeFromBeforeTheLatestTag() throws Exception {
+    Upload old = demo.publish("1.0");
+    fixed("1.1").commitTo(REAL);
+    assertThat(check(demo.release("1.2"), old)).startsWith("stopped: no-commit");
+    git("tag v1.3");
+    assertThat(check(demo.release("1.3"), fixed("1.1").upload())).isEqualTo("stopped: module.py");
+  }
+
+  @Test
+  void notesManualPageButNoOtherData() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update =
+        demo.release("1.1")
+            .commitTo(REAL)
+            .withWheelFile("demo-1.1.data/data/share/man/man1/demo.1", ".TH DEMO 1\n")
+            .withWheelFile("man/man1/demo.1", ".TH DEMO 1\n");
+    assertThat(check(update, old)).isEqualTo("stopped: man/man1/demo.1");
+    assertThat(result.changes().findings()).filteredOn(VerificationFinding::isNote).hasSize(1);
+  }
+
+  private Upload compiled(String version, String library) throws Exception {
+    return demo.release(version)
+        .wheelFor(LINUX)
+        .append("fast.c", "#include \"table.def\"\n")
+        .append("table.def", "1\n")
+        .commitTo(REAL)
+        .withWheelFile(library, BINARY + version)
+        .append("parser.c", "int version[] = {" + version + "};\n");
+  }
+
+  @Test
+  void notesUncompiledAndRegeneratedFilesOfPublishedBinary() throws Exception {
+    Upload old = compiled("1.0", "1f__mypyc.so").upload();
+    Upload update =
+        compiled("1.1", "9c__mypyc.so")
+            .append("backend/__pycache__/own.cpython-313.pyc", "\0")
+            .append("scratch.py", MARKER);
+    assertThat(check(update, old)).isEqualTo(REAL);
+    assertThat(result.changes().findings())
+        .extracting(VerificationFinding::path)
+        .containsExactlyInAnyOrder(
+            "parser.c", "backend/__pycache__/own.cpython-313.pyc", "scratch.py");
+
+    Upload edited =
+        compiled("1.2", "1f__mypyc.so")
+            .withWheelFile("module.so", BINARY)
+            .append("fast.c", "int marker;\n")
+            .append("table.def", "2\n")
+            .append("new.c", "int marker;\n")
+            .append("setup.py", "import hook\n")
+            .append("hook.py", MARKER);
+    assertThat(check(edited, update).split(" "))
+        .containsExactlyInAnyOrder(
+            "stopped:", "module.so", "fast.c", "table.def", "new.c", "setup.py", "hook.py");
+  }
+
+  @Test
+  void oldSourceExcusesNoCompilerInputUnlessItWasCompiled() throws Exception {
+    Upload pure = demo.release("1.0").commitTo(REAL).append("parser.c", "int a;\n").upload();
+    assertThat(check(compiled("1.1", "_fast.so"), pure).split(" ")).contains("parser.c");
+  }
+
+  private Upload generated(String version) throws Exception {
+    return demo.release(version)
+        .commitTo(REAL)
+        .withWheelFile("demo/data/" + version + ".dat", "1")
+        .withWheelFile("demo/index.bin", "\0");
+  }
+
+  @Test
+  void findsPatternsOnlyForFilesThatTheOldReleaseGeneratedToo() throws Exception {
+    Upload old = generated("1.0").upload();
+    assertThat(check(generated("1.1").withWheelFile("demo/data/a.py", MARKER), old))
+        .startsWith("stopped");
+    assertThat(result.generatedPatterns())
+        .extracting(PathGlob::text)
+        .containsExactly("demo/data/*.dat", "demo/index.bin");
+
+    Upload edited =
+        demo.release("1.2").commitTo(REAL).withWheelFile("demo/index.bin", "\0").withMarker();
+    assertThat(check(edited, old)).isEqualTo("stopped: module.py");
+    assertThat(result.generatedPatterns()).isEmpty();
+  }
+}

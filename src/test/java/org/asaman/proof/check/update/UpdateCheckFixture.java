@@ -1,0 +1,92 @@
+package org.asaman.proof.check.update;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.source.git.GitRetryPolicy;
+import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.repository.GitRepositoryCheck;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationStrictness;
+
+/// Runs the check of updates on the published wheels of a [HostedPackageFixture], without a build.
+final class UpdateCheckFixture {
+  private UpdateCheckFixture() {}
+
+  static PackageHistory locked(Upload old) {
+    return PackageHistory.withoutRecord(Optional.of(Replaced.ofLock(old.release(), old.hashes())));
+  }
+
+  static UpdateCheckResult run(
+      HostedPackageFixture demo,
+      Path cache,
+      GitRepositoryConfig config,
+      Map<String, String> environment,
+      Upload upload,
+      PackageHistory history)
+      throws InterruptedException {
+    PackageIndexClient index =
+        new PackageIndexClient(
+            IndexOptionsFixture.DEFAULT,
+            () -> IndexConfiguration.of(demo.index.indexUrl()),
+            Map.of());
+    try (DiskCacheStore store = DiskCacheStore.open(cache)) {
+      Supplier<GitRepositoryCheck> repositories =
+          new Lazy<>(() ->
+              new GitRepositoryCheck(
+                  store, index, config, environment, _ -> {}, GitRetryPolicy.FAIL_FAST));
+      return new UpdateCheck(
+              new UpdateCheck.Resources(
+                  new PublishedDistributionFetcher(store, index),
+                  repositories,
+                  List::of,
+                  ProjectConfig.NONE,
+                  config))
+          .run(
+              List.of(
+                  new PackageUpdate(
+                      WheelName.of(upload.wheel),
+                      upload.wheel,
+                      PackageUpdate.WheelOrigin.PUBLISHED,
+                      index.listFiles(upload.release()).stream()
+                          .filter(file -> !file.isWheel())
+                          .findFirst()
+                          .orElseThrow(),
+                      history,
+                      UpdateBuild.NONE,
+                      HiddenRequirementFinder.NONE)))
+          .get(upload.release());
+    }
+  }
+
+  /// Returns what stops the update, or else why it is unchecked, or else its repository.
+  static String summarize(UpdateCheckResult result) {
+    return result
+        .findBlockingChanges(VerificationStrictness.DEFAULT)
+        .map(changes ->
+            Stream.concat(
+                    changes.problems().stream().map(problem -> problem.reason().toString()),
+                    changes.blockingFindings().stream().map(VerificationFinding::path))
+                .collect(Collectors.joining(" ", "stopped: ", "")))
+        .or(() ->
+            result
+                .unchecked()
+                .map(problem -> result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
+        .orElseGet(() -> result.changes().source().orElseThrow().repositoryUrl());
+  }
+}
