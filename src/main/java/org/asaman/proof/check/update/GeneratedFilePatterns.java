@@ -23,7 +23,9 @@ final class GeneratedFilePatterns {
   /// Up to this many files of one kind are listed by name, if the previous release had them all.
   private static final int MAX_LISTED_FILES = 3;
 
-  private final Set<String> oldInstalledPaths;
+  /// The sdist's directories that are installed as `site-packages`, such as `src/`.
+  private final Set<String> sourceRoots;
+
   private final Set<String> committedDirectories;
   private final Set<String> generatedDirectories;
   private final Map<Group, SortedSet<String>> oldGroups;
@@ -37,7 +39,12 @@ final class GeneratedFilePatterns {
   /// @param generatedPaths the files that the release's commit lacks
   GeneratedFilePatterns(
       Set<String> sourcePaths, Set<String> installedPaths, Set<String> generatedPaths) {
-    this.oldInstalledPaths = installedPaths;
+    this.sourceRoots =
+        generatedPaths.stream()
+            .filter(path -> installedPaths.contains(path.substring(path.indexOf('/') + 1)))
+            .filter(path -> !installedPaths.contains(path))
+            .map(ArchiveMemberPaths::topLevelDirectory)
+            .collect(Collectors.toSet());
     this.committedDirectories =
         findDirectories(
             Stream.concat(sourcePaths.stream(), installedPaths.stream())
@@ -96,7 +103,8 @@ final class GeneratedFilePatterns {
         ArchiveMemberPaths.ancestorDirectories(path).stream()
             .filter(directory ->
                 generatedDirectories.contains(directory)
-                    && !committedDirectories.contains(directory))
+                    && !committedDirectories.contains(directory)
+ && !isShared(directory))
             .min(Comparator.comparingInt(String::length))
             .orElse(ArchiveMemberPaths.parentDirectory(path)),
         name.contains(".") ? name.substring(name.lastIndexOf('.')) : "");
@@ -111,7 +119,7 @@ final class GeneratedFilePatterns {
             .findFirst()
             .orElse("");
     if ((oldPaths.containsAll(newPaths) && paths.size() <= MAX_LISTED_FILES)
-        || isShared(directory, oldPaths)) {
+        || isShared(directory)) {
       return newPaths.stream().filter(oldPaths::contains);
     }
     String suffix = findCommonSuffix(paths);
@@ -121,12 +129,11 @@ final class GeneratedFilePatterns {
 
   /// Whether other packages install files into this directory too, as with `site-packages` itself.
   /// A wildcard there would let a release replace their files.
-  private boolean isShared(String directory, Set<String> oldPaths) {
+  private boolean isShared(String directory) {
     return directory.isEmpty()
         || (directory.startsWith(InstalledLayout.DATA)
             && !InstalledLayout.isInEnvironmentDirectory(directory, "share"))
-        || oldPaths.stream()
-            .anyMatch(path -> oldInstalledPaths.contains(path.substring(directory.length())));
+        || sourceRoots.contains(directory);
   }
 
   /// Returns the longest common end of the file names that starts with `.` or `_`, such as

@@ -24,11 +24,13 @@ final class GeneratedFilePatternsTest {
           demo/l/a.dat                           | demo/l/*.dat              | ''
           a.py                                   | a.py json.py              | a.py
           a.py src/a.py                          | src/a.py src/json.py      | src/a.py
+          b/a.py src/b/a.py src/sample/c.py      | src/b/d.py                | src/b/*.py
           .data/scripts/a                        | .data/scripts/python      | ''
           """)
   void findsNarrowestPatterns(String oldPaths, String newPaths, String expected) {
     Set<String> generated = Set.of(oldPaths.split(" "));
     Set<String> installed = new HashSet<>(generated);
+    installed.removeIf(path -> path.startsWith("src/"));
     installed.add("demo/__init__.py");
     assertThat(
             new GeneratedFilePatterns(Set.of("setup.py"), installed, generated)
