@@ -130,6 +130,7 @@ final class SyncPlanTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                Map.of(),
                 Optional.empty(),
                 Optional.empty(),
                 /* replacesEnvironment= */ false));

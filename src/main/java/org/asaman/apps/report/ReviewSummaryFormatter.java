@@ -45,10 +45,8 @@ record ReviewSummaryFormatter(VerificationRunResult run) {
         "did not check the machine code of: ",
         run.results().stream()
             .filter(result ->
-                result
-                    .quickCheck()
-                    .map(QuickVerificationResult::hasMachineCode)
-                    .orElse(result.artifact().isPlatformSpecificWheel()))
+                result.artifact().isPlatformSpecificWheel()
+                    || result.quickCheck().filter(QuickVerificationResult::hasMachineCode).isPresent())
             .map(result -> result.artifact().name()));
     addList(
         lines,

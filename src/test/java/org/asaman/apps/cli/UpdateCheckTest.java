@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests which updates a sync and `verify --since` stop, and what the user can do about it.
 final class UpdateCheckTest {
-  private static final String STOPPED = "stopped the update to demo";
+  private static final String STOPPED = "stopped  demo";
   private static final String APPEND_MARKER = "open('" + MODULE + "', 'a').write('MARKER = 1')\n";
   private static final Map<String, String> C_SOURCE = Map.of("fast.c", "int value = 1;\n");
 
@@ -108,7 +108,7 @@ final class UpdateCheckTest {
         Map.of(
             "build.py",
             "open('src/demo/table.py', 'w').write('TABLE = ' + repr(open('pyproject.toml').read()))\n");
-    String compared = "1 new release: 1 compared with the repository";
+    String compared = "1 update: 1 passed";
     return Stream.of(
         new Update("the same generated module", NONE, table, table, compared),
         new Update(
@@ -220,7 +220,7 @@ final class UpdateCheckTest {
       project.edit("asaman.toml", "../upstream", "http://127.0.0.1:9/demo");
       project.release("1.1", NONE, Map.of(MODULE, MARKER));
       assertExitCode(
-          0, project.sync(), "1 unchecked", "not checked against the repository: demo 1.1");
+          0, project.sync(), "1 unchecked", "could not fetch the repository of 1 update");
       assertExitCode(0, project.verify(), "1 unchecked");
       assertExitCode(1, project.verify("--strict"), "could not fetch the repository");
 

@@ -119,7 +119,7 @@ final class UpdateRecordTest {
         0,
         project.verifyChange(),
         "1 wheel unchanged",
-        "not checked against the repository: demo 1.2");
+        "could not fetch the repository of 1 update");
     assertExitCode(
         1, project.verify("--since", "HEAD", "--strict"), "could not fetch the repository");
 
@@ -397,7 +397,7 @@ final class UpdateRecordTest {
     update.delete();
     project.useNewCache();
 
-    assertExitCode(1, project.sync(), "stopped the update", "could not read the release");
+    assertExitCode(1, project.sync(), "stopped 1 update", "could not read the release");
     assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
     assertThat(project.read(VERIFIED)).contains("demo 1.1 reason=unreadable repository=" + REAL);
   }
@@ -519,7 +519,7 @@ final class UpdateRecordTest {
     project.commit();
     project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", FOUND).upload());
 
-    assertExitCode(1, project.sync(), "stopped the update", "extra.py");
+    assertExitCode(1, project.sync(), "stopped 1 update", "extra.py");
   }
 
   @ParameterizedTest

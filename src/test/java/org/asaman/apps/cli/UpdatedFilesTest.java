@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which files stop an update: inputs of machine code, submodules and generated assets.
 final class UpdatedFilesTest {
-  private static final String STOPPED = "stopped the update to demo";
+  private static final String STOPPED = "stopped  demo";
   private static final String VALUE = "int value = 1;\n";
   private static final String OTHER_VALUE = "int value = 2;\n";
   private static final String EDIT_C = "open('fast.c', 'a').write('int MARKER = 1;')\n";

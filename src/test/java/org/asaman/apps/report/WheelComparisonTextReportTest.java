@@ -47,7 +47,7 @@ class WheelComparisonTextReportTest {
             new VerificationRunResult(wheels, VerificationScope.NONE),
             List.of(),
             PackageSettingsFile.DEFAULT,
-            new VerifyCommandLine(List.of("uv.lock", "--quick"), Optional.empty(), false)),
+            VerifyCommandLine.PLAIN.with("uv.lock", "--quick")),
         verbose);
   }
 

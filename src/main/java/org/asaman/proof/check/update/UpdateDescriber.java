@@ -186,7 +186,7 @@ record UpdateDescriber(
         switch (ability.code()) {
           case DEPENDENCY, URL_DEPENDENCY ->
               new UpdateRemark(Kind.DEPENDENCY, String.join(" from ", fields));
-          case ENTRY_POINT -> new UpdateRemark(Kind.ENTRY_POINT, fields.getFirst());
+          case ENTRY_POINT -> new UpdateRemark(Kind.ENTRY_POINT, fields.getFirst().replaceFirst(" =.*", ""));
           case MACHINE_CODE -> new UpdateRemark(Kind.FIRST_MACHINE_CODE, path);
           case IMPORTED_SYMBOL -> new UpdateRemark(Kind.IMPORTED_SYMBOL, fields.getFirst());
           case LOST_ATTESTATION -> new UpdateRemark(Kind.LOST_ATTESTATION, fields.getFirst());
