@@ -27,7 +27,9 @@ final class VerificationFindingFormatter {
   }
 
   static String formatHeadline(VerificationFinding finding) {
-    return formatFileName(finding) + " " + VerificationMessageFormatter.describeFinding(finding);
+    return finding.path().isEmpty()
+        ? formatFileName(finding) + " " + VerificationMessageFormatter.describeFinding(finding)
+        : VerificationMessageFormatter.describeWithPath(finding);
   }
 
   /// Returns a short excerpt of the file that `finding` is about. If the excerpt is a diff, each

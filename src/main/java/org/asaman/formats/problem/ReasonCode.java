@@ -27,6 +27,9 @@ public enum ReasonCode {
   OTHER_PUBLISHER(ability("has an attestation of another publisher: %s, not %s", "")),
   NO_PREVIOUS_WHEEL(ability("could not be compared with %s, of which the index has no wheel", "")),
   FAILED_COMPARISON(ability("could not be compared with %s: %s", "")),
+  PROCESS_ON_IMPORT(""),
+  CONNECTION_ON_IMPORT(""),
+  DECODED_CODE(""),
 
   // Differences between what a release declares and what its git commit declares
   LINK("a link to %s", LegacyForm.SHORTENED),

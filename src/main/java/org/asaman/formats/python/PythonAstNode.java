@@ -6,7 +6,18 @@ import java.util.Deque;
 import java.util.List;
 
 /// A statement or expression in a simplified Python syntax tree.
-public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children) {
+///
+/// @param details the parts that only an analysis of all code needs, and that [#walk] skips: a
+///   class's bases, a lambda's parameter list, annotations, exception types and the parts of an
+///   f-string
+/// @param offset the index in the source of a call, decorator, import or definition; 0 for any
+///   other node, so that equal literals are equal nodes
+public record PythonAstNode(
+    Kind kind,
+    String text,
+    List<PythonAstNode> children,
+    List<PythonAstNode> details,
+    int offset) {
   /// The node type, which determines the meaning of `text` and `children`.
   public enum Kind {
     NAME,
@@ -40,6 +51,8 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     COMPREHENSION,
     /// Syntax that asaman does not analyze, such as a lambda, a slice or `raise`.
     OTHER,
+    /// A sequence of statements. If the text is `with`, the children are that statement's items and
+    /// its body. If it is `annotated`, they are a variable and its annotation.
     BLOCK,
     /// An assignment. The children are the targets followed by the value. In an augmented
     /// assignment the text is the operator, such as `+` for `+=`.
@@ -66,8 +79,24 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     JUMP
   }
 
+  public PythonAstNode(Kind kind, String text, List<PythonAstNode> children) {
+    this(kind, text, List.copyOf(children), List.of(), 0);
+  }
+
+  PythonAstNode withDetails(List<PythonAstNode> newDetails) {
+    return new PythonAstNode(kind, text, children, List.copyOf(newDetails), offset);
+  }
+
+  PythonAstNode at(int newOffset) {
+    return new PythonAstNode(kind, text, children, details, newOffset);
+  }
+
   static PythonAstNode of(Kind kind, String text, PythonAstNode... children) {
     return new PythonAstNode(kind, text, List.of(children));
+  }
+
+  public boolean is(Kind expectedKind, String expectedText) {
+    return kind == expectedKind && text.equals(expectedText);
   }
 
   public PythonAstNode child(int index) {

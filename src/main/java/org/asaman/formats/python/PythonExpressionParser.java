@@ -1,41 +1,55 @@
 package org.asaman.formats.python;
 
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.formats.python.PythonAstNode.Kind;
 
 /// A recursive-descent parser for Python expressions. It owns the token stream, so [PythonParser]
 /// also reads its tokens through this class.
 final class PythonExpressionParser {
-  private static final int MAX_DEPTH = 100;
-
-  /// The binary operators, from lowest to highest precedence. Some of Python's levels are merged,
-  /// such as `|` and `&`, because no caller depends on the difference.
-  private static final List<Set<String>> PRECEDENCE_LEVELS =
-      List.of(
-          Set.of("or"),
-          Set.of("and"),
-          Set.of("==", "!=", "<", ">", "<=", ">=", "in", "is", "not"),
-          Set.of("|", "&", "^", "<<", ">>"),
-          Set.of("+", "-"),
-          Set.of("*", "/", "//", "%", "@", "**"));
-
   private static final int COMPARISON_LEVEL = 2;
+  private static final Set<String> UNARY_OPERATORS = Set.of("-", "+", "~", "*", "**");
   private static final PythonAstNode PLACEHOLDER = PythonAstNode.of(Kind.OTHER, "");
 
   private final List<PythonToken> tokens;
+  private final IntUnaryOperator offsets;
+  private final int maxDepth;
   private int position;
   private int depth;
 
-  PythonExpressionParser(List<PythonToken> tokens) {
-    this.tokens = tokens;
+  PythonExpressionParser(PythonTokenizer.Tokens tokens, int maxDepth) {
+    this.tokens = tokens.list();
+    this.offsets = tokens.offsets();
+    this.maxDepth = maxDepth;
   }
 
   PythonToken peek() {
     return tokens.get(position);
+  }
+
+  /// Returns a later token, or the last one if the source ends before it.
+  PythonToken peek(int distance) {
+    return tokens.get(Math.min(position + distance, tokens.size() - 1));
+  }
+
+  /// Returns the index in the source of the next token.
+  int offset() {
+    return offsets.applyAsInt(position);
+  }
+
+  /// Reads a name in the form in which Python compares names, so that look-alikes are equal.
+  String nextName() {
+    String name = next().text();
+    for (int i = 0; i < name.length(); i++) {
+      if (name.charAt(i) > 127) {
+        return Normalizer.normalize(name, Normalizer.Form.NFKC);
+      }
+    }
+    return name;
   }
 
   PythonToken next() {
@@ -60,7 +74,7 @@ final class PythonExpressionParser {
   }
 
   PythonAstNode withDepthLimit(Supplier<PythonAstNode> parser) {
-    require(++depth < MAX_DEPTH);
+    require(++depth < maxDepth);
     PythonAstNode node = parser.get();
     depth--;
     return node;
@@ -73,14 +87,18 @@ final class PythonExpressionParser {
 
   /// Parses the targets between `for` and `in`.
   PythonAstNode parseLoopTargets() {
-    return parseTuple(() -> parseBinary(COMPARISON_LEVEL + 1));
+    return parseTuple(() ->
+        skip("*")
+            ? PythonAstNode.of(Kind.UNPACK, "*", parseBinary(COMPARISON_LEVEL + 1))
+            : parseBinary(COMPARISON_LEVEL + 1));
   }
 
   private PythonAstNode parseTuple(Supplier<PythonAstNode> elementParser) {
-    List<PythonAstNode> children = new ArrayList<>(List.of(elementParser.get()));
+    PythonAstNode first = elementParser.get();
     if (!peek().is(",")) {
-      return children.getFirst();
+      return first;
     }
+    List<PythonAstNode> children = new ArrayList<>(List.of(first));
     while (skip(",") && !isAtExpressionEnd() && !peek().is("=") && !peek().is("in")) {
       children.add(elementParser.get());
     }
@@ -89,21 +107,20 @@ final class PythonExpressionParser {
 
   boolean isAtExpressionEnd() {
     return peek().kind() == PythonToken.Kind.NEWLINE
-        || Stream.of(";", ":", ")", "]").anyMatch(peek()::is);
+        || (peek().kind() == PythonToken.Kind.OPERATOR && ";:)]}!".contains(peek().text()));
   }
 
   PythonAstNode parseExpression() {
     return withDepthLimit(() -> {
-      if (skip("lambda")) {
-        while (!skip(":")) {
-          next();
-        }
-        return PythonAstNode.of(Kind.OTHER, "lambda", parseExpression());
+      if (peek().is("lambda")) {
+        return parseLambda();
       }
       if (skip("yield")) {
         skip("from");
         return PythonAstNode.of(
-            Kind.OTHER, "yield", isAtExpressionEnd() ? PLACEHOLDER : parseExpressionList());
+            Kind.OTHER,
+            "yield",
+            isAtExpressionEnd() || peek().is("=") ? PLACEHOLDER : parseExpressionList());
       }
       PythonAstNode value = parseBinary(0);
       if (skip(":=")) {
@@ -118,15 +135,51 @@ final class PythonExpressionParser {
     });
   }
 
-  private PythonAstNode parseBinary(int level) {
-    if (level == PRECEDENCE_LEVELS.size()) {
-      return parseUnary();
+  private PythonAstNode parseLambda() {
+    int start = offset();
+    expect("lambda");
+    List<PythonAstNode> parameters = new ArrayList<>();
+    while (!skip(":")) {
+      String stars = peek().is("*") || peek().is("**") || peek().is("/") ? next().text() : "";
+      if (peek().kind() == PythonToken.Kind.NAME) {
+        PythonAstNode name = PythonAstNode.of(Kind.NAME, nextName());
+        parameters.add(
+            skip("=")
+                ? PythonAstNode.of(Kind.KEYWORD, name.text(), parseExpression())
+                : stars.isEmpty() ? name : PythonAstNode.of(Kind.UNPACK, stars, name));
+      }
+      require(skip(",") || peek().is(":"));
     }
-    if (level == COMPARISON_LEVEL && skip("not")) {
-      return PythonAstNode.of(Kind.OPERATOR, "not", withDepthLimit(() -> parseBinary(level)));
+    return PythonAstNode.of(Kind.OTHER, "lambda", parseExpression())
+        .withDetails(List.of(new PythonAstNode(Kind.LIST, "", parameters)))
+        .at(start);
+  }
+
+  /// Returns the precedence of the next token, or -1 if it is no binary operator. Some of Python's
+  /// levels are merged, such as `|` and `&`, because no caller depends on the difference.
+  private int findOperatorLevel() {
+    if (peek().kind() != PythonToken.Kind.OPERATOR && peek().kind() != PythonToken.Kind.NAME) {
+      return -1;
     }
-    PythonAstNode left = parseBinary(level + 1);
-    while (PRECEDENCE_LEVELS.get(level).stream().anyMatch(peek()::is)) {
+    return switch (peek().text()) {
+      case "or" -> 0;
+      case "and" -> 1;
+      case "==", "!=", "<", ">", "<=", ">=", "in", "is", "not" -> COMPARISON_LEVEL;
+      case "|", "&", "^", "<<", ">>" -> 3;
+      case "+", "-" -> 4;
+      case "*", "/", "//", "%", "@", "**" -> 5;
+      default -> -1;
+    };
+  }
+
+  /// Parses an expression whose operators have at least the given precedence.
+  private PythonAstNode parseBinary(int minLevel) {
+    PythonAstNode left =
+        minLevel <= COMPARISON_LEVEL && skip("not")
+            ? PythonAstNode.of(
+                Kind.OPERATOR, "not", withDepthLimit(() -> parseBinary(COMPARISON_LEVEL)))
+            : parseUnary();
+    for (int level = findOperatorLevel(); level >= minLevel; level = findOperatorLevel()) {
       String operator = next().text();
       if (operator.equals("not") || (operator.equals("is") && peek().is("not"))) {
         operator += " " + next().text();
@@ -137,7 +190,9 @@ final class PythonExpressionParser {
   }
 
   private PythonAstNode parseUnary() {
-    if (Stream.of("-", "+", "~", "await", "*", "**").anyMatch(peek()::is)) {
+    if (peek().kind() == PythonToken.Kind.OPERATOR
+        ? UNARY_OPERATORS.contains(peek().text())
+        : peek().is("await")) {
       String operator = next().text();
       return PythonAstNode.of(
           operator.startsWith("*") ? Kind.UNPACK : Kind.OPERATOR,
@@ -147,11 +202,13 @@ final class PythonExpressionParser {
     PythonAstNode value = parseAtom();
     while (true) {
       if (skip(".")) {
-        value = PythonAstNode.of(Kind.ATTRIBUTE, next().text(), value);
-      } else if (skip("(")) {
-        List<PythonAstNode> children = new ArrayList<>(List.of(value));
-        children.addAll(parseElements(")"));
-        value = new PythonAstNode(Kind.CALL, "", children);
+        value = PythonAstNode.of(Kind.ATTRIBUTE, nextName(), value);
+      } else if (peek().is("(")) {
+        int start = offset();
+        next();
+        List<PythonAstNode> children = parseElements(")");
+        children.addFirst(value);
+        value = new PythonAstNode(Kind.CALL, "", List.copyOf(children), List.of(), start);
       } else if (skip("[")) {
         value = PythonAstNode.of(Kind.SUBSCRIPT, "", value, parseSubscript());
       } else {
@@ -170,24 +227,21 @@ final class PythonExpressionParser {
 
   private PythonAstNode parseAtom() {
     if (isAtString()) {
-      StringBuilder text = new StringBuilder();
-      Kind kind = Kind.STRING;
-      while (isAtString()) {
-        kind = peek().kind() == PythonToken.Kind.F_STRING ? Kind.F_STRING : kind;
-        text.append(next().text());
-      }
-      return PythonAstNode.of(kind, text.toString());
+      return parseStrings();
+    }
+    if (peek().kind() == PythonToken.Kind.NAME) {
+      return PythonAstNode.of(Kind.NAME, nextName());
     }
     PythonToken token = next();
-    if (token.kind() == PythonToken.Kind.NAME || token.kind() == PythonToken.Kind.NUMBER) {
-      return PythonAstNode.of(
-          token.kind() == PythonToken.Kind.NAME ? Kind.NAME : Kind.NUMBER, token.text());
+    if (token.kind() == PythonToken.Kind.NUMBER) {
+      return PythonAstNode.of(Kind.NUMBER, token.text());
     }
     if (token.is(".")) {
-      while (skip(".")) {} // Skip the rest of an ellipsis (`...`).
-      return peek().kind() == PythonToken.Kind.NUMBER
-          ? PythonAstNode.of(Kind.NUMBER, "." + next().text())
-          : PLACEHOLDER;
+      if (peek().kind() == PythonToken.Kind.NUMBER) {
+        return PythonAstNode.of(Kind.NUMBER, "." + next().text());
+      }
+      require(skip(".") && skip(".")); // The rest of an ellipsis (`...`).
+      return PLACEHOLDER;
     }
     require(token.is("(") || token.is("[") || token.is("{"));
     List<PythonAstNode> children = parseElements(token.is("(") ? ")" : token.is("[") ? "]" : "}");
@@ -204,6 +258,30 @@ final class PythonExpressionParser {
             && children.stream()
                 .allMatch(part -> part.kind() == Kind.PAIR || part.text().equals("**"));
     return new PythonAstNode(isDict ? Kind.DICT : Kind.LIST, "", children);
+  }
+
+  /// Parses adjacent string literals. The details of an f-string are its texts and its fields.
+  private PythonAstNode parseStrings() {
+    List<PythonAstNode> parts = new ArrayList<>();
+    StringBuilder text = new StringBuilder();
+    Kind kind = Kind.STRING;
+    while (isAtString() || peek().is(PythonTokenizer.FIELD_START)) {
+      if (isAtString()) {
+        kind = peek().kind() == PythonToken.Kind.F_STRING ? Kind.F_STRING : kind;
+        parts.add(PythonAstNode.of(Kind.STRING, peek().text()));
+        text.append(next().text());
+      } else {
+        next();
+        parts.add(parseExpressionList());
+        skip("=");
+        if (skip("!")) {
+          next();
+        }
+        expect("}");
+      }
+    }
+    PythonAstNode string = PythonAstNode.of(kind, text.toString());
+    return kind == Kind.STRING ? string : string.withDetails(parts);
   }
 
   private boolean isAtString() {
@@ -223,23 +301,30 @@ final class PythonExpressionParser {
 
   private PythonAstNode parseElement() {
     if ((peek().is("*") || peek().is("/"))
-        && (tokens.get(position + 1).is(",") || tokens.get(position + 1).is(")"))) {
+        && (peek(1).is(",") || peek(1).is(")"))) {
       return PythonAstNode.of(Kind.OTHER, next().text());
     }
     PythonAstNode first = parseExpression();
     PythonAstNode value =
         skip(":") ? PythonAstNode.of(Kind.PAIR, "", first, parseExpression()) : first;
     if (skip("=")) {
-      return PythonAstNode.of(Kind.KEYWORD, first.text(), parseExpression());
+      PythonAstNode keyword = PythonAstNode.of(Kind.KEYWORD, first.text(), parseExpression());
+      return value.kind() == Kind.PAIR ? keyword.withDetails(List.of(value.child(1))) : keyword;
+    }
+    if (skip("as")) { // An item of `with (a as b, c as d):`.
+      return PythonAstNode.of(Kind.ASSIGN, "", parseExpression(), value);
+    }
+    if (peek().kind() != PythonToken.Kind.NAME) {
+      return value;
     }
     List<PythonAstNode> children = new ArrayList<>(List.of(value));
-    while (peek().is("for") || peek().is("if")) {
+    while (skip("async") || peek().is("for") || peek().is("if")) {
       if (next().is("for")) {
         PythonAstNode target = parseLoopTargets();
         expect("in");
         children.add(PythonAstNode.of(Kind.FOR, "", target, parseBinary(0)));
       } else {
-        children.add(parseBinary(0));
+        children.add(peek().is("lambda") ? parseLambda() : parseBinary(0));
       }
     }
     return children.size() == 1

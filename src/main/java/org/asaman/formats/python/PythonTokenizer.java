@@ -2,23 +2,36 @@ package org.asaman.formats.python;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.python.PythonToken.Kind;
 import org.asaman.formats.requirements.PythonStringLiteral;
 
 /// Splits Python source into tokens, dropping comments. Also used for Meson build files, which
 /// tokenize the same way.
 public final class PythonTokenizer {
-  private static final int MAX_TOKENS = 500_000;
-  private static final Pattern NAME_OR_NUMBER_PATTERN = Pattern.compile("(?U)\\d[\\w.]*+|\\w++");
-  private static final Pattern STRING_START_PATTERN =
-      Pattern.compile("(?i)([rbuft]{0,2})('''|\"\"\"|'|\")");
-  private static final Pattern OPERATOR_PATTERN =
-      Pattern.compile("(?s)(\\*\\*|//|<<|>>|[-+*/%&|^@<>=!:])=?|->|.");
+  /// The operator that starts a field of an f-string. The field ends with `}`.
+  static final String FIELD_START = "f{";
+
+  private static final int MAX_SCRIPT_TOKENS = 500_000;
+  private static final int MAX_MODULE_TOKENS = 4_000_000;
+
+  /// Python allows 150 nested f-strings, each with three levels of fields.
+  private static final int MAX_FIELD_DEPTH = 500;
+
+  /// Matches a number that a keyword follows without a space, as in `1if x else 2`.
+  private static final Pattern NUMBER_BEFORE_KEYWORD_PATTERN =
+      Pattern.compile(
+          "(?i:0x[\\da-f_]++|0[ob][\\d_]++|[\\d_.]++(?:e[\\d_]++)?+j?+)"
+              + "(?=(and|else|for|i[fns]|not|or)\\b)");
 
   /// Matches a `coding:` declaration other than UTF-8, ASCII, Latin-1 or Latin-9. An encoding such
   /// as UTF-7 can turn an apparent comment into code.
@@ -27,52 +40,62 @@ public final class PythonTokenizer {
           "(?di)\\A(?:.*\n)?[ \t\f]*#.*?coding[:=][ \t]*+(?!(?:utf.?8|ascii|us-ascii|latin.?1|iso.8859.15?)(?![\\w.-]))[\\w.-]");
 
   private final String source;
+  private final boolean isModule;
   private final List<PythonToken> tokens = new ArrayList<>();
   private final Deque<Integer> indents = new ArrayDeque<>(List.of(0));
-  private int position;
-  private int bracketDepth;
 
-  private PythonTokenizer(String source) {
+  /// One token for each name, number and operator, which keeps a large module's tree small.
+  private final Map<String, PythonToken> sharedTokens = new HashMap<>();
+
+  private int[] offsets = new int[256];
+  private int position;
+  private int tokenStart;
+  private int bracketDepth;
+  private int fieldDepth;
+
+  /// The tokens of a file, and the index in the source at which each one starts.
+  record Tokens(List<PythonToken> list, IntUnaryOperator offsets) {}
+
+  private PythonTokenizer(String source, boolean isModule) {
     this.source = source;
+    this.isModule = isModule;
   }
 
-  /// Tokenizes a whole source file.
+  /// Tokenizes a whole source file. An f-string is one token.
   ///
   /// @throws IllegalArgumentException if the source is malformed or declares an unusual encoding.
   ///   For example, UTF-7 can disguise code as a comment
   public static List<PythonToken> tokenize(String text) {
+    return tokenizeScript(text).list();
+  }
+
+  static Tokens tokenizeScript(String text) {
     String source =
         text.replaceFirst("^\uFEFF", "").replace("\r\n", "\n").replace('\r', '\n') + "\n";
     if (UNSAFE_ENCODING_PATTERN.matcher(source).lookingAt() || source.indexOf(0) >= 0) {
       throw new IllegalArgumentException("not in a usual encoding");
     }
-    return new PythonTokenizer(source).readTokens();
+    return new PythonTokenizer(source, /* isModule= */ false).readTokens();
   }
 
-  private List<PythonToken> readTokens() {
+  /// Tokenizes the code in f-strings too. Each field follows the text before it, between
+  /// [#FIELD_START] and `}`.
+  static Tokens tokenizeModule(PythonSource source) {
+    return new PythonTokenizer(source.text(), /* isModule= */ true).readTokens();
+  }
+
+  private Tokens readTokens() {
     int lineStart = 0;
-    while (position < source.length()) {
-      char next = source.charAt(position);
-      if (next == '#') {
-        position = source.indexOf('\n', position);
-      } else if (source.startsWith("\\\n", position)) {
-        position += 2;
-      } else if (next == '\n') {
+    while (skipSpaceAndComment()) {
+      if (source.charAt(position) == '\n') {
         position++;
         if (bracketDepth == 0 && lineStart < 0) {
           add(Kind.NEWLINE, "");
         }
         lineStart = bracketDepth == 0 ? position : -1;
-      } else if (next == ' ' || next == '\t' || next == '\f') {
-        position++;
       } else {
         if (lineStart >= 0) {
-          updateIndentation(
-              source
-                  .substring(lineStart, position)
-                  .replace("\f", "")
-                  .replace("\t", " ".repeat(8))
-                  .length());
+          updateIndentation(measureIndentation(lineStart));
           lineStart = -1;
         }
         readToken();
@@ -80,7 +103,43 @@ public final class PythonTokenizer {
     }
     updateIndentation(0);
     add(Kind.END, "");
-    return tokens;
+    int[] starts = offsets;
+    return new Tokens(tokens, index -> starts[index]);
+  }
+
+  /// Moves to the next token or line break. Returns false at the end of the source.
+  private boolean skipSpaceAndComment() {
+    while (position < source.length()) {
+      char next = source.charAt(position);
+      if (next == ' ' || next == '\t' || next == '\f') {
+        position++;
+      } else if (next == '#') {
+        position = source.indexOf('\n', position);
+      } else if (next == '\\' && peek(1) == '\n') {
+        position += 2;
+      } else {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private char peek(int distance) {
+    return position + distance < source.length() ? source.charAt(position + distance) : '\0';
+  }
+
+  /// Counts as Python does: a form feed starts again at 0, and a backslash ends any indentation.
+  private int measureIndentation(int lineStart) {
+    int width = 0;
+    for (int i = lineStart; i < position && (width == 0 || source.charAt(i) != '\\'); i++) {
+      width =
+          switch (source.charAt(i)) {
+            case ' ' -> width + 1;
+            case '\t' -> (width / 8 + 1) * 8;
+            default -> 0;
+          };
+    }
+    return width;
   }
 
   private void updateIndentation(int width) {
@@ -95,49 +154,182 @@ public final class PythonTokenizer {
   }
 
   private void readToken() {
-    Matcher stringStart = STRING_START_PATTERN.matcher(source).region(position, source.length());
-    if (stringStart.lookingAt()) {
-      position = stringStart.end();
-      readString(stringStart.group(1).toLowerCase(Locale.ROOT), stringStart.group(2));
-      return;
+    tokenStart = position;
+    char first = peek(0);
+    if (first >= '0' && first <= '9') {
+      readNumber();
+    } else if (isNamePart(first) || isQuote(first)) {
+      while (isNamePart(peek(0))) {
+        position++;
+      }
+      String name = source.substring(tokenStart, position);
+      if (isQuote(peek(0)) && isStringPrefix(name)) {
+        readString(name.toLowerCase(Locale.ROOT));
+      } else {
+        addShared(Kind.NAME, name);
+      }
+    } else {
+      int length = peek(1) == first && "*/<>".indexOf(first) >= 0 ? 2 : 1;
+      if ((peek(length) == '=' && "-+*/%&|^@<>=!:".indexOf(first) >= 0)
+          || (first == '-' && peek(1) == '>')) {
+        length++;
+      }
+      position += length;
+      bracketDepth += "([{".indexOf(first) >= 0 ? 1 : ")]}".indexOf(first) >= 0 ? -1 : 0;
+      addShared(Kind.OPERATOR, source.substring(tokenStart, position));
     }
-    Matcher matcher = stringStart.usePattern(NAME_OR_NUMBER_PATTERN);
-    if (matcher.lookingAt()) {
-      add(Character.isDigit(source.charAt(position)) ? Kind.NUMBER : Kind.NAME, matcher.group());
-    } else if (source.startsWith("->", position)) {
-      add(Kind.OPERATOR, "->");
-    } else if (matcher.usePattern(OPERATOR_PATTERN).lookingAt()) {
-      add(Kind.OPERATOR, matcher.group());
-      bracketDepth +=
-          "([{".contains(matcher.group()) ? 1 : ")]}".contains(matcher.group()) ? -1 : 0;
-    }
-    position += tokens.getLast().text().length();
   }
 
-  private void readString(String prefix, String quote) {
-    StringBuilder text = new StringBuilder();
-    while (!source.startsWith(quote, position)) {
-      if (position + 1 >= source.length()
-          || (quote.length() == 1 && source.charAt(position) == '\n')) {
-        throw new IllegalArgumentException("a string is not closed");
-      }
-      char next = source.charAt(position++);
-      if (next == '\\') {
-        text.append(next).append(source.charAt(position++));
+  /// Like Python's tokenizer, this takes every character outside ASCII for a part of a name.
+  private static boolean isNamePart(char c) {
+    return (c >= 'a' && c <= 'z')
+        || (c >= 'A' && c <= 'Z')
+        || (c >= '0' && c <= '9')
+        || c == '_'
+        || c > 127;
+  }
+
+  private static boolean isQuote(char c) {
+    return c == '"' || c == '\'';
+  }
+
+  private static boolean isStringPrefix(String name) {
+    return name.isEmpty()
+        || (name.length() <= 2 && name.chars().allMatch(c -> "rbuftRBUFT".indexOf(c) >= 0));
+  }
+
+  private void readNumber() {
+    while ((peek(0) >= '0' && peek(0) <= '9') || peek(0) == '.') {
+      position++;
+    }
+    if (isNamePart(peek(0))) {
+      Matcher number = NUMBER_BEFORE_KEYWORD_PATTERN.matcher(source);
+      if (number.region(tokenStart, source.length()).lookingAt()) {
+        position = number.end();
       } else {
-        text.append(next == '\n' && !prefix.contains("r") ? "\\n" : String.valueOf(next));
+        while (isNamePart(peek(0)) || peek(0) == '.') {
+          position++;
+        }
       }
     }
+    addShared(Kind.NUMBER, source.substring(tokenStart, position));
+  }
+
+  private void readString(String prefix) {
+    String quote = String.valueOf(peek(0)).repeat(peek(1) == peek(0) && peek(2) == peek(0) ? 3 : 1);
+    Kind kind = prefix.contains("f") || prefix.contains("t") ? Kind.F_STRING : Kind.STRING;
+    boolean isRaw = prefix.contains("r");
+    boolean hasFields = isModule && kind == Kind.F_STRING;
+    char quoteChar = peek(0);
     position += quote.length();
-    add(
-        prefix.contains("f") || prefix.contains("t") ? Kind.F_STRING : Kind.STRING,
-        prefix.contains("r") ? text.toString() : PythonStringLiteral.unescape(text.toString()));
+    int start = position;
+    for (char next = peek(0);
+        next != quoteChar || !source.startsWith(quote, position);
+        next = peek(0)) {
+      if (position + 1 >= source.length() || (next == '\n' && quote.length() == 1)) {
+        throw new IllegalArgumentException("a string is not closed");
+      }
+      if (next == '\\') {
+        if (hasFields && !isRaw && source.startsWith("N{", position + 1)) {
+          position++; // The braces of `\N{DASH}` are no field.
+        } else if (hasFields && peek(1) == '{') {
+          position--; // A backslash does not escape a brace.
+        }
+        position += 2;
+      } else if (hasFields && next == '{' && peek(1) != '{') {
+        addString(kind, start, isRaw);
+        readField();
+        start = position;
+      } else {
+        position += hasFields && next == '{' ? 2 : 1;
+      }
+    }
+    addString(kind, start, isRaw);
+    position += quote.length();
+  }
+
+  /// Reads `{expression!conversion:format}`. The fields in the format become fields of the string.
+  private void readField() {
+    if (++fieldDepth > MAX_FIELD_DEPTH) {
+      throw new IllegalArgumentException("f-strings are nested too deeply");
+    }
+    position++;
+    addShared(Kind.OPERATOR, FIELD_START);
+    int outerDepth = bracketDepth;
+    while (skipSpaceAndComment()
+        && (bracketDepth > outerDepth || (peek(0) != '}' && peek(0) != ':'))) {
+      if (peek(0) == '\n') {
+        position++;
+      } else {
+        readToken();
+      }
+    }
+    addShared(Kind.OPERATOR, "}");
+    while (peek(0) != '}') {
+      if (position >= source.length()) {
+        throw new IllegalArgumentException("a field is not closed");
+      } else if (peek(0) == '{') {
+        readField();
+      } else if (source.startsWith("\\N{", position)) {
+        position = Math.max(position, source.indexOf('}', position)) + 1;
+      } else {
+        position += source.startsWith("\\\\", position) ? 2 : 1;
+      }
+    }
+    position++;
+    fieldDepth--;
+  }
+
+  private void addString(Kind kind, int start, boolean isRaw) {
+    String text = source.substring(start, position);
+    if (isRaw || text.indexOf('\\') < 0) {
+      add(kind, text);
+    } else if (isModule) {
+      // Python accepts more than the decoder does, such as `b"\N"` and aliases of character names.
+      add(kind, ExceptionTranslator.tryParse(() -> unescape(text)).orElse(text));
+    } else {
+      add(kind, unescape(text));
+    }
+  }
+
+  /// Decodes escape sequences in text that may have several lines.
+  static String unescape(String text) {
+    StringBuilder line = new StringBuilder(text.length());
+    boolean isEscaped = false;
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next == '\n' && !isEscaped) {
+        line.append("\\n");
+      } else {
+        line.append(next);
+      }
+      isEscaped = next == '\\' && !isEscaped;
+    }
+    return PythonStringLiteral.unescape(line.toString());
+  }
+
+  private void addShared(Kind kind, String text) {
+    PythonToken token = sharedTokens.get(text);
+    if (token == null) {
+      token = new PythonToken(kind, text);
+      sharedTokens.put(text, token);
+    }
+    add(token);
   }
 
   private void add(Kind kind, String text) {
-    if (tokens.size() >= MAX_TOKENS) {
-      throw new IllegalArgumentException("more than " + MAX_TOKENS + " tokens");
+    add(new PythonToken(kind, text));
+  }
+
+  private void add(PythonToken token) {
+    int maxTokens = isModule ? MAX_MODULE_TOKENS : MAX_SCRIPT_TOKENS;
+    if (tokens.size() >= maxTokens) {
+      throw new IllegalArgumentException("more than " + maxTokens + " tokens");
     }
-    tokens.add(new PythonToken(kind, text));
+    if (tokens.size() == offsets.length) {
+      offsets = Arrays.copyOf(offsets, 2 * offsets.length);
+    }
+    offsets[tokens.size()] = tokenStart;
+    tokens.add(token);
   }
 }

@@ -40,6 +40,9 @@ public final class DiffPreviewSelector {
     if (finding.isNote()) {
       return selectLines(finding.escalateNote(), maxLines);
     }
+    if (finding.newBehavior().isPresent()) {
+      return List.of(new Line(true, finding.newBehavior().get().code()));
+    }
     List<String> removedLines = findDiffLinesWithPrefix(finding, "+");
     List<String> addedLines = preferCodeLines(findPublishedOnlyLines(finding));
     int sourceLineCount =

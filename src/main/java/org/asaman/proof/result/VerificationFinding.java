@@ -235,6 +235,13 @@ public record VerificationFinding(
         || (type == FindingType.NOT_BUILT_FROM_COMMIT && existsInPublished && existsInReference);
   }
 
+  /// Returns what the update's code newly does, if that is what this finding reports.
+  public Optional<VerificationFindingDetail.NewBehavior> newBehavior() {
+    return messageDetail
+        .filter(VerificationFindingDetail.NewBehavior.class::isInstance)
+        .map(VerificationFindingDetail.NewBehavior.class::cast);
+  }
+
   public boolean isFileOutsideDistInfo() {
     return !path.isEmpty() && !WheelPath.isInDistInfo(path);
   }

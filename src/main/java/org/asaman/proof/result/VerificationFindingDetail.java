@@ -30,6 +30,13 @@ public sealed interface VerificationFindingDetail {
   /// cannot, such as loading an additional library.
   record NewCapability(String text) implements VerificationFindingDetail {}
 
+  /// Something that an update's Python code newly does, such as `importing demo now starts a
+  /// process`. The text is a whole sentence.
+  ///
+  /// @param line the number of the line in the finding's file, starting at 1
+  /// @param code that line, shortened and escaped for display
+  record NewBehavior(String text, int line, String code) implements VerificationFindingDetail {}
+
   /// The name of a trusted third party that rebuilt the wheel and got a different file.
   record BuilderName(String text) implements VerificationFindingDetail {}
 

@@ -87,7 +87,10 @@ public final class VerificationMessageFormatter {
   }
 
   public static String describeWithPath(VerificationFinding finding) {
-    return finding.path() + " " + describeFinding(finding);
+    return finding.path()
+        + finding.newBehavior().map(behavior -> ":" + behavior.line() + ":").orElse("")
+        + " "
+        + describeFinding(finding);
   }
 
   /// Returns a phrase to print after the file's path, such as `is not in the source distribution`.

@@ -26,8 +26,10 @@ import org.asaman.proof.check.commit.WheelAndSdistBuilder;
 import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.DeclaredSourceRepository;
 import org.asaman.proof.check.repository.RepositoryClaims;
+import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
+import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
@@ -254,6 +256,14 @@ final class PreviousRelease implements AutoCloseable {
   Optional<FileTreeWithRenamedPaths> installedFiles() {
     return openWheel()
         .map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
+  }
+
+  /// Returns the installed files or, if the release has no wheel, the same packages in its sdist.
+  Optional<Tripwire.Baseline> toTripwireBaseline(FileTree newFiles) {
+    return installedFiles()
+        .map(FileTree.class::cast)
+        .or(() -> openSdist().map(old -> UpdateDescriber.selectPackages(old.files(), newFiles)))
+        .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
 
   /// Returns empty if the release cannot be compared with its commit.

@@ -27,6 +27,7 @@ import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
+import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
@@ -118,11 +119,14 @@ public final class UpdateCheck {
         SdistOrWheelWithGitBlobIds wheel =
             SdistOrWheelWithGitBlobIds.read(
                 update.fileName(), update.wheel(), resources.store())) {
+      Tripwire tripwire =
+          new Tripwire(update.release(), wheel.toInstalledLayout(update.name().release()));
+      Digest source;
       try {
-        Digest _ = resources.fetcher().findOrDownload(update.name().name(), update.source());
+        source = resources.fetcher().findOrDownload(update.name().name(), update.source());
       } catch (AsamanException e) {
         e.rethrowIfTransient();
-        return createUnreadableResult(update, wheel.files(), previous, e.problem());
+        return createUnreadableResult(update, wheel.files(), tripwire, previous, e.problem());
       }
       RepositorySelector.Selection selection =
           new RepositorySelector(update, previous, resources).select(wheel);
@@ -158,6 +162,7 @@ public final class UpdateCheck {
               .withProblems(
                   repository.findNewProblems(!files.stream().allMatch(VerificationFinding::isNote)))
               .withFindings(startupFiles)
+              .withAddedFindings(findNewBehavior(update, tripwire, source, previous))
               .withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher()))
               .withAddedFindings(
                   files.stream()
@@ -176,7 +181,7 @@ public final class UpdateCheck {
           comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences),
           finder.isPresent() ? finder.get().findPatterns(files) : List.of(),
           update.quickFindings().isPresent(),
-          new UpdateDescriber(update, wheel, previous, resources)
+          new UpdateDescriber(update, wheel, tripwire, previous, resources)
               .describe(changes, selection.candidates()));
     }
   }
@@ -199,7 +204,11 @@ public final class UpdateCheck {
   /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
   /// result keeps the previous release's repository for the next update.
   private UpdateCheckResult createUnreadableResult(
-      PackageUpdate update, FileTree wheel, PreviousRelease previous, Problem cause)
+      PackageUpdate update,
+      FileTree wheel,
+      Tripwire tripwire,
+      PreviousRelease previous,
+      Problem cause)
       throws InterruptedException {
     RepositoryProblem problem =
         new RepositoryProblem(ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause));
@@ -219,12 +228,29 @@ public final class UpdateCheck {
                     update.source().filename(), update.source().sha256().orElse(""))));
     return new UpdateCheckResult(
         previous.version(),
-        changes.withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher())),
+        changes
+            .withAddedFindings(tripwire.findStops(previous::toTripwireBaseline))
+            .withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher())),
         Optional.of(problem),
         /* sourceDiffers= */ true,
         List.of(),
         /* coversQuickCheck= */ false,
         UpdateDescription.ofUnread(update.history().replaced().isEmpty()));
+  }
+
+  /// Returns the tripwire's stops, apart from those that the user's own patches cause.
+  private List<VerificationFinding> findNewBehavior(
+      PackageUpdate update, Tripwire tripwire, Digest source, PreviousRelease previous) {
+    List<VerificationFinding> stops = tripwire.findStops(previous::toTripwireBaseline);
+    if (stops.isEmpty() || update.build().patchedFiles().isEmpty()) {
+      return stops;
+    }
+    try (SdistOrWheelWithGitBlobIds sdist =
+        SdistOrWheelWithGitBlobIds.read(
+            update.source().filename(), resources.store().verifiedPath(source), resources.store())) {
+      return tripwire.findStopsWithoutPatches(
+          previous::toTripwireBaseline, sdist.files(), update.build().patchedFiles());
+    }
   }
 
   /// Returns the new files that run when Python starts. Files are compared by content and not by

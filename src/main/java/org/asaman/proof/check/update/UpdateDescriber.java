@@ -19,6 +19,7 @@ import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
 import org.asaman.proof.check.repository.RepositoryClaims;
+import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.compare.diff.ChangedLineCount;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 record UpdateDescriber(
     PackageUpdate update,
     SdistOrWheelWithGitBlobIds files,
+    Tripwire tripwire,
     PreviousRelease previous,
     UpdateCheck.Resources resources) {
   private static final int MAX_DIFFS = 50;
@@ -57,13 +59,13 @@ record UpdateDescriber(
       FileTree baseline =
           oldFiles.filter(_ -> !isNewPackage()).orElse(select(current, _ -> Optional.empty()));
       size = Optional.of(measure(baseline, current));
-      remarks.addAll(findNewUses(baseline, current));
+      remarks.addAll(tripwire.findRemarks(baseline));
     } else if (previous.openSdist().isPresent() && !update.source().isWheel()) {
       try (SdistOrWheelWithGitBlobIds sdist = openSource()) {
         FileTree baseline = selectPackages(previous.openSdist().orElseThrow().files(), current);
         FileTree sources = selectPackages(sdist.files(), current);
         size = Optional.of(measure(baseline, sources));
-        remarks.addAll(findNewUses(baseline, sources));
+        remarks.addAll(tripwire.findRemarks(baseline));
       }
     }
     if (!isNewPackage()) {
@@ -102,7 +104,7 @@ record UpdateDescriber(
 
   /// Returns the files of an sdist that belong to the wheel's top-level packages and modules. They
   /// stand in for a wheel that only a build could give.
-  private static FileTree selectPackages(FileTree sdist, FileTree wheel) {
+  static FileTree selectPackages(FileTree sdist, FileTree wheel) {
     return select(
         sdist,
         path ->
@@ -144,10 +146,6 @@ record UpdateDescriber(
     return files.hasFile(path) && files.fingerprint(path).isText()
         ? files.readBytes(path).map(FileContentClassifier::decodeLatin1).orElse("")
         : "";
-  }
-
-  private List<UpdateRemark> findNewUses(FileTree old, FileTree current) {
-    return List.of();
   }
 
   private List<UpdateRemark> findNewAbilities(SdistOrWheelWithGitBlobIds oldWheel) {

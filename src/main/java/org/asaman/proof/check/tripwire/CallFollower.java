@@ -1,0 +1,472 @@
+package org.asaman.proof.check.tripwire;
+
+import static org.asaman.proof.check.tripwire.PossibleValues.NONE;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.python.PythonAstNode.Kind;
+import org.asaman.formats.python.PythonSource;
+import org.asaman.proof.check.tripwire.ImportSimulator.Trace;
+import org.asaman.proof.check.tripwire.PossibleValues.Arguments;
+import org.asaman.proof.check.tripwire.PossibleValues.Binding;
+import org.asaman.proof.check.tripwire.PossibleValues.Decoded;
+import org.asaman.proof.check.tripwire.PossibleValues.Deferred;
+import org.asaman.proof.check.tripwire.PossibleValues.Function;
+import org.asaman.proof.check.tripwire.PossibleValues.Instance;
+import org.asaman.proof.check.tripwire.PossibleValues.Method;
+import org.asaman.proof.check.tripwire.PossibleValues.Name;
+import org.asaman.proof.check.tripwire.PossibleValues.Super;
+import org.asaman.proof.check.tripwire.PossibleValues.Type;
+import org.asaman.proof.check.tripwire.PossibleValues.Value;
+
+/// Works out what a call or an attribute gives, and records the [Effect]s of watched functions.
+///
+/// In each method, `scope` is that of the calling code, and `offset` is the call's place in it.
+final class CallFollower {
+  /// Python's own default limit.
+  private static final int MAX_CALL_DEPTH = 1000;
+
+  /// How deep calls are followed from a function that no import is known to call.
+  private static final int MAX_UNCALLED_DEPTH = 3;
+
+  private static final int MAX_RECURSION = 3;
+
+  /// Keywords whose values do not change what a process or a connection does.
+  private static final Set<String> INCIDENTAL_KEYWORDS =
+      Set.of("stdout", "stderr", "encoding", "errors", "timeout");
+
+  private final ImportSimulator simulator;
+  private final Map<Invocation, Trace> traces = new HashMap<>();
+  private final Map<Definition, Integer> activeCalls = new HashMap<>();
+
+  /// The offset of the `exec` call for each string literal that is run as code.
+  private final Map<PackageModule, Integer> literalOffsets = new HashMap<>();
+
+  private int callDepth;
+  private int functionDepth;
+
+  private record Definition(PackageModule module, int offset) {}
+
+  /// @param depth 0 on import, where the depth does not change the result
+  private record Invocation(Function function, List<PossibleValues> parameters, int depth) {}
+
+  CallFollower(ImportSimulator simulator) {
+    this.simulator = simulator;
+  }
+
+  PossibleValues getAttribute(PossibleValues objects, String name, Scope scope) {
+    if (objects.isEmpty() || name.equals("__dict__") || name.equals("__call__")) {
+      return objects;
+    }
+    PossibleValues data = objects.data();
+    PossibleValues found = data;
+    for (Value object : objects.list()) {
+      found =
+          found.or(
+              switch (object) {
+                case Name(String owner) -> getNamedAttribute(owner, name);
+                case Type _ -> bind(findMember(List.of(object), name), object, scope);
+                case Instance(Scope body) ->
+                    name.equals("__class__")
+                        ? PossibleValues.of(new Type(body))
+                        : bind(findMember(List.of(new Type(body)), name), object, scope);
+                case Super(Scope body, PossibleValues receiver) -> {
+                  PossibleValues members = findMember(body.bases.list(), name);
+                  PossibleValues bound = receiver.data();
+                  for (Value self : receiver.withoutTexts().list()) {
+                    bound = bound.or(name.equals("__new__") ? members : bind(members, self, scope));
+                  }
+                  yield bound;
+                }
+                case Deferred _ ->
+                    name.equals("start") || name.equals("run") ? PossibleValues.of(object) : NONE;
+                default -> NONE;
+              });
+    }
+    return found;
+  }
+
+  /// Looks up the attributes whose names are the texts of `names`, as `getattr` does.
+  PossibleValues getAttributes(PossibleValues objects, PossibleValues names, Scope scope) {
+    simulator.trace.needsTexts |= !objects.filter(value -> value instanceof Name).isEmpty();
+    PossibleValues found = objects.data();
+    for (String name : names.texts()) {
+      found = found.or(getAttribute(objects, name, scope));
+    }
+    return found;
+  }
+
+  private PossibleValues getNamedAttribute(String owner, String name) {
+    PossibleValues found = simulator.toValues(owner + "." + name);
+    Optional<Scope> globals = simulator.findGlobals(owner);
+    if (globals.isEmpty()) {
+      return found;
+    }
+    for (Name starModule : globals.get().bases.select(Name.class)) {
+      found = found.or(simulator.toValues(starModule.name() + "." + name));
+    }
+    return found.or(CodeWalker.readVariable(globals.get(), name));
+  }
+
+  /// Searches classes and their bases. Only a thread's `start` also finds another method, `run`.
+  private PossibleValues findMember(List<Value> classes, String name) {
+    PossibleValues found = NONE;
+    Deque<Value> pending = new ArrayDeque<>(classes);
+    Set<Value> seen = new HashSet<>();
+    while (!pending.isEmpty()) {
+      Value next = pending.remove();
+      simulator.steps++;
+      if (!seen.add(next)) {
+        continue;
+      }
+      if (next instanceof Type(Scope body)) {
+        if (body.variables.containsKey(name)) {
+          found = found.or(CodeWalker.readVariable(body, name));
+        } else {
+          pending.addAll(body.bases.list());
+        }
+      } else if (next instanceof Name(String base)) {
+        found =
+            found
+                .or(simulator.toValues(base + "()." + name))
+                .or(simulator.toValues(name.equals("__init__") ? base : base + "." + name));
+        if (WatchedApi.find(base).equals(Optional.of(WatchedApi.THREAD))) {
+          found =
+              found.or(
+                  name.equals("start")
+                      ? PossibleValues.of(new Name("threading.Thread.start"))
+                      : simulator.toValues(base + "." + name));
+        }
+      }
+    }
+    return found;
+  }
+
+  private PossibleValues bind(PossibleValues members, Value receiver, Scope scope) {
+    PossibleValues bound = NONE;
+    for (Value member : members.list()) {
+      PossibleValues values = PossibleValues.of(member);
+      if (member instanceof Function function && function.binding() != Binding.STATIC) {
+        if (receiver instanceof Instance(Scope body)) {
+          Value self = function.binding() == Binding.CLASS ? new Type(body) : receiver;
+          PossibleValues method = PossibleValues.of(new Method(function, self));
+          // A function in an attribute of the instance gets no `self`.
+          values =
+              function.binding() == Binding.PROPERTY
+                  ? call(method, Arguments.EMPTY, scope, 0)
+                  : function.closure().isClass ? method : method.or(values);
+        } else if (function.binding() == Binding.CLASS) {
+          values = PossibleValues.of(new Method(function, receiver));
+        }
+      } else if (member.equals(new Name("threading.Thread.start"))
+          && receiver instanceof Instance(Scope body)) {
+        PossibleValues run = findMember(List.of(new Type(body)), "run");
+        values = bind(run.filter(value -> value instanceof Function), receiver, scope);
+      }
+      bound = bound.or(values);
+    }
+    return bound;
+  }
+
+  PossibleValues callMethod(
+      PossibleValues objects, String name, Arguments arguments, Scope scope, int offset) {
+    return call(getAttribute(objects, name, scope), arguments, scope, offset);
+  }
+
+  /// Calls what the definition of a class calls: its metaclass, and `__init_subclass__`.
+  void runClassHooks(Scope body, Scope scope, int offset) {
+    call(body.metaclass, Arguments.EMPTY, scope, offset);
+    call(findMember(body.bases.list(), "__init_subclass__"), Arguments.EMPTY, scope, offset);
+  }
+
+  PossibleValues call(PossibleValues callees, Arguments arguments, Scope scope, int offset) {
+    // The data of a callee is that of the object whose method it is.
+    PossibleValues ownData = callees.data();
+    PossibleValues result = ownData.or(arguments.all().data());
+    if (ownData.list().size() == callees.list().size()) {
+      return result;
+    }
+    if (callDepth >= MAX_CALL_DEPTH) {
+      simulator.skipCodeOf(scope.module);
+      return result;
+    }
+    callDepth++;
+    for (Value callee : callees.list()) {
+      simulator.steps++;
+      if (callee instanceof Name(String name)) {
+        result = result.or(callApi(name, ownData, arguments, scope, offset));
+      } else if (!simulator.hasStepsLeft()) {
+        simulator.skipCodeOf(callee instanceof Function f ? f.closure().module : scope.module);
+      } else {
+        result = result.or(callObject(callee, ownData, arguments, scope, offset));
+      }
+    }
+    callDepth--;
+    return result;
+  }
+
+  private PossibleValues callObject(
+      Value callee, PossibleValues ownData, Arguments arguments, Scope scope, int offset) {
+    return switch (callee) {
+      case Function function -> callFunction(function, arguments, offset);
+      case Method(Function function, Value receiver) ->
+          callFunction(
+              function,
+              Arguments.of(PossibleValues.of(receiver).or(ownData)).followedBy(arguments),
+              offset);
+      case Deferred deferred ->
+          call(deferred.callee, deferred.arguments.followedBy(arguments), scope, offset);
+      case Instance(Scope body) -> {
+        PossibleValues method =
+            findMember(List.of(new Type(body)), "__call__")
+                .filter(value -> value instanceof Function);
+        yield call(bind(method, callee, scope).or(ownData), arguments, scope, offset);
+      }
+      case Type(Scope body) -> {
+        PossibleValues instance = PossibleValues.of(new Instance(body));
+        PossibleValues type = PossibleValues.of(callee);
+        callMethod(type, "__new__", Arguments.of(type).followedBy(arguments), scope, offset);
+        callMethod(instance, "__init__", arguments, scope, offset);
+        callMethod(instance, "__post_init__", Arguments.EMPTY, scope, offset);
+        yield instance;
+      }
+      default -> NONE;
+    };
+  }
+
+  /// Calls each function among the arguments, and gives it the data of the others.
+  PossibleValues callArguments(Arguments arguments, Scope scope, int offset) {
+    PossibleValues all = arguments.all();
+    return call(all.withoutTexts(), Arguments.unpack(all.data()), scope, offset);
+  }
+
+  /// Follows a call into the package. Calls that differ only in their texts are followed once,
+  /// unless the texts matter.
+  private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
+    PackageModule module = function.closure().module;
+    Definition definition = new Definition(module, function.offset());
+    if (activeCalls.getOrDefault(definition, 0) >= MAX_RECURSION
+        || (simulator.visitsAllCode && functionDepth >= MAX_UNCALLED_DEPTH)) {
+      return NONE;
+    }
+    PythonAstNode node = module.findFunction(function.offset());
+    List<PossibleValues> parameters = matchParameters(node, function, arguments);
+    List<PossibleValues> withoutTexts = new ArrayList<>(parameters);
+    withoutTexts.replaceAll(PossibleValues::withoutTexts);
+    activeCalls.merge(definition, 1, Integer::sum);
+    functionDepth++;
+    Trace trace = trace(node, function, withoutTexts);
+    if (trace.needsTexts || !trace.effects.isEmpty()) {
+      trace = trace(node, function, parameters);
+    }
+    functionDepth--;
+    activeCalls.merge(definition, -1, Integer::sum);
+    simulator.steps += trace.effects.size() + trace.imports.size();
+    simulator.trace.include(trace, offset);
+    return trace.result;
+  }
+
+  private List<PossibleValues> matchParameters(
+      PythonAstNode node, Function function, Arguments arguments) {
+    List<PossibleValues> parameters = new ArrayList<>();
+    int index = 0;
+    for (PythonAstNode parameter : CodeWalker.findParameters(node)) {
+      PythonAstNode declaration = parameter.kind() == Kind.PAIR ? parameter.child(0) : parameter;
+      String name = declaration.text();
+      PossibleValues values = NONE;
+      if (declaration.is(Kind.UNPACK, "**")) {
+        values = new Arguments(List.of(), arguments.keywords(), arguments.unpacked()).all();
+      } else if (declaration.kind() == Kind.UNPACK) {
+        for (values = arguments.unpacked(); index < arguments.positional().size(); index++) {
+          values = values.or(arguments.positional().get(index));
+        }
+      } else if (declaration.kind() != Kind.OTHER) {
+        boolean isGiven =
+            index < arguments.positional().size() || arguments.keywords().containsKey(name);
+        values =
+            arguments
+                .get(index++, name)
+                .or(isGiven ? NONE : function.defaults().getOrDefault(name, NONE));
+      }
+      parameters.add(values);
+    }
+    simulator.steps += parameters.size();
+    return parameters;
+  }
+
+  private Trace trace(PythonAstNode node, Function function, List<PossibleValues> parameters) {
+    Invocation invocation =
+        new Invocation(function, parameters, simulator.visitsAllCode ? functionDepth : 0);
+    Trace known = traces.get(invocation);
+    if (known != null) {
+      return known;
+    }
+    Scope scope = new Scope(function.closure().module, function.closure(), /* isClass= */ false);
+    List<PythonAstNode> declarations = CodeWalker.findParameters(node);
+    for (int i = 0; i < declarations.size(); i++) {
+      PythonAstNode name = declarations.get(i);
+      while (name.kind() == Kind.PAIR || name.kind() == Kind.UNPACK) {
+        name = name.child(0);
+      }
+      scope.assign(name.text(), parameters.get(i));
+    }
+    scope.receiver = parameters.isEmpty() ? NONE : parameters.getFirst();
+    Trace caller = simulator.trace;
+    Trace trace = new Trace();
+    traces.put(invocation, trace);
+    simulator.trace = trace;
+    trace.result = simulator.walker.evaluate(node.children().getLast(), scope).or(scope.result);
+    simulator.trace = caller;
+    return trace;
+  }
+
+  private PossibleValues callApi(
+      String name, PossibleValues ownData, Arguments arguments, Scope scope, int offset) {
+    PossibleValues result = simulator.toValues(name + "()");
+    Optional<WatchedApi> api = WatchedApi.find(name);
+    if (api.isEmpty()) {
+      return result;
+    }
+    PossibleValues first = arguments.get(0, "name");
+    return switch (api.get()) {
+      case PROCESS, CONNECTION -> {
+        PossibleValues inputs = ownData.or(arguments.allExcept(INCIDENTAL_KEYWORDS::contains));
+        boolean isProcess = api.get() == WatchedApi.PROCESS;
+        if (!simulator.visitsAllCode) {
+          addEffect(
+              isProcess ? Effect.Kind.PROCESS : Effect.Kind.CONNECTION,
+              inputs.texts(),
+              scope,
+              offset);
+        }
+        if (isProcess) {
+          runDecoded(
+              inputs.filter(value -> value instanceof Decoded d && d.api() == WatchedApi.DECODE),
+              scope,
+              offset);
+        }
+        yield result;
+      }
+      case RUN_CODE -> {
+        PossibleValues code = arguments.get(0, "source");
+        runDecoded(code, scope, offset);
+        yield runLiteral(code, scope, offset);
+      }
+      case DECODE, FROM_NUMBERS -> {
+        PossibleValues input = arguments.all();
+        simulator.trace.needsTexts |= api.get() == WatchedApi.DECODE;
+        boolean onlyConverts =
+            name.startsWith("codecs.")
+                ? input.texts().stream().noneMatch(CallFollower::isDisguise)
+                : api.get() == WatchedApi.FROM_NUMBERS
+                    && arguments.positional().size() + arguments.keywords().size() > 1;
+        String origin = name + " " + Digest.ofUtf8(input.texts().toString()).hash();
+        yield onlyConverts ? NONE : PossibleValues.of(new Decoded(api.get(), origin));
+      }
+      case IMPORT, IMPORT_MODULE -> importByName(api.get(), arguments, scope, offset);
+      case GET_ATTRIBUTE ->
+          getAttributes(first, arguments.get(1, ""), scope).or(arguments.get(2, ""));
+      case PARTIAL ->
+          PossibleValues.of(
+              new Deferred(
+                  first,
+                  new Arguments(
+                      arguments.positional().stream().skip(1).toList(),
+                      arguments.keywords(),
+                      arguments.unpacked())));
+      case THREAD -> {
+        PossibleValues target = arguments.get(1, name.endsWith("Timer") ? "function" : "target");
+        PossibleValues given =
+            arguments.get(name.endsWith("Timer") ? 2 : 3, "args").or(arguments.get(4, "kwargs"));
+        yield PossibleValues.of(new Deferred(target, Arguments.unpack(given)));
+      }
+      case SUPER ->
+          scope
+              .findClass()
+              .map(body ->
+                  PossibleValues.of(
+                      new Super(body, scope.receiver.filter(value -> !(value instanceof Super)))))
+              .orElse(NONE);
+      case IDENTITY -> arguments.all();
+      case GLOBALS -> simulator.toValues(scope.module.name);
+      case CALL_ARGUMENT -> callArguments(arguments, scope, offset);
+      case TYPE_CHECKING -> NONE;
+    };
+  }
+
+  /// Whether the name is that of a codec such as `rot13`, and not of an encoding such as UTF-8.
+  private static boolean isDisguise(String codec) {
+    return codec.matches("(?i)(rot.?13|base.?64|hex|zlib|zip|bz2|uu|unicode.escape)(.codec)?");
+  }
+
+  private PossibleValues importByName(
+      WatchedApi api, Arguments arguments, Scope scope, int offset) {
+    simulator.trace.needsTexts = true;
+    PossibleValues names = arguments.get(0, "name");
+    PossibleValues modules = names.filter(value -> value instanceof Name);
+    for (String text : names.texts()) {
+      List<String> candidates = new ArrayList<>(List.of(scope.module.resolve(text)));
+      if (text.startsWith(".")) { // As in `import_module(__name__ + ".x")`.
+        arguments.all().select(Name.class).forEach(base -> candidates.add(base.name() + text));
+        arguments.get(1, "package").texts().forEach(base -> candidates.add(base + text));
+      }
+      for (String name : candidates) {
+        modules = modules.or(simulator.importModule(name, offset));
+        if (api == WatchedApi.IMPORT) { // `__import__("a.b")` returns `a`.
+          modules = modules.or(simulator.toValues(name.substring(0, (name + ".").indexOf('.'))));
+        }
+      }
+    }
+    return modules;
+  }
+
+  private void runDecoded(PossibleValues code, Scope scope, int offset) {
+    List<String> origins = code.select(Decoded.class).stream().map(Decoded::origin).toList();
+    if (!origins.isEmpty()) {
+      addEffect(Effect.Kind.DECODED_CODE, origins, scope, offset);
+    }
+  }
+
+  /// Visits the code in `exec("import os; ...")`.
+  private PossibleValues runLiteral(PossibleValues code, Scope scope, int offset) {
+    PossibleValues result = NONE;
+    for (String text : code.texts()) {
+      if (!simulator.hasStepsLeft() || literalOffsets.containsKey(scope.module)) {
+        break;
+      }
+      simulator.steps += text.length();
+      PackageModule literal =
+          new PackageModule(
+              scope.module.path,
+              scope.module.name,
+              () -> Optional.of(new PythonSource(text.strip())));
+      literalOffsets.put(literal, offset);
+      Scope inner = new Scope(literal, scope, /* isClass= */ false);
+      Trace caller = simulator.trace;
+      Trace trace = new Trace();
+      simulator.trace = trace;
+      for (PythonAstNode statement : literal.parse().map(PythonAstNode::children).orElse(List.of())) {
+        result = result.or(simulator.walker.evaluate(statement, inner).withoutTexts());
+      }
+      simulator.trace = caller;
+      caller.include(trace, offset);
+      inner.variables.forEach(scope::assign);
+    }
+    return result;
+  }
+
+  private void addEffect(Effect.Kind kind, List<String> inputs, Scope scope, int offset) {
+    int place = literalOffsets.getOrDefault(scope.module, offset);
+    simulator.trace.effects.putIfAbsent(
+        new Effect(kind, scope.module.path, place, inputs.stream().sorted().toList()), offset);
+  }
+}

@@ -1,0 +1,194 @@
+package org.asaman.proof.check.tripwire;
+
+import static org.asaman.proof.check.tripwire.PossibleValues.NONE;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.proof.check.tripwire.PossibleValues.Name;
+import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
+import org.asaman.proof.compare.filetree.FileTree;
+
+/// Imports every module of a release in the order in which Python would, without running it.
+/// [CodeWalker] visits the statements, and [CallFollower] decides what each call does.
+final class ImportSimulator {
+  /// The number of syntax nodes to visit before calls are no longer followed.
+  private static final int MAX_STEPS_PER_MODULE = 2_000_000;
+
+  private static final int MAX_STEPS_PER_RELEASE = 40_000_000;
+
+  final CodeWalker walker = new CodeWalker(this);
+  final CallFollower calls = new CallFollower(this);
+
+  /// Collects what the current module or function does.
+  Trace trace = new Trace();
+
+  /// Whether all code counts, and not only what an import runs. Only decoded code matters then.
+  boolean visitsAllCode;
+
+  long steps;
+
+  private final ReleaseBehavior behavior;
+  private final List<PackageModule> modules = new ArrayList<>();
+  private final Map<String, PackageModule> modulesByName = new HashMap<>();
+  private final Set<String> moduleAndPackageNames = new HashSet<>();
+  private final Set<PackageModule> started = new HashSet<>();
+  private final List<PackageModule> decodingModules = new ArrayList<>();
+  private String currentPath = "";
+  private long stepLimit;
+
+  /// What some code does. Each entry has the offset of the call or `import` that leads to it.
+  static final class Trace {
+    final Map<Effect, Integer> effects = new LinkedHashMap<>();
+    final Map<PackageModule, Integer> imports = new LinkedHashMap<>();
+    PossibleValues result = NONE;
+
+    /// Whether the code looks something up by a name that a caller may pass to it.
+    boolean needsTexts;
+
+    /// Adds what the code that is called at the offset does.
+    void include(Trace callee, int offset) {
+      if (!callee.equals(this)) {
+        callee.effects.keySet().forEach(effect -> effects.putIfAbsent(effect, offset));
+        callee.imports.keySet().forEach(module -> imports.putIfAbsent(module, offset));
+        needsTexts |= callee.needsTexts;
+      }
+    }
+  }
+
+  ImportSimulator(FileTree files) {
+    behavior = new ReleaseBehavior(files);
+    files.paths().forEach(path -> PackageModule.of(files, path).ifPresent(modules::add));
+    for (PackageModule module : modules) {
+      if (!module.name.isEmpty()) {
+        modulesByName.merge(module.name, module, (a, b) -> b.isPackage() && !a.isPackage() ? b : a);
+        String name = module.name;
+        while (!name.isEmpty() && moduleAndPackageNames.add(name)) {
+          name = PackageModule.parentOf(name);
+        }
+      }
+    }
+  }
+
+  ReleaseBehavior run() {
+    modules.forEach(this::load);
+    for (PackageModule module : modules) {
+      // Only `python -m` runs a `__main__.py`, unless another module imports it.
+      if (!module.name.isEmpty()
+          && (!module.name.endsWith(".__main__") || behavior.importers.containsKey(module.path))) {
+        behavior.names.put(module.path, module.name);
+      }
+    }
+    behavior.occurrences.removeIf(occurrence ->
+        occurrence.effect().kind() != Effect.Kind.DECODED_CODE
+            && !behavior.names.containsKey(occurrence.module()));
+    visitsAllCode = true;
+    for (PackageModule module : decodingModules) {
+      record(module, () -> walker.visitAllCode(module, module.parse().orElseThrow()));
+    }
+    return behavior;
+  }
+
+  private void load(PackageModule module) {
+    if (started.contains(module)) {
+      return;
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw ParallelTasks.cancelled("interrupted while reading modules");
+    }
+    List<PackageModule> parents = findWithParents(PackageModule.parentOf(module.name));
+    parents.forEach(this::load);
+    if (!started.add(module)) {
+      return;
+    }
+    parents.forEach(parent -> behavior.addImport(module.path, 0, parent.path));
+    Optional<PythonAstNode> tree = module.parse();
+    if (tree.isEmpty()) {
+      behavior.unreadable.add(module.path);
+      return;
+    }
+    ModuleMentions mentions = new ModuleMentions(tree.get());
+    behavior.addUses(module.path, mentions.uses);
+    if (mentions.mayRunDecodedCode) {
+      decodingModules.add(module);
+    }
+    record(module, () -> walker.evaluate(tree.get(), module.globals));
+  }
+
+  /// Visits a module with limits of its own, and adds what it does to the result.
+  private void record(PackageModule module, Runnable visit) {
+    Trace outerTrace = trace;
+    String outerPath = currentPath;
+    long outerStepsLeft = stepLimit - steps;
+    trace = new Trace();
+    currentPath = module.path;
+    stepLimit = steps + MAX_STEPS_PER_MODULE;
+    visit.run();
+    module.dropFunctions();
+    trace.effects.forEach((effect, offset) ->
+        behavior.occurrences.add(new Occurrence(effect, module.path, offset)));
+    trace.imports.forEach(
+        (imported, offset) -> behavior.addImport(module.path, offset, imported.path));
+    trace = outerTrace;
+    currentPath = outerPath;
+    stepLimit = steps + outerStepsLeft;
+  }
+
+  boolean hasStepsLeft() {
+    return steps < stepLimit && steps < MAX_STEPS_PER_RELEASE;
+  }
+
+  /// Notes that some code of the module was skipped, so that the report names it.
+  void skipCodeOf(PackageModule module) {
+    behavior.unreadable.add(module.path);
+    behavior.unreadable.add(currentPath);
+  }
+
+  private List<PackageModule> findWithParents(String name) {
+    List<PackageModule> found = new ArrayList<>();
+    for (int end = 0; end < name.length(); ) {
+      int dot = name.indexOf('.', end + 1);
+      end = dot < 0 ? name.length() : dot;
+      String prefix = name.substring(0, end);
+      if (!moduleAndPackageNames.contains(prefix)) {
+        break;
+      }
+      Optional.ofNullable(modulesByName.get(prefix)).ifPresent(found::add);
+    }
+    return found;
+  }
+
+  /// Imports a module and its parents, as far as they belong to the package.
+  PossibleValues importModule(String name, int offset) {
+    if (!visitsAllCode) {
+      for (PackageModule module : findWithParents(name)) {
+        trace.imports.putIfAbsent(module, offset);
+        load(module);
+      }
+    }
+    return toValues(name);
+  }
+
+  /// Returns the name as a value, or no value if nothing of interest can be reached through it.
+  PossibleValues toValues(String name) {
+    String usualName = WatchedApi.normalize(name);
+    if (WatchedApi.leadsToApi(usualName)) {
+      return WatchedApi.find(usualName).equals(Optional.of(WatchedApi.TYPE_CHECKING))
+          ? Scope.TYPE_CHECKING
+          : PossibleValues.of(new Name(usualName));
+    }
+    return moduleAndPackageNames.contains(name) ? PossibleValues.of(new Name(name)) : NONE;
+  }
+
+  /// Returns the variables of one of the package's modules.
+  Optional<Scope> findGlobals(String name) {
+    return Optional.ofNullable(modulesByName.get(name)).map(module -> module.globals);
+  }
+}

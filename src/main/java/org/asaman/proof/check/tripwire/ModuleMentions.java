@@ -1,0 +1,99 @@
+package org.asaman.proof.check.tripwire;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.python.PythonAstNode.Kind;
+import org.asaman.proof.result.UpdateRemark;
+
+/// What a module names anywhere in its code, whether or not that code runs.
+final class ModuleMentions {
+  private static final Map<String, UpdateRemark.Kind> USES_BY_MODULE = new HashMap<>();
+  private static final Set<String> DECODING_NAMES =
+      Stream.concat(
+              WatchedApi.RUN_CODE.functionNames(),
+              WatchedApi.DECODE
+                  .functionNames()
+                  .filter(name -> !Set.of("decode", "encode", "loads").contains(name)))
+          .collect(Collectors.toUnmodifiableSet());
+
+  static {
+    addModules(
+        UpdateRemark.Kind.FIRST_NETWORK_USE,
+        "socket socketserver ssl urllib.request urllib2 http.client http.server xmlrpc ftplib",
+        "smtplib imaplib poplib telnetlib requests httpx httpcore urllib3 aiohttp websockets");
+    addModules(UpdateRemark.Kind.FIRST_PROCESS_USE, "subprocess pty pexpect");
+    addModules(UpdateRemark.Kind.FIRST_NATIVE_LIBRARY_USE, "ctypes _ctypes cffi _cffi_backend");
+  }
+
+  /// Whether the module uses the network, processes or native libraries.
+  final Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);
+
+  /// Whether the module names a decoder, or a function such as `exec`.
+  boolean mayRunDecodedCode;
+
+  private final Map<String, String> importedNames = new HashMap<>();
+
+  ModuleMentions(PythonAstNode module) {
+    PackageModule.forEachNode(module, this::visit);
+  }
+
+  private static void addModules(UpdateRemark.Kind use, String... names) {
+    Stream.of(String.join(" ", names).split(" ", -1)).forEach(name -> USES_BY_MODULE.put(name, use));
+  }
+
+  private void visit(PythonAstNode node) {
+    switch (node.kind()) {
+      case NAME, STRING -> mayRunDecodedCode |= DECODING_NAMES.contains(node.text());
+      case IMPORT -> {
+        String name = node.child(0).text();
+        importedNames.put(node.text(), name);
+        mayRunDecodedCode |= DECODING_NAMES.contains(name.substring(name.lastIndexOf('.') + 1));
+        addUse(name);
+      }
+      case ATTRIBUTE -> {
+        mayRunDecodedCode |= DECODING_NAMES.contains(node.text());
+        if (node.child(0).kind() == Kind.NAME) {
+          String module = importedNames.getOrDefault(node.child(0).text(), "");
+          if (WatchedApi.leadsToApi(module)) {
+            addUse(module + "." + node.text());
+          }
+        }
+      }
+      case CALL -> {
+        String callee = node.child(0).text();
+        if ((callee.equals("__import__") || callee.equals("import_module"))
+            && node.children().size() > 1
+            && node.child(1).kind() == Kind.STRING) {
+          addUse(node.child(1).text());
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private void addUse(String name) {
+    int firstDot = (name + ".").indexOf('.');
+    int secondDot = (name + "..").indexOf('.', firstDot + 1);
+    for (int end : new int[] {firstDot, Math.min(secondDot, name.length())}) {
+      UpdateRemark.Kind use = USES_BY_MODULE.get(name.substring(0, end));
+      if (use != null) {
+        uses.add(use);
+      }
+    }
+    WatchedApi.find(name)
+        .or(() -> WatchedApi.find(name + "().start"))
+        .or(() -> WatchedApi.find(name + "().submit"))
+        .ifPresent(api -> {
+          switch (api) {
+            case PROCESS -> uses.add(UpdateRemark.Kind.FIRST_PROCESS_USE);
+            case CONNECTION -> uses.add(UpdateRemark.Kind.FIRST_NETWORK_USE);
+            default -> {}
+          }
+        });
+  }
+}

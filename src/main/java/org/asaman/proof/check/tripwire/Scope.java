@@ -1,0 +1,68 @@
+package org.asaman.proof.check.tripwire;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.proof.check.tripwire.PossibleValues.Name;
+import org.jspecify.annotations.Nullable;
+
+/// The variables of a module, a class or one call of a function. An assignment adds to what a
+/// variable may be, so the branches of the code need no separate states.
+final class Scope {
+  static final PossibleValues TYPE_CHECKING = PossibleValues.of(new Name("typing.TYPE_CHECKING"));
+
+  final PackageModule module;
+  final Map<String, PossibleValues> variables = new HashMap<>();
+  final boolean isClass;
+
+  /// A class's bases, or the modules outside the package that `import *` names.
+  PossibleValues bases = PossibleValues.NONE;
+
+  PossibleValues metaclass = PossibleValues.NONE;
+
+  /// What a function returns or yields.
+  PossibleValues result = PossibleValues.NONE;
+
+  /// The first argument of a function, which `super()` uses.
+  PossibleValues receiver = PossibleValues.NONE;
+
+  private final @Nullable Scope parent;
+  private Map<String, Scope> outerVariables = Map.of();
+
+  Scope(PackageModule module, @Nullable Scope parent, boolean isClass) {
+    this.module = module;
+    this.parent = parent;
+    this.isClass = isClass;
+  }
+
+  /// Returns the innermost scope that has the variable, or else the module's scope.
+  Scope findOwner(String name) {
+    Scope scope = this;
+    while (scope.parent != null
+        && !(scope.variables.containsKey(name) && (!scope.isClass || scope.equals(this)))) {
+      scope = scope.parent;
+    }
+    return scope;
+  }
+
+  /// Returns the class in which this function is defined.
+  Optional<Scope> findClass() {
+    return Optional.ofNullable(parent).filter(scope -> scope.isClass);
+  }
+
+  /// Applies `global` or `nonlocal` to a variable.
+  void declareOuter(String name, Scope owner) {
+    outerVariables = outerVariables.isEmpty() ? new HashMap<>() : outerVariables;
+    outerVariables.put(name, owner);
+  }
+
+  void assign(String name, PossibleValues values) {
+    Map<String, PossibleValues> target = outerVariables.getOrDefault(name, this).variables;
+    PossibleValues old = target.get(name);
+    PossibleValues union = old == null ? values : old.or(values);
+    // A variable that is also given another value is no longer known to be false.
+    boolean isReassignedGuard =
+        old != null && union.equals(TYPE_CHECKING) && !old.equals(values);
+    target.put(name, isReassignedGuard ? PossibleValues.NONE : union);
+  }
+}
