@@ -215,6 +215,20 @@ final class UpdateCheckTest {
   }
 
   @Test
+  void recordsTheBranchCommitOfATagThatOnlySetsTheVersion() throws Exception {
+    try (UpdatedProjectFixture project = start(NONE, NONE)) {
+      String commit = Files.readString(project.upstream.resolve(".git/refs/heads/main")).strip();
+      GitTestCommands.git(project.upstream, "checkout", "-q", "--detach");
+      project.release("1.1", NONE, NONE);
+      GitTestCommands.git(project.upstream, "checkout", "-q", "main");
+
+      assertExitCode(0, project.sync());
+      assertThat(project.read(HostedProjectFixture.VERIFIED)).contains("commit=" + commit);
+      assertExitCode(0, project.verify());
+    }
+  }
+
+  @Test
   void checksAgainAfterUnreachableHost() throws Exception {
     try (UpdatedProjectFixture project = start(NONE, NONE)) {
       project.edit("asaman.toml", "../upstream", "http://127.0.0.1:9/demo");

@@ -284,7 +284,8 @@ final class UpdatedFilesTest {
   void judgesSourceOfPublishedBinaryWithoutBuild() throws Exception {
     pinSubmodule("vendor");
     committed.put("src/demo/tool", "!<arch>\n" + "\0".repeat(99));
-    release(Map.of("old.c", VALUE, "new.c", "float a = 1.0;"));
+    committed.put("new.c", "float a = 1.0;");
+    release(Map.of("old.c", VALUE));
     project.publishWheel("1.0", NONE);
     project.syncAndCommit("--only-binary", "demo");
     release(

@@ -1,30 +1,22 @@
 package org.asaman.proof.check.update;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.wheel.FileKind;
-import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
-import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Decides whether the previous release already had a difference from the commit.
@@ -67,7 +59,7 @@ final class InheritedFiles {
     return oldWheel.get();
   }
 
-  private Optional<ComparisonResult> oldSourceDifferences() {
+  Optional<ComparisonResult> oldSourceDifferences() {
     return previous.compareWithCommit().flatMap(CommitComparison::differences);
   }
 
@@ -163,7 +155,7 @@ final class InheritedFiles {
   }
 
   /// Returns how the previous wheel differs from its commit, by installed path.
-  private Map<String, VerificationFinding> findOldWheelFindings() {
+  Map<String, VerificationFinding> findOldWheelFindings() {
     Map<String, VerificationFinding> findings = new HashMap<>();
     oldWheel()
         .ifPresent(old ->
@@ -174,75 +166,6 @@ final class InheritedFiles {
                     old.originalPaths()
                         .forEach((path, member) -> findings.compute(path, (_, _) -> byMember.get(member)))));
     return findings;
-  }
-
-  /// Returns patterns for the files that both releases generate. Returns none unless they cover one
-  /// of `findings`.
-  ///
-  /// @param findings the files that stop the update
-  List<PathGlob> findPatterns(FileTree installed, List<VerificationFinding> findings) {
-    List<FindingFingerprint> files =
-        findings.stream()
-            .filter(finding -> finding.existsInPublished() && finding.isFileOutsideDistInfo())
-            .flatMap(finding -> finding.fingerprint().stream())
-            .toList();
-    if (files.isEmpty() || oldSourceDifferences().isEmpty() || oldWheel().isEmpty()) {
-      return List.of();
-    }
-    Map<String, VerificationFinding> oldFindings = findOldWheelFindings();
-    Set<String> addedPaths = findUnchangedGeneratedFiles(installed, oldFindings);
-    oldFindings.putAll(oldSourceDifferences().orElseThrow().unexplainedFiles().findings());
-    files.stream().filter(file -> file.source().isEmpty()).forEach(file -> addedPaths.add(file.path()));
-    List<PathGlob> patterns =
-        Stream.concat(
-                new GeneratedFilePatterns(
-                        oldSource().entries().keySet().stream()
-                            .filter(path -> oldSource().findFile(path).isPresent())
-                            .collect(Collectors.toSet()),
-                        oldWheel().orElseThrow().paths(),
-                        oldFindings.entrySet().stream()
-                            .filter(file -> !file.getValue().existsInReference())
-                            .map(Map.Entry::getKey)
-                            .collect(Collectors.toSet()))
-                    .find(addedPaths).stream(),
-                // No wildcard matches a committed file, so name each one that both releases edit.
-                files.stream()
-                    .filter(file -> !file.source().isEmpty())
-                    .map(FindingFingerprint::path)
-                    .filter(path ->
-                        oldFindings.containsKey(path) && GeneratedFilePatterns.isLiteral(path))
-                    .map(PathGlob::new))
-            .distinct()
-            .toList();
-    return patterns.stream()
-            .anyMatch(pattern -> files.stream().map(FindingFingerprint::path).anyMatch(pattern::matches))
-        ? patterns
-        : List.of();
-  }
-
-  /// Returns the generated files that pass now because they have not changed, but may stop the next
-  /// update. A copy of an sdist file has its path in the sdist, as its finding would.
-  private Set<String> findUnchangedGeneratedFiles(
-      FileTree installed, Map<String, VerificationFinding> oldFindings) {
-    FileTree old = oldWheel().orElseThrow();
-    Map<String, String> sourcePaths = new HashMap<>();
-    for (String path : oldSourceDifferences().orElseThrow().unexplainedFiles().findings().keySet()) {
-      sourcePaths.put(path, path);
-      sourcePaths.putIfAbsent(path.substring(path.indexOf('/') + 1), path);
-    }
-    return oldFindings.keySet().stream()
-        .filter(path ->
-            installed.hasFile(path)
-                && installed.fingerprint(path).size() > 0
-                && installed.fingerprint(path).equals(old.fingerprint(path))
-                && !path.startsWith(InstalledLayout.DIST_INFO)
-                && !FileKind.mayRunAtPythonStartup(path)
-                && !NonRuntimeFileDetector.isStubOrCompilerInput(path)
-                && !GeneratedAssets.isAsset(installed, path)
-                && !installed.isMachineCode(path))
-        .filter(path -> !Objects.requireNonNull(oldFindings.get(path)).existsInReference())
-        .map(path -> sourcePaths.getOrDefault(path, path))
-        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private boolean differsOnlyInVersion(Optional<byte[]> oldContent, Optional<byte[]> newContent) {

@@ -100,8 +100,7 @@ final class UncommittedFileFinder {
   /// Returns patterns for the files that the package generates for every release, if one of them
   /// stops the update.
   List<PathGlob> findPatterns(List<VerificationFinding> findings) {
-    return inherited.findPatterns(
-        installed, findings.stream().filter(finding -> !finding.isNote()).toList());
+    return new RegeneratedFileFinder(installed, inherited).findPatterns(findings);
   }
 
   /// Runs the builds that may explain the differing files: of an sdist from the commit, of the

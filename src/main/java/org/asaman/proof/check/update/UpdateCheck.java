@@ -179,7 +179,7 @@ public final class UpdateCheck {
           changes,
           obstacle,
           comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences),
-          finder.isPresent() ? finder.get().findPatterns(files) : List.of(),
+          finder.isPresent() ? finder.get().findPatterns(files) : new RegeneratedFileFinder(wheel.files(), new InheritedFiles(update, previous, resources)).findPatterns(files),
           update.quickFindings().isPresent(),
           new UpdateDescriber(update, wheel, tripwire, previous, resources)
               .describe(changes, selection.candidates()));

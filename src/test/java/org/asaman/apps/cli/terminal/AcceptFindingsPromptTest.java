@@ -1,0 +1,106 @@
+package org.asaman.apps.cli.terminal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.apps.report.VerificationReport;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.junit.jupiter.api.Test;
+
+final class AcceptFindingsPromptTest {
+  private static final List<PathGlob> PATTERNS =
+      List.of(new PathGlob("demo/data/*"), new PathGlob("demo/index.bin"));
+  private static final String HASH = "1".repeat(64);
+
+  private static VerificationFinding finding(FindingType type, String path, String sourceHash) {
+    return new VerificationFinding(type, path, true, !sourceHash.isEmpty(), List.of())
+        .withFingerprint(new FindingFingerprint(path, HASH, sourceHash));
+  }
+
+  /// Returns the verdict on an update that generates the files in [#PATTERNS] for every release.
+  private static WheelVerificationVerdict evaluate(
+      List<AcceptedFinding> accepted, VerificationFinding... findings) {
+    GitRepositoryCheckResult changes =
+        new GitRepositoryCheckResult(
+            Optional.of(SourceRevision.of("https://example.org/demo", RepositoryUrlSource.METADATA)),
+            List.of(),
+            List.of(findings),
+            List.of(),
+            Optional.of(new GitRepositoryCheckResult.ComparedFile("demo-1.1.tar.gz", HASH)));
+    UpdateCheckResult update =
+        new UpdateCheckResult(
+            Optional.of(Version.parse("1.0")),
+            changes,
+            Optional.empty(),
+            /* sourceDiffers= */ true,
+            PATTERNS,
+            /* coversQuickCheck= */ false,
+            UpdateDescription.ofUnread(false));
+    return VerificationPolicy.of(
+            Optional.empty(), VerificationConfig.NONE.withAcceptedFindings(accepted))
+        .evaluate(
+            WheelVerificationResult.of(
+                    DistributionFileId.of(WheelName.parse("demo-1.1-py3-none-any.whl"), HASH),
+                    WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))
+                .withUpdateFrom(Map.of(Release.parse("demo==1.1"), update)));
+  }
+
+  @Test
+  void offersThePatternsForGeneratedFiles() {
+    WheelVerificationVerdict verdict =
+        evaluate(List.of(), finding(FindingType.NOT_IN_COMMIT, "demo/data/a.dat", ""));
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream stream = new PrintStream(output, true, UTF_8);
+    VerificationReport report =
+        VerificationReport.of(new VerificationRunResult(List.of(verdict), VerificationScope.NONE));
+
+    List<AcceptedFinding> accepted =
+        new AcceptFindingsPrompt(
+                new Console(Map.of(), stream, stream),
+                new BufferedReader(new StringReader("p\n\ngenerated\n")))
+            .promptForPackages(
+                AcceptFindingsPrompt.PackageViolations.fromReport(report).stream().toList(), _ -> {});
+
+    assertThat(output.toString(UTF_8)).contains("Pattern [demo/data/*, demo/index.bin]: ");
+    assertThat(accepted).isEqualTo(verdict.suggestPatterns("generated"));
+    assertThat(evaluate(accepted, finding(FindingType.NOT_IN_COMMIT, "demo/index.bin", "")).fails())
+        .isFalse();
+    for (VerificationFinding finding :
+        List.of(
+            finding(FindingType.NEW_IN_UPDATE, "demo/data/a.py", ""),
+            finding(FindingType.NEW_IN_UPDATE, "demo/index.bin", ""),
+            finding(FindingType.NOT_IN_COMMIT, "demo/data/a.pth", ""),
+            finding(FindingType.CHANGED_SINCE_COMMIT, "demo/data/a.dat", "2".repeat(64)))) {
+      assertThat(evaluate(accepted, finding).fails()).isTrue();
+      assertThat(evaluate(List.of(), finding).suggestPatterns("generated")).isEmpty();
+    }
+  }
+}
