@@ -305,8 +305,8 @@ final class UpdatedFilesTest {
             "ci/prebuilt.a",
             "!<arch>\n" + "\0".repeat(98)));
     project.publishWheel("1.1", NONE);
-    assertExitCode(
-        1, project.sync(), "new.c", "vendor/tests/a.c", "prebuilt.a", "(and 2 more files)");
+    assertThat(assertExitCode(1, project.sync(), "new.c", "vendor/tests/a.c", "prebuilt.a"))
+        .doesNotContain("old.c", "check.c", "run.sh", "requires.txt", "more");
   }
 
   @Test

@@ -50,7 +50,7 @@ final class AcceptFindingsPromptTest {
       List<AcceptedFinding> accepted, VerificationFinding... findings) {
     GitRepositoryCheckResult changes =
         new GitRepositoryCheckResult(
-            Optional.of(SourceRevision.of("https://example.org/demo", RepositoryUrlSource.METADATA)),
+            Optional.of(new SourceRevision("https://example.org/demo", RepositoryUrlSource.METADATA, Optional.of("3".repeat(40)), Optional.of("v1.1"), Optional.of("main"), "")),
             List.of(),
             List.of(findings),
             List.of(),
