@@ -135,7 +135,7 @@ final class UpdateCheckTest {
             NONE,
             Map.of("src/demo/static/1f/a.js", "1"),
             Map.of("src/demo/static/9c/b.js", "2"),
-            "Python cannot load: demo/static/9c/b.js"));
+            "note: demo/static/9c/b.js"));
   }
 
   @ParameterizedTest
@@ -196,7 +196,7 @@ final class UpdateCheckTest {
       project.edit(
           "asaman.toml", "[verify]", "[packages.demo]\npatches = ['hook.patch']\n[verify]");
       project.release("1.1", NONE, NONE);
-      assertExitCode(0, project.sync(), "1 compared");
+      assertExitCode(0, project.sync(), "1 passed");
     }
   }
 
@@ -287,7 +287,7 @@ final class UpdateCheckTest {
         project.uploadTime = Instant.now().minus(Duration.ofDays(1));
         project.release(version, NONE, Map.of("src/demo/extra.py", MARKER));
       }
-      assertExitCode(1, project.sync(), STOPPED + " 1.2 (from 1.0)");
+      assertExitCode(1, project.sync(), STOPPED + "  new, 1.2");
     }
   }
 

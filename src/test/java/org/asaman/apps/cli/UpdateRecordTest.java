@@ -89,7 +89,7 @@ final class UpdateRecordTest {
     project.git("revert --no-commit HEAD");
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
     demo.setHostAnswers(true);
-    assertExitCode(0, project.verifyChange(), "1 compared");
+    assertExitCode(0, project.verifyChange(), "1 passed");
   }
 
   @Test
@@ -110,7 +110,7 @@ final class UpdateRecordTest {
     assertExitCode(1, project.verify(), FOUND);
     assertExitCode(1, project.verifyChange(), FOUND);
     project.removeRecord();
-    assertExitCode(1, project.sync(), FOUND, "(from 1.0)");
+    assertExitCode(1, project.sync(), FOUND, "1.0 -> ");
     project.useNewCache();
     demo.setHostAnswers(false);
     assertExitCode(1, project.sync(), "could not fetch the repository");
@@ -134,7 +134,7 @@ final class UpdateRecordTest {
     project.lock(demo.publish("1.1"));
     project.syncDuringOutage();
     String verified = project.read(VERIFIED);
-    assertExitCode(0, project.verifyChange(), "1 compared");
+    assertExitCode(0, project.verifyChange(), "1 passed");
     project.replace(VERIFIED, "first-sync repository=\\S+", "first-sync");
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
 
@@ -146,7 +146,7 @@ final class UpdateRecordTest {
 
     demo.setHostAnswers(true);
     project.write(VERIFIED, verified);
-    assertExitCode(0, project.sync(), "1 compared");
+    assertExitCode(0, project.sync(), "1 passed");
     assertThat(project.read(VERIFIED)).contains("# checked: demo 1.1").doesNotContain("previous");
   }
 
@@ -164,7 +164,7 @@ final class UpdateRecordTest {
     old.delete();
     project.useNewCache();
 
-    assertExitCode(0, project.sync(), "1 compared");
+    assertExitCode(0, project.sync(), "1 passed");
   }
 
   @Test
@@ -176,7 +176,7 @@ final class UpdateRecordTest {
     assertExitCode(0, project.verifyChange(), "newly accepted for demo", "announced");
 
     project.lock(demo.release("1.2").commitTo(COPY).naming(COPY).upload());
-    assertExitCode(0, project.sync(), "1 compared");
+    assertExitCode(0, project.sync(), "1 passed");
   }
 
   @Test
@@ -263,7 +263,7 @@ final class UpdateRecordTest {
     String script =
         "if os.environ['SOURCE_DATE_EPOCH'] == '1600000000': open('module.py', 'a').write('MARKER = 1')\n";
     project.lock(demo.release("1.1").commitTo(REAL).append("backend/own.py", script).upload());
-    assertExitCode(0, project.sync(), "1 compared");
+    assertExitCode(0, project.sync(), "1 passed");
     project.commit();
     assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
     project.replace(VERIFIED, " scope=wheels", "");
@@ -322,7 +322,7 @@ final class UpdateRecordTest {
     assertExitCode(0, project.sync(), "1 unchecked");
     project.write(
         SETTINGS, project.read(SETTINGS) + "[verify.repositories]\ndemo = '" + REAL + "'\n");
-    assertExitCode(0, project.verifyChange(), "1 compared", "changed repository for demo");
+    assertExitCode(0, project.verifyChange(), "1 passed", "changed repository for demo");
     String verified = project.read(VERIFIED);
     project.replace(VERIFIED, " sdist=.*", "");
     demo.setHostAnswers(false);
@@ -413,7 +413,7 @@ final class UpdateRecordTest {
     project.lock(
         demo.release("1.1").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
     assertExitCode(0, project.sync());
-    assertExitCode(0, project.verifyChange(), "1 compared");
+    assertExitCode(0, project.verifyChange(), "1 passed");
 
     old.delete();
     assertExitCode(1, project.verifyChange(), "demo.py has a line that is not in the commit");
@@ -460,7 +460,7 @@ final class UpdateRecordTest {
     project.write(SETTINGS, project.read(SETTINGS) + "check-updates = true\n");
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
     demo.setHostAnswers(true);
-    assertExitCode(0, project.verifyChange(), "1 compared");
+    assertExitCode(0, project.verifyChange(), "1 passed");
     assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
   }
 
@@ -474,7 +474,7 @@ final class UpdateRecordTest {
     project.git("clean -qfdx");
     project.lock(demo.release("1.0").append("README", "new").upload());
     assertExitCode(0, project.sync());
-    assertExitCode(0, project.verifyChange(), "1 compared");
+    assertExitCode(0, project.verifyChange(), "1 passed");
     project.replace(VERIFIED, REAL, COPY);
     assertExitCode(1, project.verifyChange(), WRONG_NOTE);
   }
@@ -500,7 +500,7 @@ final class UpdateRecordTest {
     Upload old = project.start();
     project.lock(demo.publish("1.1"));
     project.syncDuringOutage();
-    assertExitCode(0, project.verify(), "1 new release: 1 compared");
+    assertExitCode(0, project.verify(), "1 passed");
 
     old.delete();
     project.replace(VERIFIED, "(?s)demo==.*(?=helper==)", "");
@@ -533,7 +533,7 @@ final class UpdateRecordTest {
     project.git("rm -q " + BUILD_LOCK);
     project.commit();
 
-    assertExitCode(0, project.sync(), "1 compared");
+    assertExitCode(0, project.sync(), "1 passed");
   }
 
   @Test

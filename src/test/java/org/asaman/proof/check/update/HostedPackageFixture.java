@@ -178,8 +178,14 @@ public final class HostedPackageFixture implements AutoCloseable {
           builder
               .file("PKG-INFO", builder.files().get("PKG-INFO") + formatUrl(url))
               .write(Files.createDirectories(folder));
+      uploads.put(sdist, fields);
+      addToIndex(sdist, fields);
+      return uploadWheel();
+    }
+
+    public Upload uploadWheel() throws IOException {
       wheel =
-          new TestWheelWriter(folder)
+          new TestWheelWriter(Files.createDirectories(folder))
               .add(
                   "demo-" + version + "-" + tag + ".whl",
                   "demo",
@@ -189,10 +195,8 @@ public final class HostedPackageFixture implements AutoCloseable {
                           Stream.of(Map.entry("module.py", files.get("module.py"))),
                           wheelFiles.entrySet().stream())
                       .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
-      for (Path file : List.of(sdist, wheel)) {
-        uploads.put(file, fields);
-        addToIndex(file, fields);
-      }
+      uploads.put(wheel, fields);
+      addToIndex(wheel, fields);
       return this;
     }
 

@@ -1,0 +1,248 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.proof.check.update.HostedPackageFixture;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
+import org.asaman.testing.CliTestRunner;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReviewCommandTest {
+  private static final String WINDOWS = "py3-none-win_amd64";
+
+  @TempDir Path directory;
+  private HostedProjectFixture project;
+  private HostedPackageFixture demo;
+
+  @BeforeEach
+  void setUp() throws Exception {
+    project = new HostedProjectFixture(directory);
+    demo = project.demo;
+    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
+  }
+
+  @AfterEach
+  void tearDown() {
+    project.close();
+  }
+
+  private Upload start(Upload first) throws Exception {
+    project.lock(first);
+    project.commit();
+    return first;
+  }
+
+  private CliTestRunner.Result review(String... options) {
+    return project.run(List.of("review", project.app.toString()), options);
+  }
+
+  @Test
+  void showsOneRowForAnUpdateSinceTheBranchLeftMain() throws Exception {
+    Upload first = start(demo.publish("1.0"));
+    project.git("checkout -q -b bot");
+    Upload update =
+        project.lock(demo.release("1.1").append("module.py", "A = 1\n").commitTo(REAL).upload());
+    project.commit();
+    project.git("checkout -q main");
+    project.lock(update);
+    project.git("commit -q -a -m later");
+    project.git("checkout -q bot");
+
+    assertExitCode(
+        0,
+        review(),
+        "requirements.txt with main",
+        "passed  demo  1.0 -> 1.1  tag v1.1 on main  2 files, +2 -1",
+        "1 update: 1 passed",
+        "read 1 wheel: demo-1.1-py3-none-any.whl",
+        "asaman diff demo==1.0 demo==1.1");
+    assertThat(review("--format", "markdown").out())
+        .startsWith("## asaman review: 1 update passed")
+        .contains("[compare](" + REAL + "/compare/" + first.commit + "..." + update.commit + ")");
+    assertExitCode(0, review("--since", "HEAD"), "no updates since HEAD");
+  }
+
+  @Test
+  void checksNoOldReleaseAfterAChangeOfTheSettings() throws Exception {
+    start(demo.release("1.0").commitTo(REAL).withWheelFile("extra.py", MARKER).upload());
+    project.write(".python-version", "3.99\n");
+    project.write(HostedProjectFixture.SETTINGS, "[verify]\nrepository-hosts = ['example.org']\n");
+
+    assertExitCode(0, review(), "no updates", "example.org");
+  }
+
+  @Test
+  void asksForARevisionIfThereIsNoDefaultBranch() throws Exception {
+    start(demo.publish("1.0"));
+    project.git("branch -m work");
+
+    assertExitCode(2, review(), "no default branch", "--since main");
+  }
+
+  @Test
+  void checksAReleaseForAnotherPlatform() throws Exception {
+    for (Upload upload :
+        List.of(
+            demo.release("1.0").wheelFor(WINDOWS).commitTo(REAL),
+            demo.release("1.1").wheelFor(WINDOWS).commitTo(REAL).withMarker())) {
+      project.commit();
+      project.lock(upload.upload());
+      project.replace("requirements.txt", "(demo==\\S+)", "$1 ; sys_platform == 'win32'");
+    }
+
+    assertExitCode(1, review(), "1.0 -> 1.1", "MARKER = 1", "demo-1.1-" + WINDOWS + ".whl");
+  }
+
+  @Test
+  void namesTheWheelsThatItLeavesOutAndReadsThemOnRequest() throws Exception {
+    start(demo.publish("1.0"));
+    Upload update = demo.publish("1.1");
+    project.lock(update);
+    addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel());
+
+    assertExitCode(0, review(), "read 1 of 2 wheels", "other Pythons and platforms of: demo");
+    assertExitCode(1, review("--all-platforms"), "MARKER = 1");
+  }
+
+  @Test
+  void readsAWheelThatTheLockGainsForAnOldRelease() throws Exception {
+    start(demo.publish("1.0"));
+    addHash(demo.release("1.0").wheelFor(WINDOWS).withMarker().uploadWheel());
+
+    assertExitCode(1, review(), "1.0, new file", "MARKER = 1");
+  }
+
+  private void addHash(Upload upload) throws IOException {
+    project.replace("requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(upload.wheel) + "\n");
+  }
+
+  @Test
+  void comparesTheSdistOfAReleaseWithoutAWheel() throws Exception {
+    start(demo.publish("1.0"));
+    lockSdistOnly(demo.publish("1.1"));
+    assertExitCode(0, review(), "passed  demo  1.0 -> 1.1", "read the source distribution");
+
+    lockSdistOnly(demo.release("1.2").commitTo(REAL).append("tests/hook.py", MARKER).upload());
+    assertExitCode(1, review(), "tests/hook.py is not in the commit");
+  }
+
+  private void lockSdistOnly(Upload upload) throws IOException {
+    project.write("requirements.txt", upload.release() + " --hash=" + upload.hashes().getFirst());
+    demo.delete(upload.wheel);
+  }
+
+  private void lockWheelOnly(Upload upload) throws IOException {
+    project.write("requirements.txt", upload.release() + " --hash=" + upload.hashes().getLast());
+    demo.delete(upload.sdist);
+  }
+
+  @Test
+  void needsAnSdistOnlyIfTheOldReleaseHadOneAndThereIsNoCommit() throws Exception {
+    start(demo.release("1.0").naming("").upload());
+    lockWheelOnly(demo.release("1.1").naming("").upload());
+    assertExitCode(1, review(), "has no source distribution, but 1.0 had one");
+
+    project.commit();
+    lockWheelOnly(demo.release("1.2").naming("").upload());
+    assertExitCode(0, review(), "unchecked  demo  1.1 -> 1.2  names no repository");
+  }
+
+  @Test
+  void stopsOnlyForANewFindingAndShowsItAgainstTheOldVersion() throws Exception {
+    String table = "A = 1\n".repeat(40);
+    start(demo.release("1.0").naming("").withWheelFile("table.py", table).upload());
+    project.lock(demo.release("1.1").naming("").withWheelFile("table.py", table).upload());
+    assertExitCode(0, review(), "note: table.py is not in the source distribution");
+    assertThat(review("--format", "markdown").out())
+        .startsWith("## asaman review: 1 of 1 update unchecked");
+
+    project.lock(demo.release("1.2").naming("").withWheelFile("table.py", table + MARKER).upload());
+    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "| MARKER = 1");
+    assertThat(review("--format", "markdown").out()).contains("```diff\n+MARKER = 1\n```");
+  }
+
+  @Test
+  void passesAfterTheEntryFromTheReportIsPasted() throws Exception {
+    start(demo.publish("1.0"));
+    for (String version : List.of("1.1", "1.2")) {
+      project.lock(demo.release(version).commitTo(REAL).append("module.py", "# " + version + "\n" + MARKER).upload());
+      String report = review("--format", "markdown").out();
+      Matcher entry = Pattern.compile("(?s)```text\n((version = 1\n\n)?\\[\\[.*?)```").matcher(report);
+      assertThat(entry.find()).as(report).isTrue();
+      Files.writeString(
+          project.app.resolve("asaman-accepted.toml"),
+          entry.group(1).replace("WHY", "harmless"),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+
+      assertExitCode(0, review(), "accepted: harmless", "newly accepted for demo");
+    }
+  }
+
+  @Test
+  void acceptKeepsTheEntriesOfPackagesThatItHasNotRead() throws Exception {
+    start(demo.publish("1.0"));
+    project.write(
+        "asaman-accepted.toml",
+        "version = 1\n[[accepted.other]]\nreason = 'kept'\ncheck = 'quick'\npaths = 'a/*'\n");
+    project.lock(demo.release("1.1").commitTo(REAL).withMarker().upload());
+
+    assertExitCode(0, review("--accept", "--reason", "harmless"), "added 1 accepted finding");
+    assertThat(project.read("asaman-accepted.toml")).contains("kept", "harmless");
+    assertExitCode(0, review());
+  }
+
+  @Test
+  void leavesAnUpdateUncheckedDuringAnOutageUnlessStrict() throws Exception {
+    start(demo.publish("1.0"));
+    project.lock(demo.publish("1.1"));
+    demo.setHostAnswers(false);
+
+    assertExitCode(0, review(), "repository unreachable", "1 update: 1 unchecked");
+    assertExitCode(1, review("--strict"), "1 update: 1 stopped");
+  }
+
+  @Test
+  void stopsAReleaseThatTheIndexHasDropped() throws Exception {
+    start(demo.publish("1.0"));
+    project.lock(demo.publish("1.1")).delete();
+
+    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.1  could not be read");
+  }
+
+  @Test
+  void listsANewRequirementWithoutAReleaseAsUnchecked() throws Exception {
+    project.write("requirements.txt", "old>=1\n");
+    project.commit();
+    project.write("requirements.txt", "old>=1\nnew>=1\ntool @ https://example.org/tool-1.zip\n");
+
+    assertExitCode(0, review(), "not pinned", "not from an index", "2 updates: 2 unchecked");
+    assertExitCode(1, review("--strict"));
+  }
+
+  @Test
+  void reportsACommitOnANewBranchAsText() throws Exception {
+    start(demo.publish("1.0"));
+    demo.host.git("team/demo", "checkout", "-q", "-b", "a|`<b>@me");
+    project.lock(demo.publish("1.1"));
+
+    assertExitCode(0, review(), "new: commit on the branch a|`<b>@me");
+    assertThat(review("--format", "markdown").out())
+        .contains("| `` tag v1.1 on a\\u007c`<b>@me `` [compare]");
+    assertThat(review("--format", "json").out()).contains("\"new-branch\"");
+  }
+}
