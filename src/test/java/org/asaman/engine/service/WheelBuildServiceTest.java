@@ -178,6 +178,8 @@ final class WheelBuildServiceTest {
 
   @Test
   void interruptedRunKillsOnlyItsOwnProcesses() throws Exception {
+    // Other test classes share this JVM, and their processes say nothing about this run.
+    List<ProcessHandle> earlierProcesses = ProcessHandle.current().descendants().toList();
     Path slowRequirements = writeRequirements("endless", "import time; time.sleep(600)");
     Path fastRequirements = writeRequirements("other", "import time; time.sleep(2)");
     CountDownLatch buildStarted = new CountDownLatch(1);
@@ -201,7 +203,7 @@ final class WheelBuildServiceTest {
       assertThat(cancelledRun.cancel(true)).isTrue();
       assertThat(firstWheel(survivingRun.get())).exists();
     }
-    assertThat(ProcessHandle.current().descendants()).isEmpty();
+    assertThat(ProcessHandle.current().descendants()).isSubsetOf(earlierProcesses);
   }
 
   @Test
