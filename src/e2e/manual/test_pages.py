@@ -30,7 +30,7 @@ OUTCOME_PATTERN = re.compile(
 )
 # The harness blocks every code host, so only here does a sync warn that it cannot check an update.
 BLOCKED_HOST_WARNING = re.compile(
-    r"^(warning: not checked against the repository|note: some updates are still unchecked): .*?^hint: [^\n]*\n", re.MULTILINE | re.DOTALL
+    r"^(warning: could not fetch the repository of |note: some updates are still unchecked: ).*?^hint: [^\n]*\n", re.MULTILINE | re.DOTALL
 )
 OUTPUT_MASKS = {
     r"commit [0-9a-f]{40}": "commit HASH",

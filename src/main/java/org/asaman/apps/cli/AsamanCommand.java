@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
             + " published wheels with their source distribution and Git repository.",
     exitCodeList = "0:success",
     footer = {
+      "asaman review                check what an update of your lock file changes",
       "asaman sync                  build your locked dependencies, and install them",
       "asaman verify wheels         rebuild your own wheels, and compare the results",
       "asaman verify --quick        compare published wheels with their source",

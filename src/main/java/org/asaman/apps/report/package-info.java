@@ -6,4 +6,6 @@
 /// JSON format also includes each wheel's result. The resource `rules.json` has the text of each
 /// finding type, for the reports and for `docs/rules.md`. The `.js` files in `apps/report` draw the
 /// HTML page.
+///
+/// Each update has an [UpdateRow], which [UpdateTable] lays out as text.
 package org.asaman.apps.report;

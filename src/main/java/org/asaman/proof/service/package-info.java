@@ -20,4 +20,6 @@
 /// environment only with those wheels and with the lock file.
 ///
 /// With `--since`, `RiskyPackageUpdateDetector` adds the capabilities that a release has gained.
+///
+/// `asaman review` starts at [UpdateReviewService], which needs only the first step.
 package org.asaman.proof.service;
