@@ -2,6 +2,7 @@
 
 import json
 import shutil
+from pathlib import Path
 
 import pytest
 from ci.runners import Action, install_ci_tool, read_example_ci_config, with_ci_runner_environment
@@ -16,9 +17,9 @@ done"""
 
 @pytest.fixture
 def pins(index):
-    """Publishes two releases of demo, and returns their requirement lines. Importing the second one starts a process."""
-    modules = {"1.0": {"demo.py": "value = 1\n"}, "1.1": {"demo.py": "import subprocess\nsubprocess.run(['true'])\n"}}
-    return [index.publish(make_sdist("demo", version, files) | make_wheel("demo", version, files)) for version, files in modules.items()]
+    """Publishes two releases of demo, and returns their requirement lines. The second one adds a file that runs when Python starts."""
+    releases = {"1.0": {"demo.py": "value = 1\n"}, "1.1": {"demo.py": "value = 1\n", "hook.pth": "import demo\n"}}
+    return [index.publish(make_sdist("demo", version, files) | make_wheel("demo", version, files)) for version, files in releases.items()]
 
 
 @pytest.fixture
@@ -47,8 +48,8 @@ def github_action(shared, project, commits):
 def test_action_puts_stopped_update_into_job_summary(github_action, commits):
     github_action.context["github.event.pull_request.base.sha"] = commits["base"]
     github_action.review("stopped", code=1)
-    assert "subprocess.run" in github_action.summary and "asaman-accepted.toml" in github_action.summary
-    assert "demo" in github_action.project.read(github_action.outputs["json"])
+    assert "hook.pth" in github_action.summary and "asaman-accepted.toml" in github_action.summary
+    assert "demo" in Path(github_action.outputs["json"]).read_text()
 
 
 @pytest.mark.parametrize(
@@ -91,7 +92,7 @@ def test_gitlab_job_reviews_updates_since_base(shared, project, commits, variabl
     job = read_example_ci_config(shared, "gitlab-review.yml")["review"]
     runner = project.at(CI_SERVER_FQDN="code.example.org", CI_JOB_TOKEN="secret", **{name: commits[commit] for name, commit in variables.items()})
     assert "secret" not in runner.run(["sh", "-ec", "\n".join(job["script"])], code=code)
-    assert ("subprocess.run" in project.read(job["artifacts"]["paths"][0])) == (code == 1)
+    assert ("hook.pth" in project.read(job["artifacts"]["paths"][0])) == (code == 1)
 
 
 def test_guide_shows_the_tested_gitlab_job():
@@ -109,4 +110,4 @@ def test_pre_commit_hook_rejects_stopped_update(shared, project, repository, pin
     clone = with_ci_runner_environment(shared, project).write({".pre-commit-config.yaml": json.dumps(config), "requirements.txt": pins[0]})
     clone.commit()
     clone.run(f"'{install_ci_tool(shared, 'pre-commit')}' install")
-    clone.write({"requirements.txt": pins[1]}).run("git commit -qam x", "subprocess.run", code=1)
+    clone.write({"requirements.txt": pins[1]}).run("git commit -qam x", "hook.pth", code=1)
