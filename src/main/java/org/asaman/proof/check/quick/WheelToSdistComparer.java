@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.FileKind;
@@ -71,7 +72,12 @@ public final class WheelToSdistComparer {
   }
 
   private QuickVerificationResult run() {
-    expectedFiles.prefetch(publishedFiles.paths());
+    // A build may compress a file, and is then compared with the uncompressed one.
+    expectedFiles.prefetch(
+        publishedFiles.paths().stream()
+            .flatMap(path -> Stream.of(path, path.replaceFirst("\\.gz$", "")))
+            .distinct()
+            .toList());
     publishedFiles.originalPaths().forEach(this::traceToSource);
     for (String member : wheel.paths()) {
       if (wheel.isSymlink(member) || !sourcesByMember.containsKey(member)) {
