@@ -169,9 +169,9 @@ final class InheritedFiles {
   }
 
   private boolean differsOnlyInVersion(Optional<byte[]> oldContent, Optional<byte[]> newContent) {
-    Optional<String> newText = newContent.map(FileContentClassifier::decodeLatin1);
+    Optional<String> newText = newContent.map(FileContentClassifier::decodeLatin1WithLf);
     return oldContent
-        .map(FileContentClassifier::decodeLatin1)
+        .map(FileContentClassifier::decodeLatin1WithLf)
         .filter(text -> text.indexOf(0) < 0 && !newText.equals(Optional.of(text)))
         .map(text ->
             text.replace(

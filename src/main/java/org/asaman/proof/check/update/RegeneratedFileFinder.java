@@ -1,12 +1,12 @@
 package org.asaman.proof.check.update;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree;
@@ -40,24 +40,28 @@ record RegeneratedFileFinder(FileTree installed, InheritedFiles inherited) {
     Map<String, VerificationFinding> oldSourceFindings =
         oldDifferences.get().unexplainedFiles().findings();
     Map<String, VerificationFinding> oldFindings = new HashMap<>(inherited.findOldWheelFindings());
-    Set<String> addedPaths =
-        findUnchangedFiles(findAddedPaths(oldFindings), oldSourceFindings.keySet());
+    Set<String> unchangedPaths = findUnchangedFiles(oldFindings.keySet(), oldSourceFindings.keySet());
     oldFindings.putAll(oldSourceFindings);
+    Set<String> oldAddedPaths = findAddedPaths(oldFindings);
+    Set<String> addedPaths = new HashSet<>(unchangedPaths);
+    addedPaths.retainAll(oldAddedPaths);
 
     // No wildcard matches a committed file, so name each one that both releases edit.
-    List<PathGlob> editedFiles = new ArrayList<>();
+    Set<String> editedPaths = new TreeSet<>();
     for (FindingFingerprint file : files) {
       if (file.source().isEmpty()) {
         addedPaths.add(file.path());
-      } else if (oldFindings.containsKey(file.path())
-          && GeneratedFilePatterns.isLiteral(file.path())) {
-        editedFiles.add(new PathGlob(file.path()));
+      } else if (oldFindings.containsKey(file.path())) {
+        editedPaths.add(file.path());
       }
+    }
+    if (!editedPaths.isEmpty()) {
+      unchangedPaths.stream().filter(path -> !oldAddedPaths.contains(path)).forEach(editedPaths::add);
     }
     List<PathGlob> patterns =
         Stream.concat(
-                describeOldRelease(findAddedPaths(oldFindings)).find(addedPaths).stream(),
-                editedFiles.stream())
+                describeOldRelease(oldAddedPaths).find(addedPaths).stream(),
+                editedPaths.stream().filter(GeneratedFilePatterns::isLiteral).map(PathGlob::new))
             .distinct()
             .toList();
     boolean isUseful =
@@ -99,7 +103,7 @@ record RegeneratedFileFinder(FileTree installed, InheritedFiles inherited) {
                     .equals(inherited.oldWheel().orElseThrow().fingerprint(path))
                 && needsPattern(path))
         .map(path -> sourcePaths.getOrDefault(path, path))
-        .collect(Collectors.toCollection(HashSet::new));
+        .collect(Collectors.toSet());
   }
 
   /// Returns false for a file whose change would be a note, or which no pattern may accept.

@@ -160,6 +160,16 @@ final class HonestUpdateTest {
     assertThat(result.changes().findings()).filteredOn(VerificationFinding::isNote).hasSize(1);
   }
 
+  @Test
+  void passesVersionFileWithOtherLineEndings() throws Exception {
+    Upload old = demo.release("1.0").commitTo(REAL).withWheelFile("v.py", "f('1.0')\n").upload();
+    assertThat(
+            check(demo.release("1.1").commitTo(REAL).withWheelFile("v.py", "f('1.1')\r\n"), old))
+        .isEqualTo(REAL);
+    assertThat(check(demo.release("1.2").commitTo(REAL).withWheelFile("v.py", "f('1.2')\r"), old))
+        .isEqualTo("stopped: v.py");
+  }
+
   private Upload compiled(String version, String library) throws Exception {
     return demo.release(version)
         .wheelFor(LINUX)
@@ -176,12 +186,12 @@ final class HonestUpdateTest {
     Upload update =
         compiled("1.1", "9c__mypyc.so")
             .append("backend/__pycache__/own.cpython-313.pyc", "\0")
-            .append("scratch.py", MARKER);
+            .append("setup.py", "# edited\n");
     assertThat(check(update, old)).isEqualTo(REAL);
     assertThat(result.changes().findings())
         .extracting(VerificationFinding::path)
         .containsExactlyInAnyOrder(
-            "parser.c", "backend/__pycache__/own.cpython-313.pyc", "scratch.py");
+            "parser.c", "backend/__pycache__/own.cpython-313.pyc", "setup.py");
 
     Upload edited =
         compiled("1.2", "1f__mypyc.so")
@@ -189,11 +199,11 @@ final class HonestUpdateTest {
             .append("fast.c", "int marker;\n")
             .append("table.def", "2\n")
             .append("new.c", "int marker;\n")
-            .append("setup.py", "import hook\n")
-            .append("hook.py", MARKER);
+            .append("CMakeLists.txt", "include(hook.txt)\n")
+            .append("hook.txt", "add_definitions(-DMARKER)\n");
     assertThat(check(edited, update).split(" "))
         .containsExactlyInAnyOrder(
-            "stopped:", "module.so", "fast.c", "table.def", "new.c", "setup.py", "hook.py");
+            "stopped:", "module.so", "fast.c", "table.def", "new.c", "CMakeLists.txt", "hook.txt");
   }
 
   @Test
