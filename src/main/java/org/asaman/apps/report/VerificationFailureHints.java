@@ -171,6 +171,12 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
   /// own repository, and leave the old URL in the metadata.
   private static boolean mayHaveMoved(WheelsWithSameFindings group) {
     GitRepositoryCheckResult result = group.repositoryResult().orElse(null);
+    boolean hasGeneratedFiles =
+        group
+            .firstResult()
+            .update()
+            .filter(update -> !update.generatedPatterns().isEmpty())
+            .isPresent();
     if (result == null || result.source().isEmpty()) {
       return false;
     }
@@ -181,6 +187,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
                 .anyMatch(problem ->
                     problem.reason() == GitRepositoryCheckResult.ProblemReason.NO_COMMIT)
             || (source.tag().isEmpty()
+                && !hasGeneratedFiles
                 && result.blockingFindings().stream().anyMatch(VerificationFinding::isModifiedFile)));
   }
 
