@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
@@ -18,6 +19,11 @@ import org.asaman.proof.compare.filetree.FileTree;
 final class WheelDeclarations {
   static final String METADATA = InstalledLayout.DIST_INFO + "METADATA";
   private static final String ENTRY_POINTS = InstalledLayout.DIST_INFO + "entry_points.txt";
+
+  /// Matches a command that is named after the Python that built the wheel, such as `tool-3.11`.
+  /// Only the minor version is outside the group.
+  private static final Pattern PYTHON_SUFFIX_PATTERN =
+      Pattern.compile("^(\\[console_scripts] [A-Za-z_-]++3\\.)\\d{1,2}(?= = )");
 
   private WheelDeclarations() {}
 
@@ -43,7 +49,8 @@ final class WheelDeclarations {
                   requirement.text()));
     } else {
       EntryPoints.parseLeniently(new String(content.get(), UTF_8).replace("\r\n", "\n"))
-          .forEach(line -> declarations.put(line, line));
+          .forEach(line -> 
+              declarations.put(PYTHON_SUFFIX_PATTERN.matcher(line).replaceFirst("$1 "), line));
     }
     return declarations;
   }

@@ -170,6 +170,21 @@ final class HonestUpdateTest {
         .isEqualTo("stopped: v.py");
   }
 
+  private Upload withCommand(String version, String command) throws Exception {
+    return demo.release(version)
+        .commitTo(REAL)
+        .withWheelFile(
+            "demo-" + version + ".dist-info/entry_points.txt", "[console_scripts]\n" + command);
+  }
+
+  @Test
+  void passesCommandThatIsNamedAfterAnotherPython() throws Exception {
+    Upload old = withCommand("1.0", "demo-3.9 = demo:main").upload();
+    assertThat(check(withCommand("1.1", "demo-3.11 = demo:main"), old)).isEqualTo(REAL);
+    assertThat(check(withCommand("1.2", "demo-3.11 = os:abort"), old)).startsWith("stopped");
+    assertThat(check(withCommand("1.3", "python3.11 = demo:main"), old)).startsWith("stopped");
+  }
+
   private Upload compiled(String version, String library) throws Exception {
     return demo.release(version)
         .wheelFor(LINUX)
