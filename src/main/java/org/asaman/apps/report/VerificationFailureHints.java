@@ -184,11 +184,12 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
     return source.urlSource() != GitRepositoryCheckResult.RepositoryUrlSource.SETTINGS
         && (result.isRepositoryNotFound()
             || result.problems().stream()
-                .anyMatch(problem ->
-                    problem.reason() == GitRepositoryCheckResult.ProblemReason.NO_COMMIT)
+                .anyMatch(
+                    problem -> problem.reason() == GitRepositoryCheckResult.ProblemReason.NO_COMMIT)
             || (source.tag().isEmpty()
                 && !hasGeneratedFiles
-                && result.blockingFindings().stream().anyMatch(VerificationFinding::isModifiedFile)));
+                && result.blockingFindings().stream()
+                    .anyMatch(VerificationFinding::isModifiedFile)));
   }
 
   private static Optional<String> findHttpsHost(String repositoryUrl) {

@@ -235,7 +235,7 @@ public final class AcceptFindingsPrompt {
       List<VerificationPolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");
     console.status("`*` matches part of a name, and `**` matches any directories.");
-    String text = 
+    String text =
         readAnswer(
             suggestedPatterns.stream()
                 .map(PathGlob::text)

@@ -156,7 +156,8 @@ public final class BranchCommitMatcher {
       throws InterruptedException {
     String directory = finder.findProjectDirectory(candidate);
     // A commit may have another version than the release only if it has the release's tag.
-    String tag = (directory.isEmpty() ? "" : release.name().value() + "-") + "v" + release.version();
+    String tag =
+        (directory.isEmpty() ? "" : release.name().value() + "-") + "v" + release.version();
     ComparisonResult differences =
         comparison.compare(
             release,

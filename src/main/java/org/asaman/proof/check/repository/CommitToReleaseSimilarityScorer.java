@@ -40,7 +40,10 @@ final class CommitToReleaseSimilarityScorer {
         Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extraEntryCount);
 
     Score plus(Score other) {
-      return new Score(points + other.points, extraEntryCount + other.extraEntryCount, changesHash + other.changesHash);
+      return new Score(
+          points + other.points,
+          extraEntryCount + other.extraEntryCount,
+          changesHash + other.changesHash);
     }
   }
 

@@ -186,7 +186,8 @@ public final class GitRepositoryCheck {
             SdistOrWheelWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
         CachedGitClone gitClone = cloneCache.open(remote)) {
       CheckRequest request =
-          new CheckRequest(release, file.uploadTime(), /* checksHistory= */ false, files, comparison);
+          new CheckRequest(
+              release, file.uploadTime(), /* checksHistory= */ false, files, comparison);
       return new BranchCommitMatcher(
               createCommitFinder(gitClone, gitClone.refs(), request), files, comparison, baseline)
           .find(original);

@@ -236,7 +236,8 @@ record ReleaseCommitFinder(
   /// the same content for the release's files, returns only one.
   List<CandidateCommit> findSimilar(Scope scope, int maxResults) {
     List<Ref> branches = scope == Scope.MAIN_BRANCHES ? refs.mainBranches() : refs.branches();
-    int maxCommits = scope == Scope.MAIN_BRANCHES ? MAX_COMMITS_ON_MAIN : MAX_COMMITS_ON_ALL_BRANCHES;
+    int maxCommits =
+        scope == Scope.MAIN_BRANCHES ? MAX_COMMITS_ON_MAIN : MAX_COMMITS_ON_ALL_BRANCHES;
     LinkedHashMap<GitCommit, Ref> branchesByCommit = new LinkedHashMap<>();
     gitClone.walkHistory(
         branches,

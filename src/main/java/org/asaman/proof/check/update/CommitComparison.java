@@ -72,7 +72,9 @@ record CommitComparison(
                       (_, files, commit, directory) -> {
                         ComparisonResult comparison =
                             compareWithoutBuild(release, files, commit, directory);
-                        byCommit.put(List.of(commit.commit(), directory), new ComparedCommit(comparison, commit.tag()));
+                        byCommit.put(
+                            List.of(commit.commit(), directory),
+                            new ComparedCommit(comparison, commit.tag()));
                         return comparison;
                       });
     } catch (MachineSetupException e) {
@@ -81,14 +83,15 @@ record CommitComparison(
               ProblemReason.UNREACHABLE, String.valueOf(e.getMessage()));
     }
     return new CommitComparison(
-        repositories,
-        release,
-        file,
-        archive,
-        candidates,
-        result.withComparedFile(
-            new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
-        byCommit).orBranchCommit(baseline);
+            repositories,
+            release,
+            file,
+            archive,
+            candidates,
+            result.withComparedFile(
+                new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
+            byCommit)
+        .orBranchCommit(baseline);
   }
 
   /// Switches to a commit on a branch that fits better, if there is one.
@@ -100,7 +103,13 @@ record CommitComparison(
     return repositories
         .get()
         .findBranchCommit(
-            release, file, archive, remote(), result, baseline, CommitComparison::compareWithoutBuild)
+            release,
+            file,
+            archive,
+            remote(),
+            result,
+            baseline,
+            CommitComparison::compareWithoutBuild)
         .map(match ->
             new CommitComparison(
                 repositories,
@@ -164,7 +173,8 @@ record CommitComparison(
   }
 
   /// Opens the commit again. Returns empty if that fails.
-  <T> Optional<T> readCommit(GitRepositoryCheck.CommitReader<T> reader) throws InterruptedException {
+  <T> Optional<T> readCommit(GitRepositoryCheck.CommitReader<T> reader)
+      throws InterruptedException {
     Optional<ComparedCommit> commit = commitKey(result).map(byCommit::get);
     return commit.isEmpty()
         ? Optional.empty()

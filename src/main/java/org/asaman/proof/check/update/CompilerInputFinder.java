@@ -65,8 +65,8 @@ final class CompilerInputFinder {
   /// Returns the new differences that look like compiler inputs. This is all that a published wheel
   /// gets, as nothing shows that its machine code comes from the sdist.
   ///
-  /// Two kinds of file are only notes: one that does not seem to be compiled, and a compiler
-  /// input that is generated for every release.
+  /// Two kinds of file are only notes: one that does not seem to be compiled, and a compiler input
+  /// that is generated for every release.
   List<VerificationFinding> findLikelyInputs(
       FileTree sdist, List<VerificationFinding> differences, UnexplainedFiles unexplained) {
     if (machineCode().isEmpty()) {

@@ -104,7 +104,7 @@ final class GeneratedFilePatterns {
             .filter(directory ->
                 generatedDirectories.contains(directory)
                     && !committedDirectories.contains(directory)
- && !isShared(directory))
+                    && !isShared(directory))
             .min(Comparator.comparingInt(String::length))
             .orElse(ArchiveMemberPaths.parentDirectory(path)),
         name.contains(".") ? name.substring(name.lastIndexOf('.')) : "");

@@ -164,7 +164,8 @@ final class InheritedFiles {
                 .map(differences -> differences.unexplainedFiles().findings())
                 .ifPresent(byMember ->
                     old.originalPaths()
-                        .forEach((path, member) -> findings.compute(path, (_, _) -> byMember.get(member)))));
+                        .forEach((path, member) ->
+                            findings.compute(path, (_, _) -> byMember.get(member)))));
     return findings;
   }
 

@@ -40,7 +40,8 @@ record RegeneratedFileFinder(FileTree installed, InheritedFiles inherited) {
     Map<String, VerificationFinding> oldSourceFindings =
         oldDifferences.get().unexplainedFiles().findings();
     Map<String, VerificationFinding> oldFindings = new HashMap<>(inherited.findOldWheelFindings());
-    Set<String> unchangedPaths = findUnchangedFiles(oldFindings.keySet(), oldSourceFindings.keySet());
+    Set<String> unchangedPaths =
+        findUnchangedFiles(oldFindings.keySet(), oldSourceFindings.keySet());
     oldFindings.putAll(oldSourceFindings);
     Set<String> oldAddedPaths = findAddedPaths(oldFindings);
     Set<String> addedPaths = new HashSet<>(unchangedPaths);
@@ -56,7 +57,9 @@ record RegeneratedFileFinder(FileTree installed, InheritedFiles inherited) {
       }
     }
     if (!editedPaths.isEmpty()) {
-      unchangedPaths.stream().filter(path -> !oldAddedPaths.contains(path)).forEach(editedPaths::add);
+      unchangedPaths.stream()
+          .filter(path -> !oldAddedPaths.contains(path))
+          .forEach(editedPaths::add);
     }
     List<PathGlob> patterns =
         Stream.concat(
@@ -89,7 +92,8 @@ record RegeneratedFileFinder(FileTree installed, InheritedFiles inherited) {
 
   /// Returns the generated files that pass now because they have not changed, but may stop the next
   /// update. A copy of an sdist file has its path in the sdist, as its finding would.
-  private Set<String> findUnchangedFiles(Set<String> oldInstalledPaths, Set<String> oldSourcePaths) {
+  private Set<String> findUnchangedFiles(
+      Set<String> oldInstalledPaths, Set<String> oldSourcePaths) {
     Map<String, String> sourcePaths = new HashMap<>();
     for (String path : oldSourcePaths) {
       sourcePaths.put(path, path);

@@ -68,8 +68,8 @@ final class UncommittedFileFinder {
     this.unloadedFiles = new UnloadedFiles(installed);
   }
 
-  /// Returns a finding for each uncommitted file. The finding is only a note for a generated
-  /// asset, such as a JavaScript bundle, and for a file that nothing loads, such as a manual page.
+  /// Returns a finding for each uncommitted file. The finding is only a note for a generated asset,
+  /// such as a JavaScript bundle, and for a file that nothing loads, such as a manual page.
   List<VerificationFinding> find(CommitComparison comparison) throws InterruptedException {
     if (comparison.differences().isEmpty()) {
       return List.of();
@@ -263,7 +263,8 @@ final class UncommittedFileFinder {
                 || mayReplaceAnotherFile(
                     finding, source.files(), sourceDifferences.unexplainedFiles()))
         .filter(finding ->
-            !hasOnlyNewVersion(finding.path(), findingsByCopy.getOrDefault(identify(finding), finding)))
+            !hasOnlyNewVersion(
+                finding.path(), findingsByCopy.getOrDefault(identify(finding), finding)))
         .filter(finding -> !isInherited(finding))
         .filter(finding -> !isPatched(finding, changedSources))
         .map(finding ->
@@ -340,7 +341,8 @@ final class UncommittedFileFinder {
   /// Whether the file is the commit's, with the release's version in place of the previous version
   /// or of a development version.
   ///
-  /// @param finding the finding about the wheel's file at `path`, or about its original in the sdist
+  /// @param finding the finding about the wheel's file at `path`, or about its original in the
+  ///   sdist
   private boolean hasOnlyNewVersion(String path, VerificationFinding finding) {
     if (!finding.isModifiedFile() || !wheelFiles.fingerprint(path).isText()) {
       return false;

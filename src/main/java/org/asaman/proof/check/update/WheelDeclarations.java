@@ -49,7 +49,7 @@ final class WheelDeclarations {
                   requirement.text()));
     } else {
       EntryPoints.parseLeniently(new String(content.get(), UTF_8).replace("\r\n", "\n"))
-          .forEach(line -> 
+          .forEach(line ->
               declarations.put(PYTHON_SUFFIX_PATTERN.matcher(line).replaceFirst("$1 "), line));
     }
     return declarations;

@@ -9,8 +9,8 @@
 /// sdist without it. A published wheel gets no build, so [SdistBuildInputs] estimates what it
 /// compiles. If a file stops every release, [RegeneratedFileFinder] suggests a pattern for it.
 ///
-/// [UpdateDescriber] works out what an update changes, for its row in a report. For `asaman review`,
-/// [QuickFindingFilter] adds the differences between a wheel and its sdist.
+/// [UpdateDescriber] works out what an update changes, for its row in a report. For `asaman
+/// review`, [QuickFindingFilter] adds the differences between a wheel and its sdist.
 ///
 /// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for review.
 package org.asaman.proof.check.update;

@@ -228,8 +228,8 @@ public record VerificationPolicyViolation(
     return new AcceptedFinding(name, check, subject, distributionFilename, reason);
   }
 
-  /// Returns an entry for each pattern, in each check that has a violation which one of the patterns
-  /// matches. So a pattern that only a later release needs gets an entry too.
+  /// Returns an entry for each pattern, in each check that has a violation which one of the
+  /// patterns matches. So a pattern that only a later release needs gets an entry too.
   public static List<AcceptedFinding> acceptByPatterns(
       ProjectName name,
       List<PathGlob> patterns,
@@ -242,7 +242,8 @@ public record VerificationPolicyViolation(
         .flatMap(check ->
             patterns.stream()
                 .map(pattern ->
-                    new AcceptedFinding(name, check, new AcceptedFinding.Paths(pattern), "", reason)))
+                    new AcceptedFinding(
+                        name, check, new AcceptedFinding.Paths(pattern), "", reason)))
         .toList();
   }
 

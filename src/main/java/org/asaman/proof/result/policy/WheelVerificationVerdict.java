@@ -63,8 +63,10 @@ public record WheelVerificationVerdict(
         result.update().map(UpdateCheckResult::generatedPatterns).orElse(List.of());
     List<VerificationPolicyViolation> violations =
         AcceptedFindingsUpdatePlanner.findUnacceptedViolations(List.of(this));
-    return patterns.isEmpty() ? List.of() : VerificationPolicyViolation.acceptByPatterns(
-        ProjectName.of(result.artifact().name()), patterns, violations, reason);
+    return patterns.isEmpty()
+        ? List.of()
+        : VerificationPolicyViolation.acceptByPatterns(
+            ProjectName.of(result.artifact().name()), patterns, violations, reason);
   }
 
   /// Returns each accepted violation of this wheel, paired with the matching entry in the file of

@@ -50,7 +50,14 @@ final class AcceptFindingsPromptTest {
       List<AcceptedFinding> accepted, VerificationFinding... findings) {
     GitRepositoryCheckResult changes =
         new GitRepositoryCheckResult(
-            Optional.of(new SourceRevision("https://example.org/demo", RepositoryUrlSource.METADATA, Optional.of("3".repeat(40)), Optional.of("v1.1"), Optional.of("main"), "")),
+            Optional.of(
+                new SourceRevision(
+                    "https://example.org/demo",
+                    RepositoryUrlSource.METADATA,
+                    Optional.of("3".repeat(40)),
+                    Optional.of("v1.1"),
+                    Optional.of("main"),
+                    "")),
             List.of(),
             List.of(findings),
             List.of(),
@@ -87,7 +94,8 @@ final class AcceptFindingsPromptTest {
                 new Console(Map.of(), stream, stream),
                 new BufferedReader(new StringReader("p\n\ngenerated\n")))
             .promptForPackages(
-                AcceptFindingsPrompt.PackageViolations.fromReport(report).stream().toList(), _ -> {});
+                AcceptFindingsPrompt.PackageViolations.fromReport(report).stream().toList(),
+                _ -> {});
 
     assertThat(output.toString(UTF_8)).contains("Pattern [demo/data/*, demo/index.bin]: ");
     assertThat(accepted).isEqualTo(verdict.suggestPatterns("generated"));

@@ -34,7 +34,7 @@ final class GeneratedFilePatternsTest {
     installed.add("demo/__init__.py");
     assertThat(
             new GeneratedFilePatterns(Set.of("setup.py"), installed, generated)
-                    .find(List.of(newPaths.split(" "))).stream()
+                .find(List.of(newPaths.split(" "))).stream()
                     .map(PathGlob::text)
                     .collect(Collectors.joining(" ")))
         .isEqualTo(expected);

@@ -163,8 +163,7 @@ final class HonestUpdateTest {
   @Test
   void passesVersionFileWithOtherLineEndings() throws Exception {
     Upload old = demo.release("1.0").commitTo(REAL).withWheelFile("v.py", "f('1.0')\n").upload();
-    assertThat(
-            check(demo.release("1.1").commitTo(REAL).withWheelFile("v.py", "f('1.1')\r\n"), old))
+    assertThat(check(demo.release("1.1").commitTo(REAL).withWheelFile("v.py", "f('1.1')\r\n"), old))
         .isEqualTo(REAL);
     assertThat(check(demo.release("1.2").commitTo(REAL).withWheelFile("v.py", "f('1.2')\r"), old))
         .isEqualTo("stopped: v.py");

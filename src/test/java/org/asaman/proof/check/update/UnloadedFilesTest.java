@@ -47,15 +47,24 @@ final class UnloadedFilesTest {
     assertThat(
             find(
                 Map.of(
-                    SHARE + "man/man1/demo.1", PAGE,
-                    SHARE + "doc/demo/README.md", "# Demo\n",
-                    SHARE + "man/man1/code.1", CODE,
-                    SHARE + "man/man1/command.1", PAGE + ".sy true\n",
-                    SHARE + "man/man1/demo.pth", PAGE,
-                    SHARE + "doc/demo/code.md", CODE,
-                    SHARE + "jupyter/README.md", "# Demo\n",
-                    "demo/share/man/man1/demo.1", PAGE,
-                    "demo-1.0.data/scripts/man/man1/demo.1", PAGE)))
+                    SHARE + "man/man1/demo.1",
+                    PAGE,
+                    SHARE + "doc/demo/README.md",
+                    "# Demo\n",
+                    SHARE + "man/man1/code.1",
+                    CODE,
+                    SHARE + "man/man1/command.1",
+                    PAGE + ".sy true\n",
+                    SHARE + "man/man1/demo.pth",
+                    PAGE,
+                    SHARE + "doc/demo/code.md",
+                    CODE,
+                    SHARE + "jupyter/README.md",
+                    "# Demo\n",
+                    "demo/share/man/man1/demo.1",
+                    PAGE,
+                    "demo-1.0.data/scripts/man/man1/demo.1",
+                    PAGE)))
         .containsExactlyInAnyOrder(SHARE + "man/man1/demo.1", SHARE + "doc/demo/README.md");
   }
 

@@ -86,7 +86,8 @@ final class UpdateCheckFixture {
         .or(() ->
             result
                 .unchecked()
-                .map(problem -> result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
+                .map(problem ->
+                    result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
         .orElseGet(() -> result.changes().source().orElseThrow().repositoryUrl());
   }
 }
