@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
@@ -50,7 +51,8 @@ final class LockFileUpdateFinder {
     }
   }
 
-  /// Whether the earlier requirement allowed every file that the current one allows.
+  /// Whether the earlier requirement allowed the same files as the current one. A lost file
+  /// counts too, because an installer may now build the sdist in place of a wheel.
   private boolean covers(RequirementLine old, RequirementLine current) {
     Optional<Release> release = DependencyToVerify.of(current).map(DependencyToVerify::release);
     boolean isSameTarget =
@@ -60,7 +62,7 @@ final class LockFileUpdateFinder {
     return isSameTarget
         && (old.hashes().isEmpty()
             ? old.index().equals(current.index()) && !hasOtherIndexes()
-            : !current.hashes().isEmpty() && old.hashes().containsAll(current.hashes()));
+            : Set.copyOf(old.hashes()).equals(Set.copyOf(current.hashes())));
   }
 
   private boolean hasOtherIndexes() {

@@ -229,6 +229,13 @@ public final class VerifyTargetsResolver {
         result -> !finder.gainedLines().contains(linesByUnverifiableResult.get(result)));
   }
 
+  /// Whether the result is for an entry that asaman cannot read. An installer may still take a
+  /// release from it.
+  public boolean isInvalid(WheelVerificationResult result) {
+    RequirementLine line = linesByUnverifiableResult.get(result);
+    return line != null && line.target() instanceof RequirementTarget.Invalid;
+  }
+
   private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
         requirementsByFile.computeIfAbsent(input.path(), _ -> new HashMap<>());

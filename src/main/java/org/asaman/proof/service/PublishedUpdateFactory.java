@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -24,7 +25,8 @@ import org.asaman.proof.result.DependencyToVerify;
 /// @param wheelSelector selects the wheels of a release that this run would read
 record PublishedUpdateFactory(
     PublishedDistributionFetcher fetcher,
-    Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector) {
+    Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector,
+    Predicate<WheelToVerify.Published> isForOtherPlatform) {
 
   PackageUpdate ofWheel(WheelToVerify.Published wheel, Optional<DependencyToVerify> replaced) {
     return new PackageUpdate(
@@ -32,13 +34,17 @@ record PublishedUpdateFactory(
         fetcher.store().verifiedPath(fetcher.download(wheel)),
         PackageUpdate.WheelOrigin.PUBLISHED,
         fetcher.findSdistOrWheel(wheel),
-        PackageHistory.withoutRecord(replaced.map(old -> toReplaced(old, wheel.name()))),
+        PackageHistory.withoutRecord(replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE);
   }
 
+  /// @param trustsOldSdist see [PackageHistory]
   PackageUpdate ofSdist(
-      Release release, DistributionFile sdist, Optional<DependencyToVerify> replaced) {
+      Release release,
+      DistributionFile sdist,
+      Optional<DependencyToVerify> replaced,
+      boolean trustsOldSdist) {
     WheelName name =
         WheelName.parse(
             release.name().value().replace('-', '_')
@@ -50,26 +56,35 @@ record PublishedUpdateFactory(
         fetcher.store().verifiedPath(fetcher.findOrDownload(release.name(), sdist)),
         PackageUpdate.WheelOrigin.UNBUILT,
         sdist,
-        PackageHistory.withoutRecord(replaced.map(old -> toReplaced(old, name))),
+        new PackageHistory(
+            replaced.map(old -> toReplaced(old, Optional.empty())),
+            Optional.empty(),
+            /* getsNote= */ false,
+            trustsOldSdist),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE);
   }
 
   /// Leaves out the old release's wheels for other platforms, which nothing has checked, unless
-  /// the update's wheel has their tag.
-  private PackageHistory.Replaced toReplaced(DependencyToVerify old, WheelName update) {
+  /// the update's wheel is for another platform too.
+  ///
+  /// @param otherPlatformWheel the update's wheel, if this machine cannot install it
+  private PackageHistory.Replaced toReplaced(
+      DependencyToVerify old, Optional<WheelToVerify.Published> otherPlatformWheel) {
     List<Hash> wheels =
         old.hashes().isEmpty()
             ? List.of()
             : Stream.concat(
                     ExceptionTranslator.tryGet(() -> wheelSelector.apply(old)).stream()
                         .flatMap(selection -> selection.wheels().stream())
+                        .filter(wheel ->
+                            otherPlatformWheel.isPresent() || !isForOtherPlatform.test(wheel))
                         .map(wheel -> Hash.sha256(wheel.sha256())),
-                    fetcher.index().listFilesUnfiltered(update.name()).stream()
+                    fetcher.index().listFilesUnfiltered(old.release().name()).stream()
                         .filter(file -> file.belongsTo(old.release()))
                         .filter(file ->
                             WheelName.tryParse(file.filename())
-                                .filter(name -> shareTag(name, update))
+                                .filter(name -> otherPlatformWheel.stream().anyMatch(update -> shareTag(name, update.name())))
                                 .isPresent())
                         .flatMap(file -> file.hashes().stream()))
                 .filter(old.hashes()::contains)

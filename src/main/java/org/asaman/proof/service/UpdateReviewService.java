@@ -74,7 +74,7 @@ public record UpdateReviewService(
               .run(releases.stream().flatMap(release -> release.updates().stream()).toList());
       Map<Boolean, List<WheelVerificationResult>> unverifiable =
           targets.unverifiableResults().stream()
-              .collect(Collectors.partitioningBy(options.policy()::mayStayUnchecked));
+              .collect(Collectors.partitioningBy(result -> options.policy().mayStayUnchecked(result) && !resolver.isInvalid(result)));
       return new Review(
           options
               .policy()
@@ -102,37 +102,37 @@ public record UpdateReviewService(
             new InstallableWheelNameMatcher(session.python()),
             options.wheelKind(),
             options.checksAllPlatforms());
+    UpdateFileSelector selector =
+        new UpdateFileSelector(finder, session.python(), targets.resolvedInputs());
     WheelToSdistQuickCheck quickCheck =
         new WheelToSdistQuickCheck(fetcher, options.asamanVersion());
     listener.onEvent(new ProgressEvent.Stage("comparing wheels with their source distributions"));
     return ParallelTasks.map(
         MAX_CONCURRENT_DOWNLOADS,
         targets.dependencies(),
-        dependency -> screen(dependency, targets, finder, quickCheck));
+        dependency -> screen(dependency, targets, selector, quickCheck));
   }
 
   private ScreenedRelease screen(
       DependencyToVerify dependency,
       VerifyTargets targets,
-      InstallableWheelFinder finder,
+      UpdateFileSelector selector,
       WheelToSdistQuickCheck quickCheck)
       throws InterruptedException {
     Release release = dependency.release();
+    InstallableWheelFinder finder = selector.finder();
     Optional<DependencyToVerify> replaced =
         targets.changeDetector().orElseThrow().findReplacedDependency(release);
     try {
-      UpdateFileSelector.Selection files =
-          new UpdateFileSelector(finder).select(dependency, replaced);
-      Optional<DistributionFile> sdist =
-          targets.resolvedInputs().noBinaryProjects().contains(release.name())
-              ? finder.findSdist(dependency).or(files::sdist)
-              : files.sdist();
+      UpdateFileSelector.Selection files = selector.select(dependency, replaced);
+      Optional<DistributionFile> sdist = files.sdist();
       ReleaseVerificationPlan plan =
           ReleaseVerificationPlan.forDependency(dependency, _ -> files.wheels());
       PublishedUpdateFactory factory =
           new PublishedUpdateFactory(
               new PublishedDistributionFetcher(finder.store(), finder.indexClient()),
-              finder::select);
+              finder::select,
+              finder::isForOtherPlatform);
       List<WheelVerificationResult> results = new ArrayList<>(plan.knownResults());
       results.removeIf(result -> result.hasCause(VerificationResultCause.NO_WHEEL));
       List<PackageUpdate> updates = new ArrayList<>();
@@ -148,7 +148,12 @@ public record UpdateReviewService(
             }
           });
       if (sdist.isPresent()) {
-        updates.add(factory.ofSdist(release, sdist.get(), replaced));
+        updates.add(
+            factory.ofSdist(
+                release,
+                sdist.get(),
+                replaced,
+                replaced.stream().allMatch(old -> selector.buildsSdist(old, dependency))));
         results.addAll(ReleaseVerificationPlan.forSdistOnly(dependency).knownResults());
       }
       JvmHeapTrimmer.collectGarbageIfHeapGrew();

@@ -13,8 +13,18 @@ import org.asaman.formats.requirements.Release;
 ///   host did not answer
 /// @param getsNote whether the project records this update's repository. If it does not, the next
 ///   update can learn the repository only from this release's files
+/// @param trustsOldSdist whether an unbuilt sdist may repeat the replaced sdist's differences from
+///   its commit. False if the project took a wheel of that release, so that nothing read the sdist
 public record PackageHistory(
-    Optional<Replaced> replaced, Optional<String> pendingRepository, boolean getsNote) {
+    Optional<Replaced> replaced,
+    Optional<String> pendingRepository,
+    boolean getsNote,
+    boolean trustsOldSdist) {
+  public PackageHistory(
+      Optional<Replaced> replaced, Optional<String> pendingRepository, boolean getsNote) {
+    this(replaced, pendingRepository, getsNote, /* trustsOldSdist= */ false);
+  }
+
   /// The release that the project has used so far. Only files with these hashes belong to it. If
   /// both lists are empty, the project's lock has no hashes, and any file does.
   ///

@@ -195,8 +195,9 @@ public final class UpdateCheck {
         comparison.differences().stream()
             .flatMap(differences -> differences.unexplainedFiles().findings().values().stream())
             .filter(finding ->
-                !inherited.hasSourceFile(sdist, finding)
-                    && !inherited.hasVersionFile(sdist, finding.path()))
+                !update.history().trustsOldSdist()
+                    || (!inherited.hasSourceFile(sdist, finding)
+                        && !inherited.hasVersionFile(sdist, finding.path())))
             .toList(),
         sdist);
   }

@@ -1,0 +1,159 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.proof.check.update.HostedPackageFixture;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
+import org.asaman.testing.CliTestRunner;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that an uploader cannot make `asaman review` read another file than the installer takes,
+/// or trust an old file that no review has read.
+class ReviewedFilesTest {
+  private static final String PURE = "py3-none-any";
+  private static final String WINDOWS = "py3-none-win_amd64";
+
+  @TempDir Path directory;
+  private HostedProjectFixture project;
+  private HostedPackageFixture demo;
+
+  @BeforeEach
+  void setUp() throws Exception {
+    project = new HostedProjectFixture(directory);
+    demo = project.demo;
+    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
+  }
+
+  @AfterEach
+  void tearDown() {
+    project.close();
+  }
+
+  private CliTestRunner.Result review(String... options) {
+    return project.run(List.of("review", project.app.toString()), options);
+  }
+
+  private void lock(String version, Path... files) throws IOException {
+    StringBuilder line = new StringBuilder("demo==" + version);
+    for (Path file : files) {
+      line.append(" --hash=").append(TestWheelWriter.hash(file));
+    }
+    project.write("requirements.txt", line + "\n");
+  }
+
+  private Path uploadSdistWithMarker(String version) throws Exception {
+    Upload upload = demo.release(version).commitTo(REAL).withMarker().upload();
+    demo.delete(upload.wheel);
+    return upload.sdist;
+  }
+
+  private Path uploadHonestWheel(String version, String tag) throws IOException {
+    return demo.release(version).wheelFor(tag).uploadWheel().wheel;
+  }
+
+  private void start(String tag) throws Exception {
+    project.lock(demo.release("1.0").wheelFor(tag).commitTo(REAL).upload());
+    project.commit();
+  }
+
+  @Test
+  void readsTheSdistIfNoWheelFitsThisMachine() throws Exception {
+    start(WINDOWS);
+    lock("1.1", uploadSdistWithMarker("1.1"), uploadHonestWheel("1.1", WINDOWS));
+
+    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, review("--all-platforms"), "MARKER = 1");
+  }
+
+  @Test
+  void readsTheSdistIfTheLockLacksTheWheel() throws Exception {
+    start(PURE);
+    lock("1.1", uploadSdistWithMarker("1.1"));
+    Path _ = uploadHonestWheel("1.1", PURE);
+
+    assertExitCode(1, review(), "MARKER = 1");
+  }
+
+  @Test
+  void readsTheSdistIfTheWheelRequiresAnotherPython() throws Exception {
+    start(PURE);
+    lock(
+        "1.1",
+        uploadSdistWithMarker("1.1"),
+        demo.release("1.1").withIndexField("requires-python", ">=4").uploadWheel().wheel);
+
+    assertExitCode(1, review(), "MARKER = 1");
+  }
+
+  @Test
+  void readsTheSdistOfAnOldReleaseThatLosesItsWheel() throws Exception {
+    Path sdist = uploadSdistWithMarker("1.0");
+    Path wheel = uploadHonestWheel("1.0", PURE);
+    lock("1.0", sdist, wheel);
+    project.commit();
+    demo.delete(wheel);
+    lock("1.0", sdist);
+
+    assertExitCode(1, review(), "MARKER = 1");
+  }
+
+  @Test
+  void findsNoUpdateIfTheLockLosesOnlyAnotherWheel() throws Exception {
+    Upload first = demo.publish("1.0");
+    lock("1.0", first.sdist, first.wheel, uploadHonestWheel("1.0", WINDOWS));
+    project.commit();
+    project.lock(first);
+
+    assertExitCode(0, review(), "no updates");
+  }
+
+  @Test
+  void trustsNoOldSdistThatTheProjectDidNotBuild() throws Exception {
+    lock("1.0", uploadSdistWithMarker("1.0"), uploadHonestWheel("1.0", PURE));
+    project.commit();
+    lock("1.1", uploadSdistWithMarker("1.1"));
+
+    assertExitCode(1, review(), "MARKER = 1");
+  }
+
+  @Test
+  void trustsAnOldSdistThatTheProjectHasBuilt() throws Exception {
+    lock("1.0", uploadSdistWithMarker("1.0"));
+    project.commit();
+    lock("1.1", uploadSdistWithMarker("1.1"));
+
+    assertExitCode(0, review(), "1 update: 1 passed");
+  }
+
+  @Test
+  void trustsNoOldWheelForAnotherPython() throws Exception {
+    Path unread =
+        demo.release("1.0").wheelFor("py2-none-any").withWheelFile("a.py", MARKER).uploadWheel().wheel;
+    Upload first = demo.publish("1.0");
+    lock("1.0", unread, first.sdist, first.wheel);
+    project.commit();
+    project.lock(
+        demo.release("1.1").commitTo(REAL).wheelFor("py2.py3-none-any").withWheelFile("a.py", MARKER).upload());
+
+    assertExitCode(1, review(), "a.py is not in the commit");
+    assertExitCode(1, review("--all-platforms"), "a.py is not in the commit");
+  }
+
+  @Test
+  void failsForANewLineThatCannotBeRead() throws Exception {
+    start(PURE);
+    project.write("requirements.txt", "demo==1.1 ; os_name ~= 'a' and\n");
+
+    assertExitCode(1, review());
+  }
+}
