@@ -92,7 +92,7 @@ public record PythonAstNode(
   }
 
   static PythonAstNode of(Kind kind, String text, PythonAstNode... children) {
-    return new PythonAstNode(kind, text, List.of(children));
+    return new PythonAstNode(kind, text, List.of(children), List.of(), 0);
   }
 
   public boolean is(Kind expectedKind, String expectedText) {

@@ -18,6 +18,7 @@ final class PythonExpressionParser {
   private final List<PythonToken> tokens;
   private final IntUnaryOperator offsets;
   private final int maxDepth;
+  private PythonToken current;
   private int position;
   private int depth;
 
@@ -25,10 +26,11 @@ final class PythonExpressionParser {
     this.tokens = tokens.list();
     this.offsets = tokens.offsets();
     this.maxDepth = maxDepth;
+    this.current = this.tokens.getFirst();
   }
 
   PythonToken peek() {
-    return tokens.get(position);
+    return current;
   }
 
   /// Returns a later token, or the last one if the source ends before it.
@@ -54,12 +56,16 @@ final class PythonExpressionParser {
 
   PythonToken next() {
     require(peek().kind() != PythonToken.Kind.END);
-    return tokens.get(position++);
+    PythonToken token = current;
+    current = tokens.get(++position);
+    return token;
   }
 
   boolean skip(String text) {
     boolean matches = peek().is(text);
-    position += matches ? 1 : 0;
+    if (matches) {
+      next();
+    }
     return matches;
   }
 
@@ -262,6 +268,9 @@ final class PythonExpressionParser {
 
   /// Parses adjacent string literals. The details of an f-string are its texts and its fields.
   private PythonAstNode parseStrings() {
+    if (peek().kind() == PythonToken.Kind.STRING && peek(1).kind() == PythonToken.Kind.OPERATOR) {
+      return PythonAstNode.of(Kind.STRING, next().text());
+    }
     List<PythonAstNode> parts = new ArrayList<>();
     StringBuilder text = new StringBuilder();
     Kind kind = Kind.STRING;

@@ -24,7 +24,8 @@ public final class PythonSource {
   private final String text;
 
   public PythonSource(String text) {
-    this.text = text.replace("\r\n", "\n").replace('\r', '\n') + "\n";
+    String lines = text.indexOf('\r') < 0 ? text : text.replace("\r\n", "\n").replace('\r', '\n');
+    this.text = lines.endsWith("\n") && !lines.endsWith("\\\n") ? lines : lines + "\n";
   }
 
   /// Decodes a file by its `coding:` comment, because an encoding such as UTF-7 can turn an

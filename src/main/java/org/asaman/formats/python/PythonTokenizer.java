@@ -4,10 +4,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +21,9 @@ public final class PythonTokenizer {
 
   private static final int MAX_SCRIPT_TOKENS = 500_000;
   private static final int MAX_MODULE_TOKENS = 4_000_000;
+
+  private static final int MAX_LOOKAHEAD = 4;
+  private static final String STRING_PREFIX_LETTERS = "rbuftRBUFT";
 
   /// Python allows 150 nested f-strings, each with three levels of fields.
   private static final int MAX_FIELD_DEPTH = 500;
@@ -40,12 +41,16 @@ public final class PythonTokenizer {
           "(?di)\\A(?:.*\n)?[ \t\f]*#.*?coding[:=][ \t]*+(?!(?:utf.?8|ascii|us-ascii|latin.?1|iso.8859.15?)(?![\\w.-]))[\\w.-]");
 
   private final String source;
+
+  /// The source and some NULs after it, because `charAt` is slow without the optimizing compiler.
+  private final char[] chars;
+
   private final boolean isModule;
   private final List<PythonToken> tokens = new ArrayList<>();
   private final Deque<Integer> indents = new ArrayDeque<>(List.of(0));
 
-  /// One token for each name, number and operator, which keeps a large module's tree small.
-  private final Map<String, PythonToken> sharedTokens = new HashMap<>();
+  /// Recent names, numbers and operators by their hash. Sharing them keeps a large tree small.
+  private final PythonToken[] sharedTokens = new PythonToken[1024];
 
   private int[] offsets = new int[256];
   private int position;
@@ -58,6 +63,8 @@ public final class PythonTokenizer {
 
   private PythonTokenizer(String source, boolean isModule) {
     this.source = source;
+    this.chars = new char[source.length() + MAX_LOOKAHEAD];
+    source.getChars(0, source.length(), chars, 0);
     this.isModule = isModule;
   }
 
@@ -79,7 +86,7 @@ public final class PythonTokenizer {
   }
 
   /// Tokenizes the code in f-strings too. Each field follows the text before it, between
-  /// [#FIELD_START] and `}`.
+  /// [#FIELD_START] and `}`. Docstrings are left empty, to save memory.
   static Tokens tokenizeModule(PythonSource source) {
     return new PythonTokenizer(source.text(), /* isModule= */ true).readTokens();
   }
@@ -87,7 +94,7 @@ public final class PythonTokenizer {
   private Tokens readTokens() {
     int lineStart = 0;
     while (skipSpaceAndComment()) {
-      if (source.charAt(position) == '\n') {
+      if (peek(0) == '\n') {
         position++;
         if (bracketDepth == 0 && lineStart < 0) {
           add(Kind.NEWLINE, "");
@@ -109,8 +116,8 @@ public final class PythonTokenizer {
 
   /// Moves to the next token or line break. Returns false at the end of the source.
   private boolean skipSpaceAndComment() {
-    while (position < source.length()) {
-      char next = source.charAt(position);
+    while (true) {
+      char next = peek(0);
       if (next == ' ' || next == '\t' || next == '\f') {
         position++;
       } else if (next == '#') {
@@ -118,22 +125,21 @@ public final class PythonTokenizer {
       } else if (next == '\\' && peek(1) == '\n') {
         position += 2;
       } else {
-        return true;
+        return position < source.length();
       }
     }
-    return false;
   }
 
   private char peek(int distance) {
-    return position + distance < source.length() ? source.charAt(position + distance) : '\0';
+    return chars[position + distance];
   }
 
   /// Counts as Python does: a form feed starts again at 0, and a backslash ends any indentation.
   private int measureIndentation(int lineStart) {
     int width = 0;
-    for (int i = lineStart; i < position && (width == 0 || source.charAt(i) != '\\'); i++) {
+    for (int i = lineStart; i < position && (width == 0 || chars[i] != '\\'); i++) {
       width =
-          switch (source.charAt(i)) {
+          switch (chars[i]) {
             case ' ' -> width + 1;
             case '\t' -> (width / 8 + 1) * 8;
             default -> 0;
@@ -162,21 +168,25 @@ public final class PythonTokenizer {
       while (isNamePart(peek(0))) {
         position++;
       }
-      String name = source.substring(tokenStart, position);
-      if (isQuote(peek(0)) && isStringPrefix(name)) {
-        readString(name.toLowerCase(Locale.ROOT));
+      if (isQuote(peek(0)) && isAfterStringPrefix()) {
+        readString(source.substring(tokenStart, position).toLowerCase(Locale.ROOT));
       } else {
-        addShared(Kind.NAME, name);
+        addShared(Kind.NAME);
       }
     } else {
-      int length = peek(1) == first && "*/<>".indexOf(first) >= 0 ? 2 : 1;
-      if ((peek(length) == '=' && "-+*/%&|^@<>=!:".indexOf(first) >= 0)
-          || (first == '-' && peek(1) == '>')) {
-        length++;
+      position++;
+      switch (first) {
+        case '(', '[', '{' -> bracketDepth++;
+        case ')', ']', '}' -> bracketDepth--;
+        case '*', '/', '<', '>' -> {
+          position += peek(0) == first ? 1 : 0;
+          position += peek(0) == '=' ? 1 : 0;
+        }
+        case '-' -> position += peek(0) == '=' || peek(0) == '>' ? 1 : 0;
+        case '+', '%', '&', '|', '^', '@', '=', '!', ':' -> position += peek(0) == '=' ? 1 : 0;
+        default -> {}
       }
-      position += length;
-      bracketDepth += "([{".indexOf(first) >= 0 ? 1 : ")]}".indexOf(first) >= 0 ? -1 : 0;
-      addShared(Kind.OPERATOR, source.substring(tokenStart, position));
+      addShared(Kind.OPERATOR);
     }
   }
 
@@ -193,9 +203,11 @@ public final class PythonTokenizer {
     return c == '"' || c == '\'';
   }
 
-  private static boolean isStringPrefix(String name) {
-    return name.isEmpty()
-        || (name.length() <= 2 && name.chars().allMatch(c -> "rbuftRBUFT".indexOf(c) >= 0));
+  private boolean isAfterStringPrefix() {
+    return position == tokenStart
+        || (position <= tokenStart + 2
+            && STRING_PREFIX_LETTERS.indexOf(chars[tokenStart]) >= 0
+            && STRING_PREFIX_LETTERS.indexOf(chars[position - 1]) >= 0);
   }
 
   private void readNumber() {
@@ -212,7 +224,7 @@ public final class PythonTokenizer {
         }
       }
     }
-    addShared(Kind.NUMBER, source.substring(tokenStart, position));
+    addShared(Kind.NUMBER);
   }
 
   private void readString(String prefix) {
@@ -223,13 +235,18 @@ public final class PythonTokenizer {
     char quoteChar = peek(0);
     position += quote.length();
     int start = position;
-    for (char next = peek(0);
-        next != quoteChar || !source.startsWith(quote, position);
-        next = peek(0)) {
+    boolean hasEscapes = false;
+    while (peek(0) != quoteChar || !source.startsWith(quote, position)) {
+      char next = peek(0);
+      if (next >= ' ' && next != '\\' && next != '{') {
+        position++;
+        continue;
+      }
       if (position + 1 >= source.length() || (next == '\n' && quote.length() == 1)) {
         throw new IllegalArgumentException("a string is not closed");
       }
       if (next == '\\') {
+        hasEscapes = !isRaw;
         if (hasFields && !isRaw && source.startsWith("N{", position + 1)) {
           position++; // The braces of `\N{DASH}` are no field.
         } else if (hasFields && peek(1) == '{') {
@@ -237,14 +254,19 @@ public final class PythonTokenizer {
         }
         position += 2;
       } else if (hasFields && next == '{' && peek(1) != '{') {
-        addString(kind, start, isRaw);
+        addString(kind, start, hasEscapes);
         readField();
         start = position;
       } else {
         position += hasFields && next == '{' ? 2 : 1;
       }
     }
-    addString(kind, start, isRaw);
+    boolean isDocstring =
+        isModule
+            && !hasFields
+            && peek(quote.length()) == '\n'
+            && (tokens.isEmpty() || tokens.getLast().kind() == Kind.INDENT);
+    addString(kind, isDocstring ? position : start, hasEscapes);
     position += quote.length();
   }
 
@@ -254,7 +276,7 @@ public final class PythonTokenizer {
       throw new IllegalArgumentException("f-strings are nested too deeply");
     }
     position++;
-    addShared(Kind.OPERATOR, FIELD_START);
+    add(Kind.OPERATOR, FIELD_START);
     int outerDepth = bracketDepth;
     while (skipSpaceAndComment()
         && (bracketDepth > outerDepth || (peek(0) != '}' && peek(0) != ':'))) {
@@ -264,7 +286,7 @@ public final class PythonTokenizer {
         readToken();
       }
     }
-    addShared(Kind.OPERATOR, "}");
+    add(Kind.OPERATOR, "}");
     while (peek(0) != '}') {
       if (position >= source.length()) {
         throw new IllegalArgumentException("a field is not closed");
@@ -280,9 +302,9 @@ public final class PythonTokenizer {
     fieldDepth--;
   }
 
-  private void addString(Kind kind, int start, boolean isRaw) {
+  private void addString(Kind kind, int start, boolean hasEscapes) {
     String text = source.substring(start, position);
-    if (isRaw || text.indexOf('\\') < 0) {
+    if (!hasEscapes) {
       add(kind, text);
     } else if (isModule) {
       // Python accepts more than the decoder does, such as `b"\N"` and aliases of character names.
@@ -308,11 +330,19 @@ public final class PythonTokenizer {
     return PythonStringLiteral.unescape(line.toString());
   }
 
-  private void addShared(Kind kind, String text) {
-    PythonToken token = sharedTokens.get(text);
-    if (token == null) {
-      token = new PythonToken(kind, text);
-      sharedTokens.put(text, token);
+  /// Adds the token that ends at the current position.
+  private void addShared(Kind kind) {
+    int hash = 0;
+    for (int i = tokenStart; i < position; i++) {
+      hash = 31 * hash + chars[i];
+    }
+    int index = hash & (sharedTokens.length - 1);
+    PythonToken token = sharedTokens[index];
+    if (token == null
+        || token.text().length() != position - tokenStart
+        || !source.startsWith(token.text(), tokenStart)) {
+      token = new PythonToken(kind, source.substring(tokenStart, position));
+      sharedTokens[index] = token;
     }
     add(token);
   }

@@ -39,6 +39,7 @@ final class CallFollower {
   private static final int MAX_UNCALLED_DEPTH = 3;
 
   private static final int MAX_RECURSION = 3;
+  private static final int MAX_SEPARATE_CALLS = 8;
 
   /// Keywords whose values do not change what a process or a connection does.
   private static final Set<String> INCIDENTAL_KEYWORDS =
@@ -46,7 +47,7 @@ final class CallFollower {
 
   private final ImportSimulator simulator;
   private final Map<Invocation, Trace> traces = new HashMap<>();
-  private final Map<Definition, Integer> activeCalls = new HashMap<>();
+  private final Map<Definition, CallHistory> histories = new HashMap<>();
 
   /// The offset of the `exec` call for each string literal that is run as code.
   private final Map<PackageModule, Integer> literalOffsets = new HashMap<>();
@@ -56,6 +57,26 @@ final class CallFollower {
 
   private record Definition(PackageModule module, int offset) {}
 
+  /// The earlier calls of one definition.
+  private static final class CallHistory {
+    /// What all of them do together.
+    final Trace summary = new Trace();
+
+    final Set<Value> seenObjects = new HashSet<>();
+    int calls;
+    int activeCalls;
+
+    /// Whether the function was harmless in many calls, which had each of these objects. Following
+    /// every combination of them would take exponential time.
+    boolean isFamiliar(Function function, List<PossibleValues> parameters) {
+      boolean hasNewObject = seenObjects.add(function);
+      for (PossibleValues parameter : parameters) {
+        hasNewObject |= seenObjects.addAll(parameter.objects());
+      }
+      return ++calls > MAX_SEPARATE_CALLS && !hasNewObject && summary.effects.isEmpty();
+    }
+  }
+
   /// @param depth 0 on import, where the depth does not change the result
   private record Invocation(Function function, List<PossibleValues> parameters, int depth) {}
 
@@ -64,12 +85,11 @@ final class CallFollower {
   }
 
   PossibleValues getAttribute(PossibleValues objects, String name, Scope scope) {
-    if (objects.isEmpty() || name.equals("__dict__") || name.equals("__call__")) {
+    if (objects.objects().isEmpty() || name.equals("__dict__") || name.equals("__call__")) {
       return objects;
     }
-    PossibleValues data = objects.data();
-    PossibleValues found = data;
-    for (Value object : objects.list()) {
+    PossibleValues found = objects.data();
+    for (Value object : objects.objects()) {
       found =
           found.or(
               switch (object) {
@@ -80,9 +100,9 @@ final class CallFollower {
                         ? PossibleValues.of(new Type(body))
                         : bind(findMember(List.of(new Type(body)), name), object, scope);
                 case Super(Scope body, PossibleValues receiver) -> {
-                  PossibleValues members = findMember(body.bases.list(), name);
+                  PossibleValues members = findMember(body.bases.objects(), name);
                   PossibleValues bound = receiver.data();
-                  for (Value self : receiver.withoutTexts().list()) {
+                  for (Value self : receiver.withoutTexts().objects()) {
                     bound = bound.or(name.equals("__new__") ? members : bind(members, self, scope));
                   }
                   yield bound;
@@ -97,7 +117,7 @@ final class CallFollower {
 
   /// Looks up the attributes whose names are the texts of `names`, as `getattr` does.
   PossibleValues getAttributes(PossibleValues objects, PossibleValues names, Scope scope) {
-    simulator.trace.needsTexts |= !objects.filter(value -> value instanceof Name).isEmpty();
+    simulator.trace.needsTexts |= !objects.only(Name.class).isEmpty();
     PossibleValues found = objects.data();
     for (String name : names.texts()) {
       found = found.or(getAttribute(objects, name, scope));
@@ -132,7 +152,7 @@ final class CallFollower {
         if (body.variables.containsKey(name)) {
           found = found.or(CodeWalker.readVariable(body, name));
         } else {
-          pending.addAll(body.bases.list());
+          pending.addAll(body.bases.objects());
         }
       } else if (next instanceof Name(String base)) {
         found =
@@ -153,7 +173,7 @@ final class CallFollower {
 
   private PossibleValues bind(PossibleValues members, Value receiver, Scope scope) {
     PossibleValues bound = NONE;
-    for (Value member : members.list()) {
+    for (Value member : members.objects()) {
       PossibleValues values = PossibleValues.of(member);
       if (member instanceof Function function && function.binding() != Binding.STATIC) {
         if (receiver instanceof Instance(Scope body)) {
@@ -170,7 +190,7 @@ final class CallFollower {
       } else if (member.equals(new Name("threading.Thread.start"))
           && receiver instanceof Instance(Scope body)) {
         PossibleValues run = findMember(List.of(new Type(body)), "run");
-        values = bind(run.filter(value -> value instanceof Function), receiver, scope);
+        values = bind(run.only(Function.class), receiver, scope);
       }
       bound = bound.or(values);
     }
@@ -185,14 +205,14 @@ final class CallFollower {
   /// Calls what the definition of a class calls: its metaclass, and `__init_subclass__`.
   void runClassHooks(Scope body, Scope scope, int offset) {
     call(body.metaclass, Arguments.EMPTY, scope, offset);
-    call(findMember(body.bases.list(), "__init_subclass__"), Arguments.EMPTY, scope, offset);
+    call(findMember(body.bases.objects(), "__init_subclass__"), Arguments.EMPTY, scope, offset);
   }
 
   PossibleValues call(PossibleValues callees, Arguments arguments, Scope scope, int offset) {
     // The data of a callee is that of the object whose method it is.
     PossibleValues ownData = callees.data();
     PossibleValues result = ownData.or(arguments.all().data());
-    if (ownData.list().size() == callees.list().size()) {
+    if (ownData.objects().size() == callees.objects().size()) {
       return result;
     }
     if (callDepth >= MAX_CALL_DEPTH) {
@@ -200,7 +220,7 @@ final class CallFollower {
       return result;
     }
     callDepth++;
-    for (Value callee : callees.list()) {
+    for (Value callee : callees.objects()) {
       simulator.steps++;
       if (callee instanceof Name(String name)) {
         result = result.or(callApi(name, ownData, arguments, scope, offset));
@@ -228,7 +248,7 @@ final class CallFollower {
       case Instance(Scope body) -> {
         PossibleValues method =
             findMember(List.of(new Type(body)), "__call__")
-                .filter(value -> value instanceof Function);
+                .only(Function.class);
         yield call(bind(method, callee, scope).or(ownData), arguments, scope, offset);
       }
       case Type(Scope body) -> {
@@ -253,8 +273,9 @@ final class CallFollower {
   /// unless the texts matter.
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
-    Definition definition = new Definition(module, function.offset());
-    if (activeCalls.getOrDefault(definition, 0) >= MAX_RECURSION
+    CallHistory history =
+        histories.computeIfAbsent(new Definition(module, function.offset()), _ -> new CallHistory());
+    if (history.activeCalls >= MAX_RECURSION
         || (simulator.visitsAllCode && functionDepth >= MAX_UNCALLED_DEPTH)) {
       return NONE;
     }
@@ -262,14 +283,22 @@ final class CallFollower {
     List<PossibleValues> parameters = matchParameters(node, function, arguments);
     List<PossibleValues> withoutTexts = new ArrayList<>(parameters);
     withoutTexts.replaceAll(PossibleValues::withoutTexts);
-    activeCalls.merge(definition, 1, Integer::sum);
+    history.activeCalls++;
     functionDepth++;
-    Trace trace = trace(node, function, withoutTexts);
+    Trace trace = traces.get(toInvocation(function, withoutTexts));
+    if (trace == null) {
+      trace =
+          !simulator.visitsAllCode && history.isFamiliar(function, withoutTexts)
+              ? history.summary
+              : trace(node, function, withoutTexts);
+      history.summary.include(trace, offset);
+      history.summary.result = history.summary.result.or(trace.result);
+    }
     if (trace.needsTexts || !trace.effects.isEmpty()) {
       trace = trace(node, function, parameters);
     }
     functionDepth--;
-    activeCalls.merge(definition, -1, Integer::sum);
+    history.activeCalls--;
     simulator.steps += trace.effects.size() + trace.imports.size();
     simulator.trace.include(trace, offset);
     return trace.result;
@@ -303,9 +332,12 @@ final class CallFollower {
     return parameters;
   }
 
+  private Invocation toInvocation(Function function, List<PossibleValues> parameters) {
+    return new Invocation(function, parameters, simulator.visitsAllCode ? functionDepth : 0);
+  }
+
   private Trace trace(PythonAstNode node, Function function, List<PossibleValues> parameters) {
-    Invocation invocation =
-        new Invocation(function, parameters, simulator.visitsAllCode ? functionDepth : 0);
+    Invocation invocation = toInvocation(function, parameters);
     Trace known = traces.get(invocation);
     if (known != null) {
       return known;
@@ -412,7 +444,7 @@ final class CallFollower {
       WatchedApi api, Arguments arguments, Scope scope, int offset) {
     simulator.trace.needsTexts = true;
     PossibleValues names = arguments.get(0, "name");
-    PossibleValues modules = names.filter(value -> value instanceof Name);
+    PossibleValues modules = names.only(Name.class);
     for (String text : names.texts()) {
       List<String> candidates = new ArrayList<>(List.of(scope.module.resolve(text)));
       if (text.startsWith(".")) { // As in `import_module(__name__ + ".x")`.

@@ -21,7 +21,6 @@ import org.asaman.proof.check.tripwire.PossibleValues.Function;
 import org.asaman.proof.check.tripwire.PossibleValues.Instance;
 import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.PossibleValues.Pending;
-import org.asaman.proof.check.tripwire.PossibleValues.Text;
 import org.asaman.proof.check.tripwire.PossibleValues.Type;
 import org.asaman.proof.check.tripwire.PossibleValues.Value;
 
@@ -77,7 +76,7 @@ final class CodeWalker {
   private PossibleValues evaluateNode(PythonAstNode node, Scope scope) {
     return switch (node.kind()) {
       case NUMBER -> NONE;
-      case STRING -> node.text().isEmpty() ? NONE : PossibleValues.of(new Text(node.text()));
+      case STRING -> PossibleValues.ofText(node.text());
       case NAME -> lookUp(node.text(), scope);
       case ATTRIBUTE ->
           simulator.calls.getAttribute(evaluate(node.child(0), scope), node.text(), scope);
@@ -163,12 +162,16 @@ final class CodeWalker {
   /// Returns a variable's values, with those that a circular import has defined by now.
   static PossibleValues readVariable(Scope scope, String name) {
     PossibleValues values = scope.variables.getOrDefault(name, NONE);
-    for (Value value : values.list()) {
-      if (value instanceof Pending(Scope module, String variable)) {
-        values = values.or(module.variables.getOrDefault(variable, NONE));
+    PossibleValues known = values;
+    for (int i = 0; i < values.objects().size(); i++) {
+      if (values.objects().get(i) instanceof Pending(Scope module, String variable)) {
+        known =
+            known
+                .or(module.variables.getOrDefault(variable, NONE))
+                .filter(value -> !(value instanceof Pending));
       }
     }
-    return values.filter(value -> !(value instanceof Pending));
+    return known;
   }
 
   private PossibleValues evaluateCall(PythonAstNode node, Scope scope) {
@@ -207,7 +210,7 @@ final class CodeWalker {
     PossibleValues container = evaluate(node.child(0), scope);
     PythonAstNode index = node.child(1);
     PossibleValues keys = evaluate(index, scope);
-    if (container.list().contains(new Name("sys.modules"))) {
+    if (container.objects().contains(new Name("sys.modules"))) {
       return simulator.calls.call(
           simulator.toValues("sys.modules.get"), Arguments.of(keys), scope, 0);
     }
@@ -218,7 +221,7 @@ final class CodeWalker {
         && !container.texts().isEmpty()) {
       return container.or(PossibleValues.of(new Decoded(WatchedApi.FROM_NUMBERS, "reversed")));
     }
-    PossibleValues modules = container.filter(value -> value instanceof Name);
+    PossibleValues modules = container.only(Name.class);
     return modules.isEmpty()
         ? container
         : container.or(simulator.calls.getAttributes(modules, keys, scope));
@@ -237,13 +240,12 @@ final class CodeWalker {
       case "==", "!=", "<", ">", "<=", ">=", "in", "not in", "is", "is not" -> NONE;
       default ->
           node.text().equals("+")
-                  && left.list().size() == 1
-                  && right.list().size() == 1
                   && node.child(0).kind() != Kind.LIST
                   && node.child(1).kind() == Kind.STRING
-                  && left.list().getFirst() instanceof Text(String start)
-                  && start.length() < MAX_JOINED_CHARS
-              ? PossibleValues.of(new Text(start + node.child(1).text()))
+                  && left.objects().isEmpty()
+                  && left.texts().size() == 1
+                  && left.texts().getFirst().length() < MAX_JOINED_CHARS
+              ? PossibleValues.ofText(left.texts().getFirst() + node.child(1).text())
               : left.or(right);
     };
   }
@@ -301,7 +303,7 @@ final class CodeWalker {
           target,
           definesGuard
               ? Scope.TYPE_CHECKING
-              : values.filter(part -> !Scope.TYPE_CHECKING.list().contains(part) || isName(value)),
+              : values.filter(part -> !Scope.TYPE_CHECKING.objects().contains(part) || isName(value)),
           scope);
     }
     return values;
@@ -321,7 +323,7 @@ final class CodeWalker {
       }
       case ATTRIBUTE -> {
         isTypeCheckingChanged |= target.text().equals("TYPE_CHECKING");
-        for (Value object : evaluate(target.child(0), scope).list()) {
+        for (Value object : evaluate(target.child(0), scope).objects()) {
           Optional<Scope> owner =
               switch (object) {
                 case Instance(Scope body) -> Optional.of(body);
@@ -373,7 +375,7 @@ final class CodeWalker {
       item.children().forEach(part -> enterContext(part, scope, offset));
       return;
     }
-    PossibleValues manager = evaluate(item, scope).filter(value -> value instanceof Instance);
+    PossibleValues manager = evaluate(item, scope).only(Instance.class);
     for (String method : List.of("__enter__", "__aenter__", "__exit__", "__aexit__")) {
       PossibleValues result =
           simulator.calls.callMethod(manager, method, Arguments.EMPTY, scope, offset);

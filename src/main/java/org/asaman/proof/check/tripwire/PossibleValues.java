@@ -8,24 +8,24 @@ import java.util.function.Predicate;
 
 /// What an expression may be, as far as the tripwire cares. A collection is represented by its
 /// elements, and anything unknown by no value.
-record PossibleValues(List<Value> list) {
-  static final PossibleValues NONE = new PossibleValues(List.of());
+///
+/// @param texts the string literals that went into the value. They stay with whatever is computed
+///   from it
+record PossibleValues(List<Value> objects, List<String> texts) {
+  static final PossibleValues NONE = new PossibleValues(List.of(), List.of());
 
-  /// The limit for texts, and separately for the package's own objects.
-  private static final int MAX_VALUES = 32;
+  private static final int MAX_TEXTS = 16;
+  private static final int MAX_OBJECTS = 24;
+
+  /// A higher limit for names and decoded values, so that other objects do not push them out.
+  private static final int MAX_WATCHED_OBJECTS = 64;
 
   sealed interface Value {}
 
-  /// A value that stays with whatever is computed from it.
-  sealed interface Data extends Value {}
-
-  /// A string literal that went into the value.
-  record Text(String text) implements Data {}
-
-  /// Marks the result of a decoder.
+  /// Marks the result of a decoder. Like a text, it stays with whatever is computed from it.
   ///
   /// @param origin the decoder's name, and a hash of the texts that it was given
-  record Decoded(WatchedApi api, String origin) implements Data {}
+  record Decoded(WatchedApi api, String origin) implements Value {}
 
   /// A module of the package, or a name that [leads to a watched function][WatchedApi#leadsToApi].
   record Name(String name) implements Value {}
@@ -131,67 +131,69 @@ record PossibleValues(List<Value> list) {
     }
   }
 
-  static PossibleValues of(Value value) {
-    return new PossibleValues(List.of(value));
+  static PossibleValues of(Value object) {
+    return new PossibleValues(List.of(object), List.of());
+  }
+
+  static PossibleValues ofText(String text) {
+    return text.isEmpty() ? NONE : new PossibleValues(List.of(), List.of(text));
   }
 
   boolean isEmpty() {
-    return list.isEmpty();
+    return objects.isEmpty() && texts.isEmpty();
   }
 
-  /// Returns the union, without the new values that exceed the limit. Watched names and decoded
-  /// values have a higher limit, so that other values do not push them out.
+  /// Returns the union, without the new values that exceed the limits.
   PossibleValues or(PossibleValues other) {
-    if (isEmpty() || other.isEmpty()) {
-      return isEmpty() ? other : this;
+    if (other.isEmpty() || isEmpty()) {
+      return other.isEmpty() ? this : other;
     }
-    int texts = 0;
-    for (Value value : list) {
-      texts += value instanceof Text ? 1 : 0;
+    return new PossibleValues(
+        unite(objects, other.objects, MAX_OBJECTS), unite(texts, other.texts, MAX_TEXTS));
+  }
+
+  private static <T> List<T> unite(List<T> first, List<T> second, int maxSize) {
+    if (first.isEmpty()) {
+      return second;
     }
-    List<Value> union = list;
-    for (Value value : other.list) {
-      boolean hasRoom =
-          switch (value) {
-            case Text _ -> texts < MAX_VALUES;
-            case Name _, Decoded _ -> union.size() - texts < 4 * MAX_VALUES;
-            default -> union.size() - texts < MAX_VALUES;
-          };
-      if (hasRoom && !list.contains(value)) {
-        union = union.size() == list.size() ? new ArrayList<>(list) : union;
+    List<T> union = first;
+    for (int i = 0; i < second.size(); i++) {
+      T value = second.get(i);
+      boolean isWatched = value instanceof Name || value instanceof Decoded;
+      if (union.size() < (isWatched ? MAX_WATCHED_OBJECTS : maxSize) && !first.contains(value)) {
+        union = union.size() == first.size() ? new ArrayList<>(first) : union;
         union.add(value);
-        texts += value instanceof Text ? 1 : 0;
       }
     }
-    return union.size() == list.size() ? this : new PossibleValues(union);
+    return union;
   }
 
+  /// Keeps the texts, and the objects that match.
   PossibleValues filter(Predicate<Value> condition) {
-    if (isEmpty()) {
+    if (objects.isEmpty()) {
       return this;
     }
-    List<Value> kept = new ArrayList<>(list.size());
-    for (Value value : list) {
-      if (condition.test(value)) {
-        kept.add(value);
-      }
-    }
-    return kept.size() == list.size() ? this : kept.isEmpty() ? NONE : new PossibleValues(kept);
+    List<Value> kept = new ArrayList<>(objects);
+    return kept.removeIf(condition.negate()) ? new PossibleValues(kept, texts) : this;
   }
 
+  /// Returns what stays with a computed value: the texts, and the marks of decoders.
   PossibleValues data() {
-    return filter(value -> value instanceof Data);
+    return filter(object -> object instanceof Decoded);
   }
 
   PossibleValues withoutTexts() {
-    return filter(value -> !(value instanceof Text));
+    return texts.isEmpty() ? this : new PossibleValues(objects, List.of());
+  }
+
+  /// Returns only the objects of the given type.
+  PossibleValues only(Class<? extends Value> type) {
+    return withoutTexts().filter(type::isInstance);
   }
 
   <T extends Value> List<T> select(Class<T> type) {
-    return filter(type::isInstance).list.stream().map(type::cast).toList();
-  }
-
-  List<String> texts() {
-    return select(Text.class).stream().map(Text::text).toList();
+    return objects.isEmpty()
+        ? List.of()
+        : objects.stream().filter(type::isInstance).map(type::cast).toList();
   }
 }

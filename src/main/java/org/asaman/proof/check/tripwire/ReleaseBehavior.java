@@ -15,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.python.PythonParser;
@@ -25,6 +26,9 @@ import org.asaman.proof.result.UpdateRemark;
 final class ReleaseBehavior {
   /// The simulator's recursion needs as much stack as the parser, which it calls, and more.
   private static final long STACK_BYTES = 4 * PythonParser.MODULE_STACK_BYTES;
+
+  /// One analysis runs at a time, because that of a large release takes much memory.
+  private static final ReentrantLock LOCK = new ReentrantLock();
 
   final FileTree files;
   final List<Occurrence> occurrences = new ArrayList<>();
@@ -57,7 +61,7 @@ final class ReleaseBehavior {
 
   /// Runs code that parses modules, which may be nested too deeply for a normal thread.
   static <T> T withLargeStack(Supplier<T> analysis) {
-    FutureTask<T> task = new FutureTask<>(analysis::get);
+    FutureTask<T> task = new FutureTask<>(() -> ParallelTasks.withLock(LOCK, analysis));
     Thread _ = Thread.ofPlatform().daemon().name("tripwire").stackSize(STACK_BYTES).start(task);
     try {
       return task.get();
