@@ -40,6 +40,7 @@ final class CallFollower {
 
   private static final int MAX_RECURSION = 3;
   private static final int MAX_SEPARATE_CALLS = 8;
+  private static final int MAX_CALLS_WITH_TEXTS = 64;
 
   /// Keywords whose values do not change what a process or a connection does.
   private static final Set<String> INCIDENTAL_KEYWORDS =
@@ -64,6 +65,7 @@ final class CallFollower {
 
     final Set<Value> seenObjects = new HashSet<>();
     int calls;
+    int callsWithTexts;
     int activeCalls;
 
     /// Whether the function was harmless in many calls, which had each of these objects. Following
@@ -117,7 +119,7 @@ final class CallFollower {
 
   /// Looks up the attributes whose names are the texts of `names`, as `getattr` does.
   PossibleValues getAttributes(PossibleValues objects, PossibleValues names, Scope scope) {
-    simulator.trace.needsTexts |= !objects.only(Name.class).isEmpty();
+    simulator.trace.needsTexts |= names.texts().isEmpty() && !objects.only(Name.class).isEmpty();
     PossibleValues found = objects.data();
     for (String name : names.texts()) {
       found = found.or(getAttribute(objects, name, scope));
@@ -294,7 +296,8 @@ final class CallFollower {
       history.summary.include(trace, offset);
       history.summary.result = history.summary.result.or(trace.result);
     }
-    if (trace.needsTexts || !trace.effects.isEmpty()) {
+    if (!trace.effects.isEmpty()
+        || (trace.needsTexts && history.callsWithTexts++ < MAX_CALLS_WITH_TEXTS)) {
       trace = trace(node, function, parameters);
     }
     functionDepth--;
@@ -393,14 +396,17 @@ final class CallFollower {
         runDecoded(code, scope, offset);
         yield runLiteral(code, scope, offset);
       }
-      case DECODE, FROM_NUMBERS -> {
+      case DECODE, UNSCRAMBLE -> {
         PossibleValues input = arguments.all();
         simulator.trace.needsTexts |= api.get() == WatchedApi.DECODE;
         boolean onlyConverts =
-            name.startsWith("codecs.")
-                ? input.texts().stream().noneMatch(CallFollower::isDisguise)
-                : api.get() == WatchedApi.FROM_NUMBERS
-                    && arguments.positional().size() + arguments.keywords().size() > 1;
+            switch (name) {
+              case "codecs.decode", "codecs.encode" ->
+                  input.texts().stream().noneMatch(CallFollower::isDisguise);
+              case "builtins.bytes", "builtins.bytearray" ->
+                  input.texts().stream().noneMatch(text -> text.startsWith(CodeWalker.NUMBERS));
+              default -> false;
+            };
         String origin = name + " " + Digest.ofUtf8(input.texts().toString()).hash();
         yield onlyConverts ? NONE : PossibleValues.of(new Decoded(api.get(), origin));
       }
@@ -442,8 +448,8 @@ final class CallFollower {
 
   private PossibleValues importByName(
       WatchedApi api, Arguments arguments, Scope scope, int offset) {
-    simulator.trace.needsTexts = true;
     PossibleValues names = arguments.get(0, "name");
+    simulator.trace.needsTexts |= names.texts().stream().allMatch(text -> text.endsWith("."));
     PossibleValues modules = names.only(Name.class);
     for (String text : names.texts()) {
       List<String> candidates = new ArrayList<>(List.of(scope.module.resolve(text)));
@@ -498,7 +504,13 @@ final class CallFollower {
 
   private void addEffect(Effect.Kind kind, List<String> inputs, Scope scope, int offset) {
     int place = literalOffsets.getOrDefault(scope.module, offset);
+    // Separators such as `/` say nothing about a call, and come from any helper.
+    List<String> words =
+        inputs.stream()
+            .filter(input -> input.codePoints().anyMatch(Character::isLetterOrDigit))
+            .sorted()
+            .toList();
     simulator.trace.effects.putIfAbsent(
-        new Effect(kind, scope.module.path, place, inputs.stream().sorted().toList()), offset);
+        new Effect(kind, scope.module.path, place, words), offset);
   }
 }

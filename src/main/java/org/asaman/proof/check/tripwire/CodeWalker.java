@@ -27,6 +27,11 @@ import org.asaman.proof.check.tripwire.PossibleValues.Value;
 /// Visits statements and expressions once each, and works out their [PossibleValues]. It takes
 /// every branch, except those that an import never takes, such as `if __name__ == "__main__":`.
 final class CodeWalker {
+  /// Starts the text that stands for a list of numbers, which may be the bytes of some code.
+  static final String NUMBERS = "\0";
+
+  private static final int MIN_NUMBERS = 4;
+
   /// The limit for nested syntax, calls and imports together.
   private static final int MAX_DEPTH = 30_000;
 
@@ -84,7 +89,8 @@ final class CodeWalker {
       case SUBSCRIPT -> evaluateSubscript(node, scope);
       case OPERATOR -> evaluateOperator(node, scope);
       case F_STRING -> evaluateAll(node.details(), scope);
-      case LIST, DICT, PAIR, UNPACK, KEYWORD -> evaluateAll(node.children(), scope);
+      case LIST -> evaluateList(node.children(), scope);
+      case DICT, PAIR, UNPACK, KEYWORD -> evaluateAll(node.children(), scope);
       case CONDITIONAL -> evaluateBranches(node.child(1), node.child(0), node.child(2), scope);
       case IF -> evaluateBranches(node.child(0), node.child(1), node.child(2), scope);
       case COMPREHENSION -> {
@@ -137,6 +143,15 @@ final class CodeWalker {
       values = values.or(evaluate(nodes.get(i), scope));
     }
     return values;
+  }
+
+  private PossibleValues evaluateList(List<PythonAstNode> elements, Scope scope) {
+    if (elements.size() < MIN_NUMBERS || elements.stream().anyMatch(e -> e.kind() != Kind.NUMBER)) {
+      return evaluateAll(elements, scope);
+    }
+    simulator.steps += elements.size();
+    return PossibleValues.ofText(
+        NUMBERS + elements.stream().map(PythonAstNode::text).toList().hashCode());
   }
 
   private PossibleValues addResult(PythonAstNode node, Scope scope) {
@@ -219,7 +234,7 @@ final class CodeWalker {
         && index.child(2).is(Kind.OPERATOR, "-")
         && index.child(0).equals(index.child(1))
         && !container.texts().isEmpty()) {
-      return container.or(PossibleValues.of(new Decoded(WatchedApi.FROM_NUMBERS, "reversed")));
+      return container.or(PossibleValues.of(new Decoded(WatchedApi.UNSCRAMBLE, "reversed")));
     }
     PossibleValues modules = container.only(Name.class);
     return modules.isEmpty()
@@ -238,6 +253,10 @@ final class CodeWalker {
     PossibleValues right = evaluate(node.child(1), scope);
     return switch (node.text()) {
       case "==", "!=", "<", ">", "<=", ">=", "in", "not in", "is", "is not" -> NONE;
+      case "^" ->
+          left.texts().isEmpty() && right.texts().isEmpty()
+              ? left.or(right)
+              : left.or(right).or(PossibleValues.of(new Decoded(WatchedApi.UNSCRAMBLE, "xor")));
       default ->
           node.text().equals("+")
                   && node.child(0).kind() != Kind.LIST

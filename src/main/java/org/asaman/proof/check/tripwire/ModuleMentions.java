@@ -12,6 +12,7 @@ import org.asaman.proof.result.UpdateRemark;
 
 /// What a module names anywhere in its code, whether or not that code runs.
 final class ModuleMentions {
+  private static final int MAX_NAME_CHARS = 20;
   private static final Map<String, UpdateRemark.Kind> USES_BY_MODULE = new HashMap<>();
   private static final Set<String> DECODING_NAMES =
       Stream.concat(
@@ -48,7 +49,9 @@ final class ModuleMentions {
 
   private void visit(PythonAstNode node) {
     switch (node.kind()) {
-      case NAME, STRING -> mayRunDecodedCode |= DECODING_NAMES.contains(node.text());
+      case NAME, STRING ->
+          mayRunDecodedCode |=
+              node.text().length() <= MAX_NAME_CHARS && DECODING_NAMES.contains(node.text());
       case IMPORT -> {
         String name = node.child(0).text();
         importedNames.put(node.text(), name);
@@ -56,7 +59,13 @@ final class ModuleMentions {
         addUse(name);
       }
       case ATTRIBUTE -> {
-        mayRunDecodedCode |= DECODING_NAMES.contains(node.text());
+        // Many classes have a method `eval` or `exec`.
+        mayRunDecodedCode |=
+            DECODING_NAMES.contains(node.text())
+                && (WatchedApi.find("builtins." + node.text()).isEmpty()
+                    || node.child(0).kind() == Kind.CALL
+                    || importedNames.getOrDefault(node.child(0).text(), "").equals("builtins")
+                    || node.child(0).text().equals("__builtins__"));
         if (node.child(0).kind() == Kind.NAME) {
           String module = importedNames.getOrDefault(node.child(0).text(), "");
           if (WatchedApi.leadsToApi(module)) {

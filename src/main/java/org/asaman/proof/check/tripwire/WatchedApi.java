@@ -64,8 +64,9 @@ enum WatchedApi {
       "compression.zlib|gzip|bz2|lzma|zstd.decompress",
       "marshal.loads",
       "cryptography.fernet.Fernet().decrypt"),
-  /// Makes text from numbers. Much honest code does that, so it counts only for [#RUN_CODE].
-  FROM_NUMBERS("builtins.chr|bytes|bytearray"),
+  /// Makes text from numbers, as reversing and `^` do from other text. Much honest code does
+  /// that, so the result counts only for [#RUN_CODE].
+  UNSCRAMBLE("builtins.chr|bytes|bytearray"),
   IMPORT("builtins|importlib.__import__"),
   IMPORT_MODULE("importlib.import_module", "runpy.run_module", "sys.modules.get"),
   GET_ATTRIBUTE("builtins.getattr"),
