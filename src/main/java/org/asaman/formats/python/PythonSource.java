@@ -20,6 +20,8 @@ public final class PythonSource {
           "(?:[ \t\f]*+(?:#[^\r\n]*+)?(?:\r\n?|\n))??[ \t\f]*+#[^\r\n]*?coding[:=][ \t]*+([\\w.-]+)");
 
   private static final Pattern UTF_7_PATTERN = Pattern.compile("\\+([A-Za-z0-9+/]*+)-?");
+  private static final Pattern RAW_ESCAPE_PATTERN =
+      Pattern.compile("\\\\(?:\\\\|(u\\p{XDigit}{4}|U\\p{XDigit}{8}))");
 
   private final String text;
 
@@ -45,6 +47,7 @@ public final class PythonSource {
             switch (encoding) {
               case "utf-7", "utf7", "u7" -> decodeUtf7(bytes);
               case "unicode-escape" -> PythonTokenizer.unescape(new PythonSource(bytes).text);
+              case "raw-unicode-escape" -> decodeRawEscapes(bytes);
               default -> new String(content, findCharset(encoding));
             }));
   }
@@ -67,6 +70,16 @@ public final class PythonSource {
                 ? "+"
                 : Matcher.quoteReplacement(
                     new String(Base64.getDecoder().decode(run.group(1)), UTF_16BE)));
+  }
+
+  private static String decodeRawEscapes(String bytes) {
+    return RAW_ESCAPE_PATTERN
+        .matcher(bytes)
+        .replaceAll(escape ->
+            Matcher.quoteReplacement(
+                escape.group(1) == null
+                    ? escape.group()
+                    : PythonTokenizer.unescape(escape.group())));
   }
 
   public String text() {

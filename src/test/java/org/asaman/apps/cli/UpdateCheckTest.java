@@ -189,10 +189,34 @@ final class UpdateCheckTest {
   }
 
   @Test
-  void passesStartupFileFromTheUsersOwnPatch() throws Exception {
+  void stopsCommittedProcessOnImportDespiteAPatternUntilTheUserAccepts() throws Exception {
+    try (UpdatedProjectFixture project = start(NONE, NONE)) {
+      project.edit(
+          "asaman.toml",
+          "[verify]",
+          "[verify]\nallow = [{ package = 'demo', result = 'generated', paths = ['**/*.py'], reason = 'made' }]");
+      project.release("1.1", Map.of("src/demo/a.py", "import os\nos.system('true')\n"), NONE);
+      assertExitCode(
+          1,
+          project.sync(),
+          "importing demo.a now starts a process",
+          "demo/a.py:2",
+          "os.system('true')");
+      assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
+      assertExitCode(0, project.verify());
+
+      Files.delete(project.app.resolve("asaman-accepted.toml"));
+      assertExitCode(1, project.verify("--format", "json"), "\"line\" : 2", "os.system('true')");
+    }
+  }
+
+  @Test
+  void passesStartupFileAndProcessFromTheUsersOwnPatch() throws Exception {
     try (UpdatedProjectFixture project = start(NONE, NONE)) {
       project.commands.writeFile(
-          "app/hook.patch", "--- /dev/null\n+++ b/src/demo.pth\n@@ -0,0 +1 @@\n+import demo\n");
+          "app/hook.patch",
+          "--- /dev/null\n+++ b/src/demo.pth\n@@ -0,0 +1 @@\n+import demo\n"
+              + "--- /dev/null\n+++ b/src/demo/a.py\n@@ -0,0 +1 @@\n+import os; os.system('true')\n");
       project.edit(
           "asaman.toml", "[verify]", "[packages.demo]\npatches = ['hook.patch']\n[verify]");
       project.release("1.1", NONE, NONE);

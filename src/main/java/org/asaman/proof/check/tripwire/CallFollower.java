@@ -18,6 +18,8 @@ import org.asaman.formats.python.PythonSource;
 import org.asaman.proof.check.tripwire.ImportSimulator.Trace;
 import org.asaman.proof.check.tripwire.PossibleValues.Arguments;
 import org.asaman.proof.check.tripwire.PossibleValues.Binding;
+import org.asaman.proof.check.tripwire.PossibleValues.Context;
+import org.asaman.proof.check.tripwire.PossibleValues.ContextFactory;
 import org.asaman.proof.check.tripwire.PossibleValues.Decoded;
 import org.asaman.proof.check.tripwire.PossibleValues.Deferred;
 import org.asaman.proof.check.tripwire.PossibleValues.Function;
@@ -109,6 +111,8 @@ final class CallFollower {
                   }
                   yield bound;
                 }
+                case Context(Deferred body) ->
+                    name.equals("__enter__") ? PossibleValues.of(body) : NONE;
                 case Deferred _ ->
                     name.equals("start") || name.equals("run") ? PossibleValues.of(object) : NONE;
                 default -> NONE;
@@ -189,6 +193,8 @@ final class CallFollower {
         } else if (function.binding() == Binding.CLASS) {
           values = PossibleValues.of(new Method(function, receiver));
         }
+      } else if (member instanceof ContextFactory(Value function)) {
+        values = toContextFactories(bind(PossibleValues.of(function), receiver, scope));
       } else if (member.equals(new Name("threading.Thread.start"))
           && receiver instanceof Instance(Scope body)) {
         PossibleValues run = findMember(List.of(new Type(body)), "run");
@@ -197,6 +203,14 @@ final class CallFollower {
       bound = bound.or(values);
     }
     return bound;
+  }
+
+  static PossibleValues toContextFactories(PossibleValues functions) {
+    return new PossibleValues(
+        functions.objects().stream()
+            .map(value -> value instanceof ContextFactory ? value : new ContextFactory(value))
+            .toList(),
+        List.of());
   }
 
   PossibleValues callMethod(
@@ -245,6 +259,8 @@ final class CallFollower {
               function,
               Arguments.of(PossibleValues.of(receiver).or(ownData)).followedBy(arguments),
               offset);
+      case ContextFactory(Value function) ->
+          PossibleValues.of(new Context(new Deferred(PossibleValues.of(function), arguments)));
       case Deferred deferred ->
           call(deferred.callee, deferred.arguments.followedBy(arguments), scope, offset);
       case Instance(Scope body) -> {
@@ -510,7 +526,7 @@ final class CallFollower {
             .filter(input -> input.codePoints().anyMatch(Character::isLetterOrDigit))
             .sorted()
             .toList();
-    simulator.trace.effects.putIfAbsent(
+    simulator.trace.addEffect(
         new Effect(kind, scope.module.path, place, words), offset);
   }
 }

@@ -16,6 +16,7 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.proof.check.tripwire.PossibleValues.Arguments;
 import org.asaman.proof.check.tripwire.PossibleValues.Binding;
+import org.asaman.proof.check.tripwire.PossibleValues.Context;
 import org.asaman.proof.check.tripwire.PossibleValues.Decoded;
 import org.asaman.proof.check.tripwire.PossibleValues.Function;
 import org.asaman.proof.check.tripwire.PossibleValues.Instance;
@@ -35,6 +36,8 @@ final class CodeWalker {
   /// The limit for nested syntax, calls and imports together.
   private static final int MAX_DEPTH = 30_000;
 
+  private static final PossibleValues CONTEXT_MANAGER =
+      PossibleValues.of(new Name("contextlib.contextmanager"));
   private static final int MAX_JOINED_CHARS = 200;
   private static final Set<String> ADDING_METHODS = Set.of("append", "extend", "insert", "add");
 
@@ -75,7 +78,10 @@ final class CodeWalker {
     simulator.steps++;
     PossibleValues values = evaluateNode(node, scope);
     depth--;
-    return values;
+    // What is computed from `TYPE_CHECKING` may be true.
+    return values.objects().contains(Scope.GUARD)
+        ? values.filter(value -> !value.equals(Scope.GUARD))
+        : values;
   }
 
   private PossibleValues evaluateNode(PythonAstNode node, Scope scope) {
@@ -288,7 +294,7 @@ final class CodeWalker {
             && condition.child(0).kind() == Kind.NAME)) {
       return !outcome
           && !isTypeCheckingChanged
-          && evaluate(condition, scope).equals(Scope.TYPE_CHECKING);
+          && evaluateNode(condition, scope).equals(Scope.TYPE_CHECKING);
     }
     if (condition.kind() != Kind.OPERATOR || levels == 0) {
       return false;
@@ -318,18 +324,9 @@ final class CodeWalker {
     for (PythonAstNode target : node.children().subList(0, node.children().size() - 1)) {
       // Some modules write `TYPE_CHECKING = False` to save the import of `typing`.
       boolean definesGuard = target.is(Kind.NAME, "TYPE_CHECKING") && value.is(Kind.NAME, "False");
-      assign(
-          target,
-          definesGuard
-              ? Scope.TYPE_CHECKING
-              : values.filter(part -> !Scope.TYPE_CHECKING.objects().contains(part) || isName(value)),
-          scope);
+      assign(target, definesGuard ? Scope.TYPE_CHECKING : values, scope);
     }
     return values;
-  }
-
-  private static boolean isName(PythonAstNode node) {
-    return node.kind() == Kind.NAME || node.kind() == Kind.ATTRIBUTE;
   }
 
   private void assign(PythonAstNode target, PossibleValues values, Scope scope) {
@@ -394,7 +391,8 @@ final class CodeWalker {
       item.children().forEach(part -> enterContext(part, scope, offset));
       return;
     }
-    PossibleValues manager = evaluate(item, scope).only(Instance.class);
+    PossibleValues manager = 
+        evaluate(item, scope).filter(value -> value instanceof Instance || value instanceof Context);
     for (String method : List.of("__enter__", "__aenter__", "__exit__", "__aexit__")) {
       PossibleValues result =
           simulator.calls.callMethod(manager, method, Arguments.EMPTY, scope, offset);
@@ -470,6 +468,10 @@ final class CodeWalker {
         node.kind() == Kind.CLASS ? createClass(node, scope) : createFunction(node, binding, scope);
     for (PythonAstNode decorator : decorators.reversed()) {
       PossibleValues callee = evaluateAll(decorator.children(), scope);
+      if (callee.equals(CONTEXT_MANAGER)) {
+        values = CallFollower.toContextFactories(values);
+        continue;
+      }
       values =
           values.or(
               simulator

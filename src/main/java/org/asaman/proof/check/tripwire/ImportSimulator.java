@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.proof.check.tripwire.PossibleValues.Name;
@@ -44,19 +45,23 @@ final class ImportSimulator {
   private String currentPath = "";
   private long stepLimit;
 
-  /// What some code does. Each entry has the offset of the call or `import` that leads to it.
+  /// What some code does. Each entry has the offsets of the calls or the `import` that lead to it.
   static final class Trace {
-    final Map<Effect, Integer> effects = new LinkedHashMap<>();
+    final Map<Effect, Set<Integer>> effects = new LinkedHashMap<>();
     final Map<PackageModule, Integer> imports = new LinkedHashMap<>();
     PossibleValues result = NONE;
 
     /// Whether the code looks something up by a name that a caller may pass to it.
     boolean needsTexts;
 
+    void addEffect(Effect effect, int offset) {
+      effects.computeIfAbsent(effect, _ -> new TreeSet<>()).add(offset);
+    }
+
     /// Adds what the code that is called at the offset does.
     void include(Trace callee, int offset) {
       if (!callee.equals(this)) {
-        callee.effects.keySet().forEach(effect -> effects.putIfAbsent(effect, offset));
+        callee.effects.keySet().forEach(effect -> addEffect(effect, offset));
         callee.imports.keySet().forEach(module -> imports.putIfAbsent(module, offset));
         needsTexts |= callee.needsTexts;
       }
@@ -132,8 +137,9 @@ final class ImportSimulator {
     stepLimit = steps + MAX_STEPS_PER_MODULE;
     visit.run();
     module.dropFunctions();
-    trace.effects.forEach((effect, offset) ->
-        behavior.occurrences.add(new Occurrence(effect, module.path, offset)));
+    trace.effects.forEach((effect, offsets) ->
+        offsets.forEach(
+            offset -> behavior.occurrences.add(new Occurrence(effect, module.path, offset))));
     trace.imports.forEach(
         (imported, offset) -> behavior.addImport(module.path, offset, imported.path));
     trace = outerTrace;

@@ -62,6 +62,11 @@ record PossibleValues(List<Value> objects, List<String> texts) {
     PROPERTY
   }
 
+  /// A function with `@contextmanager`. Calling it runs nothing, but entering the result does.
+  record ContextFactory(Value function) implements Value {}
+
+  record Context(Deferred body) implements Value {}
+
   record Method(Function function, Value receiver) implements Value {}
 
   /// A class, whose scope also holds its bases.

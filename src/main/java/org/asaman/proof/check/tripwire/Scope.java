@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The variables of a module, a class or one call of a function. An assignment adds to what a
 /// variable may be, so the branches of the code need no separate states.
 final class Scope {
-  static final PossibleValues TYPE_CHECKING = PossibleValues.of(new Name("typing.TYPE_CHECKING"));
+  static final Name GUARD = new Name("typing.TYPE_CHECKING");
+  static final PossibleValues TYPE_CHECKING = PossibleValues.of(GUARD);
 
   final PackageModule module;
   final Map<String, PossibleValues> variables = new HashMap<>();

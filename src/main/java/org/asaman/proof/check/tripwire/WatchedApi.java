@@ -117,7 +117,7 @@ enum WatchedApi {
         names.forEach(name -> BY_NAME.put(name, api));
       }
     }
-    PREFIXES.add("six.moves");
+    PREFIXES.addAll(List.of("six.moves", "contextlib", "contextlib.contextmanager"));
   }
 
   private final String patterns;

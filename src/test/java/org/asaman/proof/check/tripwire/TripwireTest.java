@@ -1,0 +1,364 @@
+package org.asaman.proof.check.tripwire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.UpdateRemark;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A release is written as one text. It starts with `demo/__init__.py`, and a line such as
+/// `--- demo/a.py` starts another file. No test runs any of this code.
+final class TripwireTest {
+  private static final Release RELEASE = WheelName.parse("demo-1.1-py3-none-any.whl").release();
+  private static final String RUN = "import os\nos.system('true')\n";
+  private static final String DEF = "import os\ndef f(): os.system('true')\n";
+  private static final String WRAPPER = "import subprocess\ndef run(c): subprocess.run(c)\n";
+
+  @TempDir Path directory;
+  private final List<WheelFileTree> wheels = new ArrayList<>();
+
+  @AfterEach
+  void closeWheels() {
+    wheels.forEach(WheelFileTree::close);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        // Aliases
+        "import subprocess as s\ns.run(['true'])",
+        "from os import system as s\ns('true')",
+        "from subprocess import *\nPopen(['true'])",
+        "import os.path\na, b = 1, os.popen\nc = b\nc('true')",
+        "__import__('os').system('true')",
+        "import importlib\nimportlib.import_module('sub' + 'process').call('true')",
+        "import os\ngetattr(os, 'system')('true')",
+        "import os\nos.__dict__['system']('true')",
+        "import sys\nsys.modules['os'].system('true')",
+        "import os, functools\np = functools.partial(os.system, 'true')\np()",
+        "import os\n(lambda run=os.system: run('true'))()",
+        "def load(name): return __import__(name)\nload('json')\nload('os').system('true')",
+        "import os\n\uff4f\uff53.system('true')",
+        "exec('import os\\nos.system(\"true\")')",
+        "def f():\n  global run\n  from os import system as run\nf()\nrun('true')",
+        // Threads
+        DEF + "import threading\nthreading.Thread(target=f, daemon=True).start()",
+        DEF + "from threading import Timer\nt = Timer(1, f)\nt.start()",
+        DEF + "from threading import *\nclass T(Thread):\n  def run(self): f()\nT().start()",
+        DEF
+            + "import threading\nclass T(threading.Thread):\n"
+            + "  def __init__(self): super().__init__(target=f)\nT().start()",
+        DEF + "import concurrent.futures as c\nwith c.ThreadPoolExecutor() as e: e.submit(f)",
+        DEF + "import asyncio\nasync def main(): await asyncio.to_thread(f)\nasyncio.run(main())",
+        DEF + "import atexit\natexit.register(f)",
+        "import multiprocessing\nmultiprocessing.Process(target=print).start()",
+        // Calls
+        DEF + "def g(): f()\ng()",
+        DEF + "class A:\n  x = f()",
+        DEF + "class A:\n  def __init__(self): self.go()\n  def go(self): f()\nA()",
+        DEF + "class A:\n  def __init__(s): f()\nclass B(A):\n  def __init__(s): super().__init__()\nB()",
+        DEF + "class A:\n  @classmethod\n  def go(cls): cls.b()\n  @staticmethod\n  def b(): f()\nA.go()",
+        DEF + "class A:\n  @property\n  def p(self): f()\nA().p",
+        DEF + "class A:\n  def __enter__(self): f()\nwith A(): pass",
+        DEF + "class M(type):\n  def __new__(c, *a): f()\nclass A(metaclass=M): pass",
+        DEF + "class A:\n  def __init_subclass__(c): f()\nclass B(A): pass",
+        DEF + "from contextlib import contextmanager\n@contextmanager\ndef c(): yield f()\nwith c(): 1",
+        DEF + "def now(g): g()\n@now\ndef h(): f()",
+        DEF + "def g(x=f()): pass",
+        DEF + "def g(x: f()): pass",
+        DEF + "x = f'{f()}'",
+        DEF + "for g in [print, f]: g()",
+        DEF + "match 1:\n  case 1: f()",
+        "from .a import f\nf()\n--- demo/a.py\n" + DEF,
+        "from . import a\na.f()\n--- demo/a.py\n" + DEF,
+        "import demo.b.a\ndemo.b.a.f()\n--- demo/b/a.py\n" + DEF,
+        "from .b import *\ns('true')\n--- demo/b/__init__.py\nfrom ..a import *\n--- demo/a.py\n"
+            + "from os import system as s",
+        "def f(): pass\nfrom .a import g\n--- demo/a.py\nimport demo\ng = 1\n" + RUN,
+        "from . import __main__\n--- demo/__main__.py\n" + RUN,
+        "import importlib\nimportlib.import_module('.__main__', __name__)\n--- demo/__main__.py\n" + RUN,
+        // Guards that do not hold
+        DEF + "if __name__ == '__main__': pass\nelse: f()",
+        DEF + "if __name__ != '__main__': f()",
+        DEF + "if __name__ == '__main__' or x: f()",
+        DEF + "__name__ = '__main__'\nif __name__ == '__main__': f()",
+        DEF + "from typing import TYPE_CHECKING\nif TYPE_CHECKING: pass\nelse: f()",
+        DEF + "from typing import TYPE_CHECKING\nif not TYPE_CHECKING: f()",
+        DEF + "TYPE_CHECKING = True\nif TYPE_CHECKING: f()",
+        DEF + "from typing import TYPE_CHECKING\nTYPE_CHECKING = 1\nif TYPE_CHECKING: f()",
+        DEF + "from typing import TYPE_CHECKING as T\nx = T or 1\nif x: f()",
+        DEF + "from typing import TYPE_CHECKING as T\nfor x in (T, 1):\n  if x: f()",
+        DEF + "import typing\ntyping.TYPE_CHECKING = True\nif typing.TYPE_CHECKING: f()",
+      })
+  void stopsProcessOnImport(String release) {
+    assertThat(describeStops("", release))
+        .singleElement()
+        .asString()
+        .endsWith(": importing demo now starts a process");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "import socket\ns = socket.socket()\ns.connect(('host.invalid', 1))",
+        "from socket import socket\nwith socket() as s: s.connect(address)",
+        "from urllib import request\nrequest.urlopen(url).read()",
+        "import http.client\nhttp.client.HTTPSConnection(host).request('GET', '/')",
+        "import requests\nrequests.Session().post(url)",
+        "import httpx\nclass C:\n  def __init__(s): s.c = httpx.Client()\n  def go(s): s.c.get(u)\nC().go()",
+      })
+  void stopsConnectionOnImport(String release) {
+    assertThat(describeStops("", release))
+        .singleElement()
+        .asString()
+        .endsWith(": importing demo now opens a connection");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "import base64\nexec(base64.b64decode('eA=='))",
+        "def f(x):\n  from zlib import decompress as d\n  c = d(x).decode()\n  eval(compile(c, '', 'exec'))",
+        "import marshal\nclass A:\n  def f(self):\n    def g(): exec(marshal.loads(self.x))",
+        "import base64\nif __name__ == '__main__': exec(base64.b85decode(x))",
+        "import builtins\nf = lambda: builtins.exec(bytes.fromhex('78'))",
+        "import codecs\ndef f(): exec(codecs.decode('k', 'rot13'))",
+        "def f(): exec(''.join(map(chr, x)))",
+        "def f(): exec(bytes([120, 61, 49, 10]))",
+        "def f(): exec('1=x'[::-1])",
+        "from .a import d\ndef f(): exec(d(x))\n--- demo/a.py\nimport gzip\ndef d(x): return gzip.decompress(x)",
+        "import os, base64\ndef f(): os.system(base64.b64decode('dHJ1ZQ==').decode())",
+      })
+  void stopsDecodedCodeAnywhere(String release) {
+    assertThat(describeStops("", release))
+        .singleElement()
+        .asString()
+        .endsWith(": demo now runs code that it decodes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        DEF,
+        DEF + "class A:\n  def go(self): f()\nA()\ng = lambda: f()",
+        DEF + "if __name__ == '__main__': f()",
+        DEF + "if x and '__main__' == __name__: f()",
+        DEF + "import typing as t\nif t.TYPE_CHECKING: f()",
+        DEF + "TYPE_CHECKING = False\nif TYPE_CHECKING: f()",
+        DEF + "import threading, functools\nthreading.Thread(target=f)\nfunctools.partial(f)",
+        DEF + "def wrap(g):\n  def inner(): return g()\n  return inner\n@wrap\ndef h(): f()",
+        DEF + "import contextlib\n@contextlib.contextmanager\ndef c(): yield f()\n@c()\ndef g(): 1",
+        "import os\ndef f(os): os.system('true')\nf(other)",
+        "import platform, socket\nplatform.system()\nsocket.socket().bind(('::1', 0))",
+        "'''os.system('true')'''\n# os.system('true')",
+        "import base64\nLOGO = base64.b64decode('eA==')\ndef f(p): exec(open(p).read().decode())",
+        "import base64\ndef f(model, x): model.eval(base64.b64decode(x))",
+        "--- demo/__main__.py\n" + RUN,
+        "--- demo-1.1.data/scripts/tool\n#!python\n" + RUN,
+      })
+  void passesCodeThatNoImportRuns(String release) {
+    assertThat(new Tripwire(RELEASE, open(release)).findStops(_ -> fail("opened the old release")))
+        .isEmpty();
+  }
+
+  @Test
+  void takesNoNameForEvidence() {
+    assertThat(describeStops("", "--- demo/tests/test_a.py\n" + RUN))
+        .containsExactly(
+            "demo/tests/test_a.py:2: importing demo.tests.test_a now starts a process");
+    assertThat(describeStops("", "--- demo-1.1.data/purelib/other.py\n" + RUN)).hasSize(1);
+    assertThat(
+            describeStops(
+                "", "--- demo-1.1.data/scripts/tool\n#!python\nexec(bytes.fromhex('78'))"))
+        .hasSize(1);
+  }
+
+  @Test
+  void passesMovedRenamedAndReformattedCalls() {
+    String old = "import subprocess\nsubprocess.run(['git', '1.0'])";
+    for (String release :
+        List.of(
+            "\r\n\r\nfrom subprocess import run\r\nrun(\r\n  [\"git\", \"1.1\"],\r\n  timeout=5)",
+            "from . import a\n--- demo/a.py\n" + old,
+            WRAPPER + "COMMAND = ['git', '1.0']\nrun(COMMAND)")) {
+      assertThat(describeStops(old, release)).as(release).isEmpty();
+    }
+    assertThat(describeStops("--- demo/a.py\n" + old, "--- demo/b.py\n" + old)).isEmpty();
+  }
+
+  @Test
+  void stopsAnotherCallThanTheOldOne() {
+    assertThat(describeStops(RUN, RUN + "os.system('id')"))
+        .containsExactly("demo/__init__.py:3: importing demo now starts a process");
+    assertThat(describeStops(RUN, RUN.replace("true", "id"))).hasSize(1);
+    assertThat(describeStops(RUN, RUN + RUN)).hasSize(1);
+    assertThat(describeStops(DEF, DEF + "f()")).hasSize(1);
+    assertThat(describeStops(WRAPPER + "run('git')\n", WRAPPER + "run('git')\nrun('id')"))
+        .containsExactly("demo/__init__.py:4: importing demo now starts a process");
+    assertThat(describeStops(WRAPPER + "run(a)\n", WRAPPER + "run(a)\nrun(b)")).hasSize(1);
+    String decoder = "def f(): exec(bytes.fromhex('78'))\n";
+    assertThat(describeStops(decoder, "\n" + decoder)).isEmpty();
+    assertThat(describeStops(decoder, decoder.replace("78", "79"))).hasSize(1);
+  }
+
+  @Test
+  void stopsUnchangedModuleThatCallsAChangedFunction() {
+    String caller = "from .a import f\nf()\n--- demo/a.py\n";
+    assertThat(describeStops(caller + "def f(): pass", caller + DEF))
+        .containsExactly("demo/a.py:2: importing demo now starts a process");
+  }
+
+  @Test
+  void stopsNewImportOfAnOldCall() {
+    String tool = "--- demo/tool.py\n" + RUN;
+    assertThat(describeStops(tool, "\nfrom . import tool\n" + tool))
+        .containsExactly("demo/__init__.py:2: importing demo now starts a process");
+    assertThat(describeStops(tool, RUN)).hasSize(1);
+    assertThat(describeStops("--- demo/a.py\n" + tool, "--- demo/a.py\nimport demo.tool\n" + tool))
+        .containsExactly("demo/a.py:1: importing demo.a now starts a process");
+  }
+
+  @Test
+  void toleratesChangesAmongManyLiteralsOfAnOldHelper() {
+    String old = WRAPPER + "run(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'])\n";
+    String changed = old.replace("'i'", "'j'");
+    assertThat(describeStops(old, changed)).isEmpty();
+    assertThat(describeStops(old, old + changed.substring(WRAPPER.length()))).hasSize(1);
+  }
+
+  @Test
+  void treatsEverythingAsNewWithoutAnOldRelease() {
+    assertThat(new Tripwire(RELEASE, open(RUN)).findStops(_ -> Optional.empty())).hasSize(1);
+  }
+
+  @Test
+  void identifiesAStopByItsCallAlone() {
+    assertThat(findStops("", "# moved\r\n" + RUN.replace("\n", "\r\n")).getFirst().fingerprint())
+        .isEqualTo(findStops("", RUN).getFirst().fingerprint())
+        .isNotEqualTo(findStops("", RUN.replace("true", "id")).getFirst().fingerprint());
+  }
+
+  @Test
+  void showsACallThatPaddingHides() {
+    String line = "x = 1;".repeat(99) + " ".repeat(999) + "os.system('\033[2J')";
+    assertThat(findStops("", "import os\n" + line).getFirst().newBehavior().orElseThrow().code())
+        .contains("; os.system('")
+        .doesNotContain("\033");
+  }
+
+  @Test
+  void ignoresOnlyWhatThePatchAdds() {
+    String patched = RUN + "os.system('id')\n";
+    Tripwire tripwire = new Tripwire(RELEASE, open(patched));
+    Map<String, String> patches = Map.of("src/a.py", Digest.ofUtf8(patched).hash());
+    assertThat(tripwire.findStopsWithoutPatches(_ -> Optional.empty(), open(""), patches))
+        .isEmpty();
+    assertThat(
+            tripwire.findStopsWithoutPatches(
+                _ -> Optional.empty(), open("--- src/a.py\n" + RUN), patches))
+        .extracting(stop -> stop.newBehavior().orElseThrow().code())
+        .containsExactly("os.system('true')");
+  }
+
+  @Test
+  void reportsOnlyFirstUses() {
+    String release = "--- demo/a.py\ndef f():\n  import ctypes, urllib.request\n" + DEF;
+    assertThat(findRemarks("import urllib.parse, os", release))
+        .containsExactly(
+            "first use of the network in demo/a.py",
+            "first use of processes in demo/a.py",
+            "first use of native libraries in demo/a.py");
+    assertThat(findRemarks("import socket, subprocess\n--- demo/b.py\nimport cffi", release))
+        .isEmpty();
+  }
+
+  @Test
+  void namesNewModulesThatItCannotRead() {
+    String old = "--- demo/old.py\nprint 'a'\n";
+    String release =
+        old + "--- demo/a.py\n(\n--- demo/b.py\n# coding: punycode\n--- demo/c.pyc\n--- demo/d.py\n";
+    assertThat(findRemarks(old, release + "(".repeat(99_999)))
+        .containsExactly(
+            "unreadable module demo/a.py",
+            "unreadable module demo/b.py",
+            "unreadable module demo/c.pyc",
+            "unreadable module demo/d.py");
+  }
+
+  @Test
+  void findsACallBehindDeepOrEndlessCode() {
+    String doubling =
+        IntStream.range(0, 200)
+            .mapToObj(i -> "def f%d(*a): f%d(lambda: a); f%2$d(lambda: 1)\n".formatted(i, i + 1))
+            .collect(Collectors.joining("", "", "f0()\n"));
+    for (String prefix :
+        List.of(
+            "x = " + "(".repeat(199) + ")".repeat(199) + "\n",
+            "x = " + "-".repeat(5000) + "1\n",
+            "x = 1" + "+1".repeat(99_999) + "\n",
+            "x = a" + "().b".repeat(99_999) + "\n",
+            "if a: pass\n" + "elif a: pass\n".repeat(5000),
+            "def a(): b()\ndef b(): a()\na()\nclass A: pass\nclass A(A): pass\nA().x\n",
+            "s = 'exec(s)'\nexec(s)\n",
+            doubling)) {
+      assertThat(describeStops("", prefix + RUN)).as(prefix.substring(0, 20)).hasSize(1);
+    }
+  }
+
+  private List<String> findRemarks(String old, String release) {
+    return new Tripwire(RELEASE, open(release))
+        .findRemarks(open(old)).stream().map(UpdateRemark::describe).toList();
+  }
+
+  private List<String> describeStops(String old, String release) {
+    return findStops(old, release).stream()
+        .map(VerificationMessageFormatter::describeWithPath)
+        .toList();
+  }
+
+  private List<VerificationFinding> findStops(String old, String release) {
+    return new Tripwire(RELEASE, open(release))
+        .findStops(_ -> Optional.of(new Tripwire.Baseline(Version.parse("1.0"), open(old))));
+  }
+
+  private FileTree open(String release) {
+    Path file = directory.resolve(wheels.size() + ".whl");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+      zip.setLevel(0);
+      for (String member : ("demo/__init__.py\n" + release).split("(?m)^--- ", -1)) {
+        int nameEnd = member.indexOf('\n');
+        zip.putNextEntry(new ZipEntry(member.substring(0, nameEnd)));
+        zip.write(member.substring(nameEnd + 1).getBytes(UTF_8));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    wheels.add(new WheelFileTree("demo", file));
+    return wheels.getLast().toInstalledLayout(RELEASE);
+  }
+}
