@@ -41,6 +41,7 @@ final class CallFollower {
   private static final int MAX_UNCALLED_DEPTH = 3;
 
   private static final int MAX_RECURSION = 3;
+  private static final int MAX_BASES = 200;
   private static final int MAX_SEPARATE_CALLS = 8;
   private static final int MAX_CALLS_WITH_TEXTS = 64;
 
@@ -55,6 +56,7 @@ final class CallFollower {
   /// The offset of the `exec` call for each string literal that is run as code.
   private final Map<PackageModule, Integer> literalOffsets = new HashMap<>();
 
+  private final Map<List<String>, String> textHashes = new HashMap<>();
   private int callDepth;
   private int functionDepth;
 
@@ -148,7 +150,7 @@ final class CallFollower {
     PossibleValues found = NONE;
     Deque<Value> pending = new ArrayDeque<>(classes);
     Set<Value> seen = new HashSet<>();
-    while (!pending.isEmpty()) {
+    while (!pending.isEmpty() && seen.size() < MAX_BASES) {
       Value next = pending.remove();
       simulator.steps++;
       if (!seen.add(next)) {
@@ -423,7 +425,7 @@ final class CallFollower {
                   input.texts().stream().noneMatch(text -> text.startsWith(CodeWalker.NUMBERS));
               default -> false;
             };
-        String origin = name + " " + Digest.ofUtf8(input.texts().toString()).hash();
+        String origin = name + " " + textHashes.computeIfAbsent(input.texts(), texts -> Digest.ofUtf8(texts.toString()).hash());
         yield onlyConverts ? NONE : PossibleValues.of(new Decoded(api.get(), origin));
       }
       case IMPORT, IMPORT_MODULE -> importByName(api.get(), arguments, scope, offset);

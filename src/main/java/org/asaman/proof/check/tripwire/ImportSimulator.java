@@ -24,6 +24,7 @@ final class ImportSimulator {
   private static final int MAX_STEPS_PER_MODULE = 2_000_000;
 
   private static final int MAX_STEPS_PER_RELEASE = 40_000_000;
+  private static final int MAX_CHARS_PER_RELEASE = 512 << 20;
 
   final CodeWalker walker = new CodeWalker(this);
   final CallFollower calls = new CallFollower(this);
@@ -44,6 +45,7 @@ final class ImportSimulator {
   private final List<PackageModule> decodingModules = new ArrayList<>();
   private String currentPath = "";
   private long stepLimit;
+  private long chars;
 
   /// What some code does. Each entry has the offsets of the calls or the `import` that lead to it.
   static final class Trace {
@@ -114,7 +116,8 @@ final class ImportSimulator {
       return;
     }
     parents.forEach(parent -> behavior.addImport(module.path, 0, parent.path));
-    Optional<PythonAstNode> tree = module.parse();
+    Optional<PythonAstNode> tree = chars < MAX_CHARS_PER_RELEASE ? module.parse() : Optional.empty();
+    chars += module.length;
     if (tree.isEmpty()) {
       behavior.unreadable.add(module.path);
       return;

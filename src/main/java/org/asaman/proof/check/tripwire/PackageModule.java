@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.formats.python.PythonParser;
@@ -28,6 +29,9 @@ final class PackageModule {
   final String name;
 
   final Scope globals = new Scope(this, null, /* isClass= */ false);
+
+  /// The number of characters, once the module has been parsed.
+  int length;
 
   private final Supplier<Optional<PythonSource>> source;
   private Map<Integer, PythonAstNode> functions = new HashMap<>();
@@ -61,7 +65,7 @@ final class PackageModule {
     if (path.startsWith(InstalledLayout.DATA)) {
       importPath =
           InstalledLayout.withoutPurelibOrPlatlib(path)
-              .replaceFirst("^\\.data/data/.*?-packages/", "");
+              .replaceFirst("^" + Pattern.quote(InstalledLayout.ENVIRONMENT_ROOT) + ".*?-packages/", "");
     } else if (path.startsWith("src/") && files.hasFile("PKG-INFO")) {
       importPath = path.substring("src/".length()); // The release has only an sdist.
     }
@@ -95,7 +99,9 @@ final class PackageModule {
   }
 
   Optional<PythonAstNode> parse() {
-    return source.get().flatMap(PythonParser::parseModule);
+    Optional<PythonSource> text = source.get();
+    length = text.map(found -> found.text().length()).orElse(0);
+    return text.flatMap(PythonParser::parseModule);
   }
 
   void addFunction(PythonAstNode definition) {

@@ -23,7 +23,6 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 /// @param fact the detail that the description quotes, such as an added line
 /// @param namesake for an added file, the path of a corresponding source file that the build does
 ///   not install
-/// @param line the number of the line that `preview` shows, for code that an update newly runs
 /// @param hosted true if the published archive contains the file
 /// @param made true if the rebuilt wheel, sdist or commit contains the file
 public record VerificationFindingJson(
@@ -38,7 +37,6 @@ public record VerificationFindingJson(
         Optional<String> explainedBy,
     Optional<String> fact,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> namesake,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> line,
     boolean hosted,
     boolean made,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FileTextExcerpt> excerpt,
@@ -98,19 +96,11 @@ public record VerificationFindingJson(
                 finding.type() == FindingType.ADDED_FILE
                     && detail instanceof VerificationFindingDetail.RelatedFilePath)
             .map(VerificationFindingDetail::text),
-        finding.newBehavior().map(VerificationFindingDetail.NewBehavior::line),
         finding.existsInPublished(),
         finding.existsInReference(),
         finding.excerpt(),
         finding.machineCodeReport(),
         finding.fingerprint());
-  }
-
-  private VerificationFindingDetail toCapability(String text) {
-    List<DiffPreviewSelector.Line> lines = preview.orElse(List.of());
-    return line.isPresent() && !lines.isEmpty()
-        ? new VerificationFindingDetail.NewBehavior(text, line.get(), lines.getFirst().text())
-        : new VerificationFindingDetail.NewCapability(text);
   }
 
   VerificationFinding toFinding() {
@@ -122,7 +112,7 @@ public record VerificationFindingJson(
           case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
               fact.map(VerificationFindingDetail.ChangedDeclaration::new);
           case MACHINE_CODE, NEW_IN_UPDATE ->
-              fact.map(this::toCapability);
+              fact.map(VerificationFindingDetail.NewCapability::new);
           case OTHER_BUILDER -> fact.map(VerificationFindingDetail.BuilderName::new);
           case NOT_CHECKED -> fact.map(VerificationFindingDetail.Remark::new);
           case UNNAMED -> Optional.of(new VerificationFindingDetail.Remark(what));
