@@ -262,6 +262,7 @@ public record UpdateRow(
   /// Returns a finding that shows how its file differs from the previous release, if that has it.
   Optional<VerificationFinding> compareWithPrevious(VerificationFinding finding) {
     return Optional.ofNullable(description().diffs().get(finding.path()))
+        .filter(_ -> finding.newBehavior().isEmpty())
         .map(diff ->
             new VerificationFinding(FindingType.CHANGED_FILE, finding.path(), true, true, diff));
   }

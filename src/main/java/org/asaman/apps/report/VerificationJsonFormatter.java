@@ -173,10 +173,16 @@ public final class VerificationJsonFormatter {
     }
   }
 
-  record NoteJson(String member, String what, List<DiffPreviewSelector.Line> preview) {
+  /// @param line the number of the line in `preview`, for something that an update newly does
+  record NoteJson(
+      String member,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> line,
+      String what,
+      List<DiffPreviewSelector.Line> preview) {
     static NoteJson of(VerificationFinding note) {
       return new NoteJson(
           note.path(),
+          note.newBehavior().map(behavior -> behavior.line()),
           VerificationMessageFormatter.describeFinding(note),
           DiffPreviewSelector.selectLines(note, DiffPreviewSelector.MAX_LINES_IN_JSON));
     }

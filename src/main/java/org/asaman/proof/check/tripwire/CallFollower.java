@@ -34,15 +34,17 @@ import org.asaman.proof.check.tripwire.PossibleValues.Value;
 ///
 /// In each method, `scope` is that of the calling code, and `offset` is the call's place in it.
 final class CallFollower {
-  /// Python's own default limit.
-  private static final int MAX_CALL_DEPTH = 1000;
+  /// More than Python's own default limit of 1,000 functions.
+  private static final int MAX_CALL_DEPTH = 3000;
 
-  /// How deep calls are followed from a function that no import is known to call.
-  private static final int MAX_UNCALLED_DEPTH = 3;
+  /// How many functions deep calls are followed once the simulator [is shallow][#isShallow].
+  private static final int MAX_SHALLOW_DEPTH = 3;
 
+  private static final int MAX_DEEP_STEPS = 500_000;
   private static final int MAX_RECURSION = 3;
   private static final int MAX_BASES = 200;
-  private static final int MAX_SEPARATE_CALLS = 8;
+  private static final int MAX_SEPARATE_CALLS = 3;
+  private static final int MAX_NEAR_DEPTH = 2;
   private static final int MAX_CALLS_WITH_TEXTS = 64;
 
   /// Keywords whose values do not change what a process or a connection does.
@@ -60,7 +62,7 @@ final class CallFollower {
   private int callDepth;
   private int functionDepth;
 
-  private record Definition(PackageModule module, int offset) {}
+  private record Definition(PackageModule module, int offset, int depth) {}
 
   /// The earlier calls of one definition.
   private static final class CallHistory {
@@ -72,22 +74,33 @@ final class CallFollower {
     int callsWithTexts;
     int activeCalls;
 
-    /// Whether the function was harmless in many calls, which had each of these objects. Following
-    /// every combination of them would take exponential time.
-    boolean isFamiliar(Function function, List<PossibleValues> parameters) {
-      boolean hasNewObject = seenObjects.add(function);
+    /// Whether the earlier calls, which were all harmless, can stand for this one. Following every
+    /// combination of arguments would take exponential time. Near the importing statement, any new
+    /// object makes a difference, and further down only a watched name or a decoded value does.
+    boolean isFamiliar(Function function, List<PossibleValues> parameters, boolean isNear) {
+      boolean differs = isNear && seenObjects.add(function);
       for (PossibleValues parameter : parameters) {
-        hasNewObject |= seenObjects.addAll(parameter.objects());
+        for (Value object : parameter.objects()) {
+          differs |=
+              (isNear || object instanceof Name || object instanceof Decoded)
+                  && seenObjects.add(object);
+        }
       }
-      return ++calls > MAX_SEPARATE_CALLS && !hasNewObject && summary.effects.isEmpty();
+      return ++calls > MAX_SEPARATE_CALLS && !differs && summary.effects.isEmpty();
     }
   }
 
-  /// @param depth 0 on import, where the depth does not change the result
   private record Invocation(Function function, List<PossibleValues> parameters, int depth) {}
 
   CallFollower(ImportSimulator simulator) {
     this.simulator = simulator;
+  }
+
+  /// Sets the number of active functions, which is 0 in each imported module. Returns the old one.
+  int swapDepth(int depth) {
+    int outerDepth = functionDepth;
+    functionDepth = depth;
+    return outerDepth;
   }
 
   PossibleValues getAttribute(PossibleValues objects, String name, Scope scope) {
@@ -294,9 +307,9 @@ final class CallFollower {
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
     CallHistory history =
-        histories.computeIfAbsent(new Definition(module, function.offset()), _ -> new CallHistory());
+        histories.computeIfAbsent(new Definition(module, function.offset(), findDepthKey()), _ -> new CallHistory());
     if (history.activeCalls >= MAX_RECURSION
-        || (simulator.visitsAllCode && functionDepth >= MAX_UNCALLED_DEPTH)) {
+        || (isShallow() && functionDepth >= MAX_SHALLOW_DEPTH)) {
       return NONE;
     }
     PythonAstNode node = module.findFunction(function.offset());
@@ -308,7 +321,8 @@ final class CallFollower {
     Trace trace = traces.get(toInvocation(function, withoutTexts));
     if (trace == null) {
       trace =
-          !simulator.visitsAllCode && history.isFamiliar(function, withoutTexts)
+          (!simulator.visitsAllCode || functionDepth > 1)
+                  && history.isFamiliar(function, withoutTexts, functionDepth <= MAX_NEAR_DEPTH)
               ? history.summary
               : trace(node, function, withoutTexts);
       history.summary.include(trace, offset);
@@ -354,7 +368,18 @@ final class CallFollower {
   }
 
   private Invocation toInvocation(Function function, List<PossibleValues> parameters) {
-    return new Invocation(function, parameters, simulator.visitsAllCode ? functionDepth : 0);
+    return new Invocation(function, parameters, findDepthKey());
+  }
+
+  /// Whether to follow only a few calls in a row. The imports of a large package reach most of its
+  /// functions, and so does a search that starts at every function.
+  private boolean isShallow() {
+    return simulator.visitsAllCode || simulator.steps > MAX_DEEP_STEPS;
+  }
+
+  /// Tells apart the calls whose results differ only because the depth is limited.
+  private int findDepthKey() {
+    return !isShallow() ? 0 : simulator.visitsAllCode ? -1 - functionDepth : 1 + functionDepth;
   }
 
   private Trace trace(PythonAstNode node, Function function, List<PossibleValues> parameters) {

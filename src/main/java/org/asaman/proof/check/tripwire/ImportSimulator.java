@@ -23,7 +23,7 @@ final class ImportSimulator {
   /// The number of syntax nodes to visit before calls are no longer followed.
   private static final int MAX_STEPS_PER_MODULE = 2_000_000;
 
-  private static final int MAX_STEPS_PER_RELEASE = 40_000_000;
+  private static final int MAX_STEPS_PER_RELEASE = 20_000_000;
   private static final int MAX_CHARS_PER_RELEASE = 512 << 20;
 
   final CodeWalker walker = new CodeWalker(this);
@@ -98,7 +98,7 @@ final class ImportSimulator {
             && !behavior.names.containsKey(occurrence.module()));
     visitsAllCode = true;
     for (PackageModule module : decodingModules) {
-      record(module, () -> walker.visitAllCode(module, module.parse().orElseThrow()));
+      visit(module, () -> walker.visitAllCode(module, module.parse().orElseThrow()));
     }
     return behavior;
   }
@@ -127,18 +127,20 @@ final class ImportSimulator {
     if (mentions.mayRunDecodedCode) {
       decodingModules.add(module);
     }
-    record(module, () -> walker.evaluate(tree.get(), module.globals));
+    visit(module, () -> walker.evaluate(tree.get(), module.globals));
   }
 
   /// Visits a module with limits of its own, and adds what it does to the result.
-  private void record(PackageModule module, Runnable visit) {
+  private void visit(PackageModule module, Runnable walk) {
     Trace outerTrace = trace;
     String outerPath = currentPath;
     long outerStepsLeft = stepLimit - steps;
     trace = new Trace();
     currentPath = module.path;
     stepLimit = steps + MAX_STEPS_PER_MODULE;
-    visit.run();
+    int outerDepth = calls.swapDepth(0);
+    walk.run();
+    int _ = calls.swapDepth(outerDepth);
     module.dropFunctions();
     trace.effects.forEach((effect, offsets) ->
         offsets.forEach(

@@ -221,7 +221,7 @@ public final class Tripwire {
       ReleaseBehavior current,
       ReleaseBehavior old) {
     Set<String> oldTriggers =
-        old.findTriggers(before).keySet().stream().map(old.names::get).collect(Collectors.toSet());
+        old.findTriggers(before).keySet().stream().map(path -> old.names.getOrDefault(path, "")).collect(Collectors.toSet());
     Set<String> oldNames = Set.copyOf(old.names.values());
     boolean hasMoved = !modulesOf(calls).containsAll(modulesOf(before));
     return current.findTriggers(calls).entrySet().stream()

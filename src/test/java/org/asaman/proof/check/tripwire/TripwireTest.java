@@ -326,8 +326,17 @@ final class TripwireTest {
             "def a(): b()\ndef b(): a()\na()\nclass A: pass\nclass A(A): pass\nA().x\n",
             "s = 'exec(s)'\nexec(s)\n",
             doubling)) {
-      assertThat(describeStops("", prefix + RUN)).as(prefix.substring(0, 20)).hasSize(1);
+      assertThat(describeStops("", prefix + DEF + "def g(): f()\ng()")).as(prefix.substring(0, 20)).hasSize(1);
     }
+  }
+
+  @Test
+  void followsAHelperThatHadManyHarmlessCalls() {
+    String harmless =
+        IntStream.range(0, 50)
+            .mapToObj(i -> "@now\ndef g%d(): pass\n".formatted(i))
+            .collect(Collectors.joining());
+    assertThat(describeStops("", DEF + "def now(g): g()\n" + harmless + "now(f)")).hasSize(1);
   }
 
   private List<String> findRemarks(String old, String release) {
