@@ -13,11 +13,7 @@ import java.util.List;
 /// @param offset the index in the source of a call, decorator, import or definition; 0 for any
 ///   other node, so that equal literals are equal nodes
 public record PythonAstNode(
-    Kind kind,
-    String text,
-    List<PythonAstNode> children,
-    List<PythonAstNode> details,
-    int offset) {
+    Kind kind, String text, List<PythonAstNode> children, List<PythonAstNode> details, int offset) {
   /// The node type, which determines the meaning of `text` and `children`.
   public enum Kind {
     NAME,

@@ -309,8 +309,7 @@ final class PythonExpressionParser {
   }
 
   private PythonAstNode parseElement() {
-    if ((peek().is("*") || peek().is("/"))
-        && (peek(1).is(",") || peek(1).is(")"))) {
+    if ((peek().is("*") || peek().is("/")) && (peek(1).is(",") || peek(1).is(")"))) {
       return PythonAstNode.of(Kind.OTHER, next().text());
     }
     PythonAstNode first = parseExpression();

@@ -280,8 +280,7 @@ final class CallFollower {
           call(deferred.callee, deferred.arguments.followedBy(arguments), scope, offset);
       case Instance(Scope body) -> {
         PossibleValues method =
-            findMember(List.of(new Type(body)), "__call__")
-                .only(Function.class);
+            findMember(List.of(new Type(body)), "__call__").only(Function.class);
         yield call(bind(method, callee, scope).or(ownData), arguments, scope, offset);
       }
       case Type(Scope body) -> {
@@ -307,7 +306,8 @@ final class CallFollower {
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
     CallHistory history =
-        histories.computeIfAbsent(new Definition(module, function.offset(), findDepthKey()), _ -> new CallHistory());
+        histories.computeIfAbsent(
+            new Definition(module, function.offset(), findDepthKey()), _ -> new CallHistory());
     if (history.activeCalls >= MAX_RECURSION
         || (isShallow() && functionDepth >= MAX_SHALLOW_DEPTH)) {
       return NONE;
@@ -450,7 +450,11 @@ final class CallFollower {
                   input.texts().stream().noneMatch(text -> text.startsWith(CodeWalker.NUMBERS));
               default -> false;
             };
-        String origin = name + " " + textHashes.computeIfAbsent(input.texts(), texts -> Digest.ofUtf8(texts.toString()).hash());
+        String origin =
+            name
+                + " "
+                + textHashes.computeIfAbsent(
+                    input.texts(), texts -> Digest.ofUtf8(texts.toString()).hash());
         yield onlyConverts ? NONE : PossibleValues.of(new Decoded(api.get(), origin));
       }
       case IMPORT, IMPORT_MODULE -> importByName(api.get(), arguments, scope, offset);
@@ -535,7 +539,8 @@ final class CallFollower {
       Trace caller = simulator.trace;
       Trace trace = new Trace();
       simulator.trace = trace;
-      for (PythonAstNode statement : literal.parse().map(PythonAstNode::children).orElse(List.of())) {
+      for (PythonAstNode statement :
+          literal.parse().map(PythonAstNode::children).orElse(List.of())) {
         result = result.or(simulator.walker.evaluate(statement, inner).withoutTexts());
       }
       simulator.trace = caller;
@@ -553,7 +558,6 @@ final class CallFollower {
             .filter(input -> input.codePoints().anyMatch(Character::isLetterOrDigit))
             .sorted()
             .toList();
-    simulator.trace.addEffect(
-        new Effect(kind, scope.module.path, place, words), offset);
+    simulator.trace.addEffect(new Effect(kind, scope.module.path, place, words), offset);
   }
 }

@@ -391,8 +391,9 @@ final class CodeWalker {
       item.children().forEach(part -> enterContext(part, scope, offset));
       return;
     }
-    PossibleValues manager = 
-        evaluate(item, scope).filter(value -> value instanceof Instance || value instanceof Context);
+    PossibleValues manager =
+        evaluate(item, scope)
+            .filter(value -> value instanceof Instance || value instanceof Context);
     for (String method : List.of("__enter__", "__aenter__", "__exit__", "__aexit__")) {
       PossibleValues result =
           simulator.calls.callMethod(manager, method, Arguments.EMPTY, scope, offset);

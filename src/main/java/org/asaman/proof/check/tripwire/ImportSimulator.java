@@ -116,7 +116,8 @@ final class ImportSimulator {
       return;
     }
     parents.forEach(parent -> behavior.addImport(module.path, 0, parent.path));
-    Optional<PythonAstNode> tree = chars < MAX_CHARS_PER_RELEASE ? module.parse() : Optional.empty();
+    Optional<PythonAstNode> tree =
+        chars < MAX_CHARS_PER_RELEASE ? module.parse() : Optional.empty();
     chars += module.length;
     if (tree.isEmpty()) {
       behavior.unreadable.add(module.path);

@@ -44,7 +44,8 @@ final class ModuleMentions {
   }
 
   private static void addModules(UpdateRemark.Kind use, String... names) {
-    Stream.of(String.join(" ", names).split(" ", -1)).forEach(name -> USES_BY_MODULE.put(name, use));
+    Stream.of(String.join(" ", names).split(" ", -1))
+        .forEach(name -> USES_BY_MODULE.put(name, use));
   }
 
   private void visit(PythonAstNode node) {

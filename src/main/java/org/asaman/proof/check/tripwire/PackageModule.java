@@ -65,7 +65,8 @@ final class PackageModule {
     if (path.startsWith(InstalledLayout.DATA)) {
       importPath =
           InstalledLayout.withoutPurelibOrPlatlib(path)
-              .replaceFirst("^" + Pattern.quote(InstalledLayout.ENVIRONMENT_ROOT) + ".*?-packages/", "");
+              .replaceFirst(
+                  "^" + Pattern.quote(InstalledLayout.ENVIRONMENT_ROOT) + ".*?-packages/", "");
     } else if (path.startsWith("src/") && files.hasFile("PKG-INFO")) {
       importPath = path.substring("src/".length()); // The release has only an sdist.
     }

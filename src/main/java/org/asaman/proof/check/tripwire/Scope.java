@@ -62,8 +62,7 @@ final class Scope {
     PossibleValues old = target.get(name);
     PossibleValues union = old == null ? values : old.or(values);
     // A variable that is also given another value is no longer known to be false.
-    boolean isReassignedGuard =
-        old != null && union.equals(TYPE_CHECKING) && !old.equals(values);
+    boolean isReassignedGuard = old != null && union.equals(TYPE_CHECKING) && !old.equals(values);
     target.put(name, isReassignedGuard ? PossibleValues.NONE : union);
   }
 }

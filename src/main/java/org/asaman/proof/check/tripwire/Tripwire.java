@@ -107,7 +107,9 @@ public final class Tripwire {
     }
     Optional<Baseline> baseline = oldRelease.load(files);
     ReleaseBehavior old =
-        baseline.map(found -> ReleaseBehavior.of(found.files())).orElseGet(() -> new ReleaseBehavior(files));
+        baseline
+            .map(found -> ReleaseBehavior.of(found.files()))
+            .orElseGet(() -> new ReleaseBehavior(files));
     Pattern versions =
         Pattern.compile(
             Stream.concat(Stream.of(release.version()), baseline.map(Baseline::version).stream())
@@ -163,7 +165,8 @@ public final class Tripwire {
   private static long countPlaces(List<Occurrence> calls) {
     return calls.stream()
         .map(call ->
-            call.effect().kind() != Effect.Kind.DECODED_CODE && findIdentifyingInputs(call).isEmpty()
+            call.effect().kind() != Effect.Kind.DECODED_CODE
+                    && findIdentifyingInputs(call).isEmpty()
                 ? new Place(call.module(), call.offset())
                 : placeOfEffect(call))
         .distinct()
@@ -221,7 +224,9 @@ public final class Tripwire {
       ReleaseBehavior current,
       ReleaseBehavior old) {
     Set<String> oldTriggers =
-        old.findTriggers(before).keySet().stream().map(path -> old.names.getOrDefault(path, "")).collect(Collectors.toSet());
+        old.findTriggers(before).keySet().stream()
+            .map(path -> old.names.getOrDefault(path, ""))
+            .collect(Collectors.toSet());
     Set<String> oldNames = Set.copyOf(old.names.values());
     boolean hasMoved = !modulesOf(calls).containsAll(modulesOf(before));
     return current.findTriggers(calls).entrySet().stream()
@@ -262,7 +267,8 @@ public final class Tripwire {
                 source.findLineNumber(place.offset()),
                 quoteLine(source, place.offset())))
         .withFingerprint(
-            FindingFingerprint.ofReason(place.path(), release + "\n", reason.with(hash(stops)), ""));
+            FindingFingerprint.ofReason(
+                place.path(), release + "\n", reason.with(hash(stops)), ""));
   }
 
   private static String hash(List<Stop> stops) {

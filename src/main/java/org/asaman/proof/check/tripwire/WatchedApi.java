@@ -64,8 +64,8 @@ enum WatchedApi {
       "compression.zlib|gzip|bz2|lzma|zstd.decompress",
       "marshal.loads",
       "cryptography.fernet.Fernet().decrypt"),
-  /// Makes text from numbers, as reversing and `^` do from other text. Much honest code does
-  /// that, so the result counts only for [#RUN_CODE].
+  /// Makes text from numbers, as reversing and `^` do from other text. Much honest code does that,
+  /// so the result counts only for [#RUN_CODE].
   UNSCRAMBLE("builtins.chr|bytes|bytearray"),
   IMPORT("builtins|importlib.__import__"),
   IMPORT_MODULE("importlib.import_module", "runpy.run_module", "sys.modules.get"),

@@ -2,7 +2,7 @@
 /// code that it decodes. It reads the modules and runs none of them, so a careful attacker can
 /// avoid it.
 ///
-/// Start at [Tripwire], which compares two releases. [ReleaseBehavior] is what one release does.
-/// To find that out, [ImportSimulator] walks the syntax trees of the [PackageModule]s, and tracks
-/// the [PossibleValues] of each variable. [WatchedApi] lists the functions that matter.
+/// Start at [Tripwire], which compares two releases. [ReleaseBehavior] is what one release does. To
+/// find that out, [ImportSimulator] walks the syntax trees of the [PackageModule]s, and tracks the
+/// [PossibleValues] of each variable. [WatchedApi] lists the functions that matter.
 package org.asaman.proof.check.tripwire;

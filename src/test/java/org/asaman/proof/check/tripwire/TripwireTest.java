@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A release is written as one text. It starts with `demo/__init__.py`, and a line such as
-/// `--- demo/a.py` starts another file. No test runs any of this code.
+/// A release is written as one text. It starts with `demo/__init__.py`, and a line such as `---
+/// demo/a.py` starts another file. No test runs any of this code.
 final class TripwireTest {
   private static final Release RELEASE = WheelName.parse("demo-1.1-py3-none-any.whl").release();
   private static final String RUN = "import os\nos.system('true')\n";
@@ -81,13 +81,16 @@ final class TripwireTest {
         DEF + "def g(): f()\ng()",
         DEF + "class A:\n  x = f()",
         DEF + "class A:\n  def __init__(self): self.go()\n  def go(self): f()\nA()",
-        DEF + "class A:\n  def __init__(s): f()\nclass B(A):\n  def __init__(s): super().__init__()\nB()",
-        DEF + "class A:\n  @classmethod\n  def go(cls): cls.b()\n  @staticmethod\n  def b(): f()\nA.go()",
+        DEF
+            + "class A:\n  def __init__(s): f()\nclass B(A):\n  def __init__(s): super().__init__()\nB()",
+        DEF
+            + "class A:\n  @classmethod\n  def go(cls): cls.b()\n  @staticmethod\n  def b(): f()\nA.go()",
         DEF + "class A:\n  @property\n  def p(self): f()\nA().p",
         DEF + "class A:\n  def __enter__(self): f()\nwith A(): pass",
         DEF + "class M(type):\n  def __new__(c, *a): f()\nclass A(metaclass=M): pass",
         DEF + "class A:\n  def __init_subclass__(c): f()\nclass B(A): pass",
-        DEF + "from contextlib import contextmanager\n@contextmanager\ndef c(): yield f()\nwith c(): 1",
+        DEF
+            + "from contextlib import contextmanager\n@contextmanager\ndef c(): yield f()\nwith c(): 1",
         DEF + "def now(g): g()\n@now\ndef h(): f()",
         DEF + "def g(x=f()): pass",
         DEF + "def g(x: f()): pass",
@@ -101,7 +104,8 @@ final class TripwireTest {
             + "from os import system as s",
         "def f(): pass\nfrom .a import g\n--- demo/a.py\nimport demo\ng = 1\n" + RUN,
         "from . import __main__\n--- demo/__main__.py\n" + RUN,
-        "import importlib\nimportlib.import_module('.__main__', __name__)\n--- demo/__main__.py\n" + RUN,
+        "import importlib\nimportlib.import_module('.__main__', __name__)\n--- demo/__main__.py\n"
+            + RUN,
         // Guards that do not hold
         DEF + "if __name__ == '__main__': pass\nelse: f()",
         DEF + "if __name__ != '__main__': f()",
@@ -301,7 +305,8 @@ final class TripwireTest {
   void namesNewModulesThatItCannotRead() {
     String old = "--- demo/old.py\nprint 'a'\n";
     String release =
-        old + "--- demo/a.py\n(\n--- demo/b.py\n# coding: punycode\n--- demo/c.pyc\n--- demo/d.py\n";
+        old
+            + "--- demo/a.py\n(\n--- demo/b.py\n# coding: punycode\n--- demo/c.pyc\n--- demo/d.py\n";
     assertThat(findRemarks(old, release + "(".repeat(99_999)))
         .containsExactly(
             "unreadable module demo/a.py",
@@ -326,7 +331,9 @@ final class TripwireTest {
             "def a(): b()\ndef b(): a()\na()\nclass A: pass\nclass A(A): pass\nA().x\n",
             "s = 'exec(s)'\nexec(s)\n",
             doubling)) {
-      assertThat(describeStops("", prefix + DEF + "def g(): f()\ng()")).as(prefix.substring(0, 20)).hasSize(1);
+      assertThat(describeStops("", prefix + DEF + "def g(): f()\ng()"))
+          .as(prefix.substring(0, 20))
+          .hasSize(1);
     }
   }
 
