@@ -150,6 +150,16 @@ class ReviewedFilesTest {
   }
 
   @Test
+  void stopsIfOnlyTheSdistStillNamesTheRepository() throws Exception {
+    start(PURE);
+    project.lock(demo.release("1.1").wheelNaming("").commitTo(REAL).upload());
+    assertExitCode(1, review(), "but demo-1.1-py3-none-any.whl does not");
+
+    project.lock(demo.release("1.2").wheelNaming("").attestedBy(REAL).commitTo(REAL).upload());
+    assertExitCode(0, review(), "1 update: 1 passed");
+  }
+
+  @Test
   void failsForANewLineThatCannotBeRead() throws Exception {
     start(PURE);
     project.write("requirements.txt", "demo==1.1 ; os_name ~= 'a' and\n");

@@ -116,7 +116,11 @@ final class RepositorySelector {
       return keep(
           expected,
           declared,
-          findDropped(expected, declared).map(remote -> version + " names " + remote));
+          findDropped(expected, declared)
+              .map(remote -> version + " names " + remote)
+              .or(() ->
+                  Optional.of(detail + ", but " + update.fileName() + " does not")
+                      .filter(_ -> isDroppedByWheel(expected, declared, declaredByWheel))));
     }
     String fullDetail =
         detail + ", and version " + update.release().version() + " names " + newUrl.get();
@@ -141,6 +145,25 @@ final class RepositorySelector {
         : expected.remotes().stream()
             .filter(remote -> follow(remote, declared).isEmpty())
             .findFirst();
+  }
+
+  /// Whether only the sdist of a reviewed wheel still names the repository. The uploader could
+  /// delete that sdist, and the next update would then count as unchecked.
+  private boolean isDroppedByWheel(
+      RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
+    ProjectName name = update.name().name();
+    return update.quickFindings().isPresent()
+        && namesAny(declared, expected)
+        && !namesAny(declaredByWheel, expected)
+        && (update.source().provenance().isPresent() || !previous.wheelClaims().isEmpty())
+        // The wheel's attestation can name the repository too.
+        && resources.fetcher().index().listFilesUnfiltered(name).stream()
+            .filter(file -> file.filename().equals(update.fileName()))
+            .noneMatch(file -> namesAny(resources.claimReader().readClaims(name, file), expected));
+  }
+
+  private boolean namesAny(RepositoryClaims claims, RepositoryClaims expected) {
+    return expected.remotes().stream().anyMatch(remote -> follow(remote, claims).isPresent());
   }
 
   private static Selection stop(RepositoryClaims declared, ProblemReason reason, String detail) {
