@@ -65,7 +65,8 @@ public record InstallableWheelFinder(
       List<VerificationScope.SkippedItem> leftOut,
       List<UnavailableDistributionFile> missing,
       Map<String, String> yanked) {
-    static final WheelSelection NONE = new WheelSelection(List.of(), List.of(), List.of(), Map.of());
+    static final WheelSelection NONE =
+        new WheelSelection(List.of(), List.of(), List.of(), Map.of());
 
     /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
     public WheelSelection withAllWheelsSkipped() {

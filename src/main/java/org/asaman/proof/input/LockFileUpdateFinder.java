@@ -51,8 +51,8 @@ final class LockFileUpdateFinder {
     }
   }
 
-  /// Whether the earlier requirement allowed the same files as the current one. A lost file
-  /// counts too, because an installer may now build the sdist in place of a wheel.
+  /// Whether the earlier requirement allowed the same files as the current one. A lost file counts
+  /// too, because an installer may now build the sdist in place of a wheel.
   private boolean covers(RequirementLine old, RequirementLine current) {
     Optional<Release> release = DependencyToVerify.of(current).map(DependencyToVerify::release);
     boolean isSameTarget =

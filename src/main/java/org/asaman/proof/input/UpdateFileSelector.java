@@ -109,7 +109,8 @@ public record UpdateFileSelector(
   }
 
   private boolean allowsPython(DistributionFile file) {
-    return file.requiresPython().stream().allMatch(text -> SdistFinder.allowsPython(text, Version.parse(python.version())));
+    return file.requiresPython().stream()
+        .allMatch(text -> SdistFinder.allowsPython(text, Version.parse(python.version())));
   }
 
   /// The finder also returns the wheels that were uploaded after the release was locked. A lock

@@ -34,7 +34,8 @@ record PublishedUpdateFactory(
         fetcher.store().verifiedPath(fetcher.download(wheel)),
         PackageUpdate.WheelOrigin.PUBLISHED,
         fetcher.findSdistOrWheel(wheel),
-        PackageHistory.withoutRecord(replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
+        PackageHistory.withoutRecord(
+            replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE);
   }
@@ -65,8 +66,8 @@ record PublishedUpdateFactory(
         HiddenRequirementFinder.NONE);
   }
 
-  /// Leaves out the old release's wheels for other platforms, which nothing has checked, unless
-  /// the update's wheel is for another platform too.
+  /// Leaves out the old release's wheels for other platforms, which nothing has checked, unless the
+  /// update's wheel is for another platform too.
   ///
   /// @param otherPlatformWheel the update's wheel, if this machine cannot install it
   private PackageHistory.Replaced toReplaced(
@@ -84,7 +85,9 @@ record PublishedUpdateFactory(
                         .filter(file -> file.belongsTo(old.release()))
                         .filter(file ->
                             WheelName.tryParse(file.filename())
-                                .filter(name -> otherPlatformWheel.stream().anyMatch(update -> shareTag(name, update.name())))
+                                .filter(name ->
+                                    otherPlatformWheel.stream()
+                                        .anyMatch(update -> shareTag(name, update.name())))
                                 .isPresent())
                         .flatMap(file -> file.hashes().stream()))
                 .filter(old.hashes()::contains)

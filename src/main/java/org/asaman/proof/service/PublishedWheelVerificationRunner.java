@@ -217,7 +217,9 @@ final class PublishedWheelVerificationRunner {
                           .allMatch(sdist -> dependency.allows(wheel.release(), sdist)))
               .isEmpty()) {
         ExceptionTranslator.tryGet(() ->
-                new PublishedUpdateFactory(fetcher, wheelListCache::selectWheels, wheelFinder::isForOtherPlatform).ofWheel(wheel, old))
+                new PublishedUpdateFactory(
+                        fetcher, wheelListCache::selectWheels, wheelFinder::isForOtherPlatform)
+                    .ofWheel(wheel, old))
             .ifPresent(updates::add);
       }
     }

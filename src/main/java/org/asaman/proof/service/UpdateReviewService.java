@@ -74,7 +74,9 @@ public record UpdateReviewService(
               .run(releases.stream().flatMap(release -> release.updates().stream()).toList());
       Map<Boolean, List<WheelVerificationResult>> unverifiable =
           targets.unverifiableResults().stream()
-              .collect(Collectors.partitioningBy(result -> options.policy().mayStayUnchecked(result) && !resolver.isInvalid(result)));
+              .collect(
+                  Collectors.partitioningBy(result ->
+                      options.policy().mayStayUnchecked(result) && !resolver.isInvalid(result)));
       return new Review(
           options
               .policy()

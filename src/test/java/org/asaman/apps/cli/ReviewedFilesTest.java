@@ -138,12 +138,20 @@ class ReviewedFilesTest {
   @Test
   void trustsNoOldWheelForAnotherPython() throws Exception {
     Path unread =
-        demo.release("1.0").wheelFor("py2-none-any").withWheelFile("a.py", MARKER).uploadWheel().wheel;
+        demo.release("1.0")
+            .wheelFor("py2-none-any")
+            .withWheelFile("a.py", MARKER)
+            .uploadWheel()
+            .wheel;
     Upload first = demo.publish("1.0");
     lock("1.0", unread, first.sdist, first.wheel);
     project.commit();
     project.lock(
-        demo.release("1.1").commitTo(REAL).wheelFor("py2.py3-none-any").withWheelFile("a.py", MARKER).upload());
+        demo.release("1.1")
+            .commitTo(REAL)
+            .wheelFor("py2.py3-none-any")
+            .withWheelFile("a.py", MARKER)
+            .upload());
 
     assertExitCode(1, review(), "a.py is not in the commit");
     assertExitCode(1, review("--all-platforms"), "a.py is not in the commit");
