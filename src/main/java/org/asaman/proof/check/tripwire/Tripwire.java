@@ -116,20 +116,36 @@ public final class Tripwire {
                 .map(version -> Pattern.quote(version.toString()))
                 .collect(Collectors.joining("|", "(?<!\\d\\.?)(", ")(?!\\.?\\d)")));
     Map<Signature, List<Occurrence>> oldCalls = groupBySignature(old, versions);
+    Map<Signature, List<Occurrence>> newCalls = groupBySignature(current, versions);
+    List<Signature> removed = new ArrayList<>(oldCalls.keySet());
+    removed.removeIf(newCalls::containsKey);
     List<Stop> stops = new ArrayList<>();
-    groupBySignature(current, versions)
-        .forEach((signature, calls) -> {
-          List<Occurrence> before = oldCalls.getOrDefault(signature, List.of());
-          if (countPlaces(calls) > countPlaces(before)) {
-            stops.add(describeNewCall(signature, calls, before, current, baseline));
-          } else if (signature.kind() != Effect.Kind.DECODED_CODE) {
-            findNewTrigger(signature, calls, before, current, old).ifPresent(stops::add);
-          }
-        });
+    newCalls.forEach((signature, calls) -> {
+      Signature counterpart =
+          oldCalls.containsKey(signature) ? signature : takeLongerForm(signature, removed);
+      List<Occurrence> before = oldCalls.getOrDefault(counterpart, List.of());
+      if (countPlaces(calls) > countPlaces(before)) {
+        stops.add(describeNewCall(signature, calls, before, current, baseline));
+      } else if (signature.kind() != Effect.Kind.DECODED_CODE) {
+        findNewTrigger(signature, calls, before, current, old).ifPresent(stops::add);
+      }
+    });
     stops.sort(
         Comparator.comparing((Stop stop) -> stop.place().path())
             .thenComparing(stop -> stop.place().offset()));
     return stops;
+  }
+
+  /// Finds the old form of a call that has only lost literals, such as an option, and takes it out
+  /// of the removed calls. Returns the signature itself if there is none.
+  private static Signature takeLongerForm(Signature signature, List<Signature> removed) {
+    for (int i = 0; i < removed.size() && !signature.inputs().isEmpty(); i++) {
+      if (removed.get(i).kind() == signature.kind()
+          && removed.get(i).inputs().containsAll(signature.inputs())) {
+        return removed.remove(i);
+      }
+    }
+    return signature;
   }
 
   /// @param versions matches the versions of both releases, which a call may pass along

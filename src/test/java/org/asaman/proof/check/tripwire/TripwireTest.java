@@ -231,6 +231,14 @@ final class TripwireTest {
   }
 
   @Test
+  void passesACallThatOnlyLosesAnOption() {
+    String old = WRAPPER + "run(['git', '-v'])\n";
+    assertThat(describeStops(old, WRAPPER + "run(['git'])")).isEmpty();
+    assertThat(describeStops(old, WRAPPER + "run(command)")).hasSize(1);
+    assertThat(describeStops(old, old + "run(['git'])")).hasSize(1);
+  }
+
+  @Test
   void stopsUnchangedModuleThatCallsAChangedFunction() {
     String caller = "from .a import f\nf()\n--- demo/a.py\n";
     assertThat(describeStops(caller + "def f(): pass", caller + DEF))
