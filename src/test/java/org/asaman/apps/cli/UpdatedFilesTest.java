@@ -402,7 +402,7 @@ final class UpdatedFilesTest {
         "a.js",
         "own.css",
         "a.txt",
-        "(and 3 more files)");
+        "and 1 more file in demo/");
     assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
   }
 
