@@ -233,11 +233,16 @@ public final class PackageIndexClient {
   /// Returns the files of every version of a project, from all indexes. If [#filterToReleases] has
   /// limited the project to certain versions, that limit is removed for later calls too.
   public List<DistributionFile> listFilesUnfiltered(ProjectName name) {
+    removeVersionFilter(name);
+    return listFilesFromAllIndexes(name);
+  }
+
+  /// Undoes [#filterToReleases] for one project.
+  public void removeVersionFilter(ProjectName name) {
     if (versionFilters.remove(name) != null) {
       pageCache.remove(name);
       laterIndexFiles.remove(name);
     }
-    return listFilesFromAllIndexes(name);
   }
 
   /// Returns headers such as `If-None-Match` for a project's index page. A later run can send them

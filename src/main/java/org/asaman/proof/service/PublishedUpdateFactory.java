@@ -81,7 +81,7 @@ record PublishedUpdateFactory(
                         .filter(wheel ->
                             otherPlatformWheel.isPresent() || !isForOtherPlatform.test(wheel))
                         .map(wheel -> Hash.sha256(wheel.sha256())),
-                    fetcher.index().listFilesUnfiltered(old.release().name()).stream()
+                    fetcher.index().listFilesFromAllIndexes(old.release().name()).stream()
                         .filter(file -> file.belongsTo(old.release()))
                         .filter(file ->
                             WheelName.tryParse(file.filename())

@@ -108,6 +108,16 @@ public record UpdateReviewService(
         new UpdateFileSelector(finder, session.python(), targets.resolvedInputs());
     WheelToSdistQuickCheck quickCheck =
         new WheelToSdistQuickCheck(fetcher, options.asamanVersion());
+    // An index page can list thousands of files, of which two releases matter.
+    fetcher
+        .index()
+        .filterToReleases(
+            targets.dependencies().stream()
+                .map(DependencyToVerify::release)
+                .flatMap(release ->
+                    targets.changeDetector().orElseThrow().findReplacedDependency(release).stream()
+                        .flatMap(old -> Stream.of(release, old.release())))
+                .toList());
     listener.onEvent(new ProgressEvent.Stage("comparing wheels with their source distributions"));
     return ParallelTasks.map(
         MAX_CONCURRENT_DOWNLOADS,
@@ -146,7 +156,7 @@ public record UpdateReviewService(
               updates.add(
                   factory
                       .ofWheel((WheelToVerify.Published) wheel, replaced)
-                      .withQuickFindings(result.wheelComparison().findingsWithoutNotes()));
+                      .withQuickFindings(result.wheelComparison().findings()));
             }
           });
       if (sdist.isPresent()) {

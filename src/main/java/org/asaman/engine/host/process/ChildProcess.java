@@ -214,6 +214,20 @@ public record ChildProcess(
     return new TimeoutException("timed out after " + timeout.toSeconds() + " s");
   }
 
+  /// Ends an idle process by closing its input. That is much cheaper than [#killTree], which lists
+  /// all processes of the machine, and which follows only if the process does not exit at once.
+  public static void closeInputAndWait(Process process) {
+    try {
+      process.getOutputStream().close();
+      boolean _ = process.waitFor(100, TimeUnit.MILLISECONDS);
+    } catch (IOException _) {
+      // The process has closed its input already.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    killTree(process);
+  }
+
   /// Kills a process and its descendants, and waits uninterruptibly for the process to exit.
   ///
   /// The descendants are killed first. The process then gets a few seconds to exit by itself before

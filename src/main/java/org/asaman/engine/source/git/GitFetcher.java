@@ -103,9 +103,13 @@ final class GitFetcher {
 
   /// Fetches the given blobs and trees if they are missing. Trees come with their subtrees.
   void fetchObjects(Collection<String> ids) {
-    if (!findMissing(ids).isEmpty()) {
-      // Check again under the lock, because another thread may have fetched the objects meanwhile.
-      withFetchLock(() -> fetchWithoutNegotiation(findMissing(ids), 0));
+    boolean isContended = THREAD_LOCKS.forKey(folder).isLocked();
+    Set<String> missingIds = findMissing(ids);
+    if (!missingIds.isEmpty()) {
+      // Check again under the lock if another thread may have fetched the objects meanwhile.
+      boolean mayBeOutdated = isContended || THREAD_LOCKS.forKey(folder).isLocked();
+      withFetchLock(
+          () -> fetchWithoutNegotiation(mayBeOutdated ? findMissing(ids) : missingIds, 0));
     }
   }
 

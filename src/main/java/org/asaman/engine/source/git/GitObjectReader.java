@@ -83,7 +83,7 @@ final class GitObjectReader implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (process != null) {
-      ChildProcess.killTree(process);
+      ChildProcess.closeInputAndWait(process);
       process.destroy(); // Closes the pipes.
       process = null;
     }

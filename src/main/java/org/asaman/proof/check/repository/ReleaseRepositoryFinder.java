@@ -2,6 +2,7 @@ package org.asaman.proof.check.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
@@ -155,11 +157,16 @@ public record ReleaseRepositoryFinder(
     return index
         .fetchMetadata(file, MAX_METADATA_BYTES)
         .orElseGet(() -> {
+          Path archive = store.verifiedPath(index.downloadPinned(project, file, store));
+          Optional<byte[]> pkgInfo =
+              file.isWheel()
+                  ? Optional.empty()
+                  : SdistFileTree.readFile(file.filename(), archive, store, "PKG-INFO");
+          if (pkgInfo.isPresent()) {
+            return pkgInfo.get();
+          }
           try (SdistOrWheelWithGitBlobIds files =
-              SdistOrWheelWithGitBlobIds.read(
-                  file.filename(),
-                  store.verifiedPath(index.downloadPinned(project, file, store)),
-                  store)) {
+              SdistOrWheelWithGitBlobIds.read(file.filename(), archive, store)) {
             return files.readMetadataBytes();
           }
         });
@@ -205,6 +212,7 @@ public record ReleaseRepositoryFinder(
             .thenComparing(file -> file.metadataHash().isEmpty())
             .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
     SortedMap<Version, DistributionFile> filesByVersion = new TreeMap<>();
+    index.removeVersionFilter(release.name());
     for (DistributionFile file :
         index.findProject(release.name()).map(IndexProjectPage::files).orElse(List.of())) {
       file.version(release.name())

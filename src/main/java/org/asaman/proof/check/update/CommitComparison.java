@@ -41,14 +41,12 @@ record CommitComparison(
   /// @param tag the tag that the comparison gave the commit
   record ComparedCommit(ComparisonResult differences, Optional<String> tag) {}
 
-  /// @param baseline the release that this one replaces; empty if any commit may serve
   static CommitComparison of(
       Supplier<GitRepositoryCheck> repositories,
       PublishedDistributionFetcher fetcher,
       Release release,
       DistributionFile file,
-      RepositoryClaims candidates,
-      Optional<BranchCommitMatcher.Baseline> baseline)
+      RepositoryClaims candidates)
       throws InterruptedException {
     Digest digest = fetcher.findOrDownload(release.name(), file);
     Path archive = fetcher.store().verifiedPath(digest);
@@ -90,12 +88,13 @@ record CommitComparison(
             candidates,
             result.withComparedFile(
                 new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
-            byCommit)
-        .orBranchCommit(baseline);
+            byCommit);
   }
 
   /// Switches to a commit on a branch that fits better, if there is one.
-  private CommitComparison orBranchCommit(Optional<BranchCommitMatcher.Baseline> baseline)
+  ///
+  /// @param baseline the release that this one replaces; empty if any commit may serve
+  CommitComparison orBranchCommit(Optional<BranchCommitMatcher.Baseline> baseline)
       throws InterruptedException {
     if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
       return this;

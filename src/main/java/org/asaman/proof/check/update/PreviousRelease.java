@@ -50,6 +50,7 @@ final class PreviousRelease implements AutoCloseable {
   private final Supplier<RepositoryClaims> sourceClaims = new Lazy<>(this::loadSourceClaims);
   private final Supplier<Optional<SdistOrWheelWithGitBlobIds>> sdist =
       new Lazy<>(() -> findSdist().map(this::open));
+  private final Supplier<List<DistributionFile>> files = new Lazy<>(this::listFiles);
   private final List<SdistOrWheelWithGitBlobIds> openFiles = new ArrayList<>();
 
   PreviousRelease(PackageUpdate update, UpdateCheck.Resources resources) {
@@ -68,7 +69,7 @@ final class PreviousRelease implements AutoCloseable {
     Function<DistributionFile, Version> versionOf =
         file -> file.version(release.name()).orElseThrow();
     List<DistributionFile> earlierFiles =
-        listFiles().stream()
+        resources.fetcher().index().listFilesUnfiltered(release.name()).stream()
             .filter(file ->
                 file.version(release.name())
                     .filter(version -> version.compareTo(release.version()) < 0)
@@ -95,13 +96,17 @@ final class PreviousRelease implements AutoCloseable {
   }
 
   private List<DistributionFile> listFiles() {
-    return resources.fetcher().index().listFilesUnfiltered(update.name().name());
+    return replaced.stream()
+        .map(Replaced::release)
+        .flatMap(old ->
+            resources.fetcher().index().listFilesFromAllIndexes(old.name()).stream()
+                .filter(file -> file.belongsTo(old)))
+        .toList();
   }
 
   /// Returns the release's files on the index, including those that were added after it was locked.
   private Stream<DistributionFile> files() {
-    return replaced.stream()
-        .flatMap(old -> listFiles().stream().filter(file -> file.belongsTo(old.release())));
+    return files.get().stream();
   }
 
   /// Whether the file has a locked hash. Downloads it if the index lists no comparable hash.
@@ -233,12 +238,12 @@ final class PreviousRelease implements AutoCloseable {
         ? Optional.empty()
         : Optional.of(
             CommitComparison.of(
-                resources.repositories(),
-                resources.fetcher(),
-                replaced.orElseThrow().release(),
-                source.get(),
-                repositories().orElse(RepositoryClaims.NONE),
-                Optional.empty()));
+                    resources.repositories(),
+                    resources.fetcher(),
+                    replaced.orElseThrow().release(),
+                    source.get(),
+                    repositories().orElse(RepositoryClaims.NONE))
+                .orBranchCommit(Optional.empty()));
   }
 
   /// Returns this release as the point in the history that the update must not go back beyond.

@@ -27,7 +27,7 @@ record QuickFindingFilter(
             .collect(Collectors.toSet());
     return changes.withAddedFindings(Stream.concat(
             update.quickFindings().orElseThrow().stream()
-                .filter(finding -> !stoppedPaths.contains(finding.path()))
+                .filter(finding -> !finding.isNote() && !stoppedPaths.contains(finding.path()))
                 .filter(finding ->
                     !isCompared
                         || !wheel.hasFile(finding.path())

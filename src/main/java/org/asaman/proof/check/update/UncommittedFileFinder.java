@@ -17,6 +17,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.rules.FindingCollector;
@@ -193,9 +194,24 @@ final class UncommittedFileFinder {
     return update.origin() == WheelOrigin.BUILT;
   }
 
-  /// Whether asaman has built the wheel from an sdist that has nothing but the commit's files.
+  /// Whether the wheel comes from an sdist that has nothing but the commit's files.
   private boolean explainsWheel(ComparisonResult sourceDifferences) {
-    return isBuilt() && !sourceDifferences.hasDifferences();
+    return !sourceDifferences.hasDifferences() && (isBuilt() || isCopyOfSdist(sourceDifferences));
+  }
+
+  /// Whether the quick check has found every file of a pure wheel in its sdist. The sdist's
+  /// metadata may have more than its commit, so the wheel must also declare nothing new.
+  private boolean isCopyOfSdist(ComparisonResult sourceDifferences) {
+    return update.quickFindings().filter(List::isEmpty).isPresent()
+        && !update.source().isWheel()
+        && compilerInputs.machineCode().isEmpty()
+        && findInSource(sourceDifferences).isEmpty()
+        && installed.paths().stream()
+            .filter(path -> !path.startsWith(InstalledLayout.DIST_INFO))
+            .allMatch(path -> previous.installedFiles().filter(old -> old.hasFile(path)).isPresent())
+        && installed.paths().stream()
+            .filter(WheelDeclarations::isIn)
+            .allMatch(path -> findNewDeclarations(path).isEmpty());
   }
 
   private static boolean areNotes(List<VerificationFinding> findings) {

@@ -136,16 +136,28 @@ public final class UpdateCheck {
               resources.fetcher(),
               update.release(),
               update.source(),
-              selection.candidates(),
-              previous.toBaseline());
+              selection.candidates());
       Optional<UncommittedFileFinder> finder =
           Optional.of(wheel)
               .filter(SdistOrWheelWithGitBlobIds::isWheel)
               .map(files -> new UncommittedFileFinder(update, files, previous, resources));
+      ParallelTasks.InterruptibleFunction<CommitComparison, List<VerificationFinding>> findFiles =
+          commit ->
+              finder.isPresent()
+                  ? finder.get().find(commit)
+                  : findInUnbuiltSdist(update, wheel.files(), commit, previous);
+      // The search for a better commit is slow, so a review first tries without it. Other commands
+      // search first, as the search costs less than the builds that it may save.
+      Optional<List<VerificationFinding>> passingFiles =
+          update.isForReview() && comparison.result().problems().isEmpty()
+              ? Optional.of(findFiles.apply(comparison))
+                  .filter(findings -> findings.stream().allMatch(VerificationFinding::isNote))
+              : Optional.empty();
+      if (passingFiles.isEmpty()) {
+        comparison = comparison.orBranchCommit(previous.toBaseline());
+      }
       List<VerificationFinding> files =
-          finder.isPresent()
-              ? finder.get().find(comparison)
-              : findInUnbuiltSdist(update, wheel.files(), comparison, previous);
+          passingFiles.isPresent() ? passingFiles.get() : findFiles.apply(comparison);
       List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);
       Set<String> reportedPaths =
           startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());

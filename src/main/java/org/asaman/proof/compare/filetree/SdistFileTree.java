@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -69,6 +70,22 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     sdist.expandLinks();
     sdist.expandLinks(); // The second call resolves links that point to other links.
     return sdist;
+  }
+
+  /// Reads one regular file of an sdist, without hashing the others. Returns empty if the file is
+  /// missing, is a link or has more than [#MAX_CONTENT_BYTES].
+  public static Optional<byte[]> readFile(
+      String fileName, Path archive, DiskCacheStore tempFileStore, String wantedPath) {
+    AtomicReference<byte[]> content = new AtomicReference<>();
+    Map<String, String> links =
+        new SdistFileTree(fileName, archive, tempFileStore)
+            .forEachFile((path, in) -> {
+              if (path.equals(wantedPath)) {
+                content.set(in.readNBytes(MAX_CONTENT_BYTES + 1));
+              }
+            });
+    return Optional.ofNullable(content.get())
+        .filter(bytes -> bytes.length <= MAX_CONTENT_BYTES && !links.containsKey(wantedPath));
   }
 
   /// Returns a map from each symlink or hard link to its target. Both paths are relative to the
