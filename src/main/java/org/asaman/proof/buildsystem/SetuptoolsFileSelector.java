@@ -32,6 +32,7 @@ final class SetuptoolsFileSelector {
 
   private final Map<String, String> packageNameBySourceDir = new TreeMap<>();
 
+  private final Map<String, String> sourceDirByPackageName = new HashMap<>();
   private final Set<String> optionalPackages = new HashSet<>();
 
   SetuptoolsFileSelector(
@@ -196,7 +197,8 @@ final class SetuptoolsFileSelector {
 
   private void addPackageFile(String packageName, String path, ExpectedPresence presence) {
     String sourceDirectory =
-        ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(packageName));
+        sourceDirByPackageName.computeIfAbsent(
+            packageName, name -> ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(name)));
     String commonAncestor =
         Stream.concat(
                 Stream.of(sourceDirectory),

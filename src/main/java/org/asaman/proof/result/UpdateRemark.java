@@ -17,7 +17,6 @@ public record UpdateRemark(Kind kind, String subject) {
     FIRST_PROCESS_USE("first use of processes in %s"),
     FIRST_NATIVE_LIBRARY_USE("first use of native libraries in %s"),
     FIRST_MACHINE_CODE("first machine code in %s"),
-    IMPORTED_SYMBOL("machine code that imports %s"),
     NEW_BRANCH("commit on the branch %s"),
     DEPENDENCY("dependency %s"),
     ENTRY_POINT("entry point %s");

@@ -81,7 +81,8 @@ final class InheritedFiles {
       return false;
     }
     if (!old.fingerprint(path).equalsIgnoringLineEndings(installed.fingerprint(path))) {
-      return differsOnlyInVersion(old.readBytes(path), installed.readBytes(path));
+      return old.fingerprint(path).isText()
+          && differsOnlyInVersion(old.readBytes(path), installed.readBytes(path));
     }
     return !finding.isModifiedFile() || mayHaveDifferedBefore(old.originalPath(path));
   }

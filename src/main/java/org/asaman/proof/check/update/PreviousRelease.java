@@ -214,9 +214,25 @@ final class PreviousRelease implements AutoCloseable {
   }
 
   private RepositoryClaims loadSourceClaims() {
-    return findSource()
-        .map(file -> resources.claimReader().readClaims(update.name().name(), file))
+    return findUnchangedClaims()
+        .or(() -> findSource().map(this::readClaims))
         .orElse(RepositoryClaims.NONE);
+  }
+
+  /// Returns the repositories of the wheel that a review's project has installed, if the update
+  /// names the same ones. Most updates then need no download of the previous sdist.
+  private Optional<RepositoryClaims> findUnchangedClaims() {
+    return update
+        .quickFindings()
+        .flatMap(_ -> findPublishedWheel())
+        .map(this::readClaims)
+        .filter(claims ->
+            !claims.repositories().isEmpty()
+                && claims.remotes().equals(readClaims(update.source()).remotes()));
+  }
+
+  private RepositoryClaims readClaims(DistributionFile file) {
+    return resources.claimReader().readClaims(update.name().name(), file);
   }
 
   /// Returns the repository that the wheel names. This may need a build.

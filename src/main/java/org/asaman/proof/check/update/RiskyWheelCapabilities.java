@@ -36,6 +36,13 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
   record Ability(CodedReason reason, String description) {}
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {
+    RiskyWheelCapabilities capabilities = ofDeclarations(name, wheel);
+    addAbilitiesOfBinaries(wheel, capabilities.pathByCapability);
+    return capabilities;
+  }
+
+  /// Like [#of], but does not look inside machine code, which can take seconds.
+  static RiskyWheelCapabilities ofDeclarations(WheelName name, WheelFileTree wheel) {
     Map<Ability, String> pathByCapability = new LinkedHashMap<>();
     String distInfoDirectory = wheel.findDistInfoDirectory(name.release());
     findStartupFiles(wheel).forEach((path, capability) -> pathByCapability.put(capability, path));
@@ -73,11 +80,20 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
             pathByCapability.putIfAbsent(
                 new Ability(ReasonCode.ENTRY_POINT.with(line), "has a new entry point: " + line),
                 distInfoDirectory + "entry_points.txt"));
+    wheel.paths().stream()
+        .filter(wheel::isMachineCode)
+        .findFirst()
+        .ifPresent(path ->
+            pathByCapability.put(
+                new Ability(ReasonCode.MACHINE_CODE.with(), "is the package's first machine code"),
+                path));
+    return new RiskyWheelCapabilities(pathByCapability);
+  }
+
+  private static void addAbilitiesOfBinaries(
+      WheelFileTree wheel, Map<Ability, String> pathByCapability) {
     for (String path : wheel.paths()) {
       if (wheel.isMachineCode(path)) {
-        pathByCapability.putIfAbsent(
-            new Ability(ReasonCode.MACHINE_CODE.with(), "is the package's first machine code"),
-            path);
         if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
           pathByCapability.put(
               new Ability(
@@ -128,7 +144,6 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
         }
       }
     }
-    return new RiskyWheelCapabilities(pathByCapability);
   }
 
   /// Returns the files that run when Python starts, by path.

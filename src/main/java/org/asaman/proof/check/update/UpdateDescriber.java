@@ -149,10 +149,10 @@ record UpdateDescriber(
   }
 
   private List<UpdateRemark> findNewAbilities(SdistOrWheelWithGitBlobIds oldWheel) {
-    return RiskyWheelCapabilities.of(update.name(), (WheelFileTree) files.files())
+    return RiskyWheelCapabilities.ofDeclarations(update.name(), (WheelFileTree) files.files())
         .findAddedSince(
             List.of(
-                RiskyWheelCapabilities.of(
+                RiskyWheelCapabilities.ofDeclarations(
                     WheelName.parse(oldWheel.fileName()), (WheelFileTree) oldWheel.files())))
         .stream()
         .flatMap(entry -> toRemark(entry.getValue().reason(), entry.getKey()).stream())
@@ -176,8 +176,7 @@ record UpdateDescriber(
     return remarks;
   }
 
-  /// Returns empty for an ability that stops the update anyway, or that most releases with machine
-  /// code gain, such as a changed bundled library.
+  /// Returns empty for an ability that stops the update anyway, such as a startup file.
   private static Optional<UpdateRemark> toRemark(CodedReason ability, String path) {
     List<String> fields = ability.fields().stream().map(Object::toString).toList();
     return Optional.ofNullable(
@@ -186,7 +185,6 @@ record UpdateDescriber(
               new UpdateRemark(Kind.DEPENDENCY, String.join(" from ", fields));
           case ENTRY_POINT -> new UpdateRemark(Kind.ENTRY_POINT, fields.getFirst().replaceFirst(" =.*", ""));
           case MACHINE_CODE -> new UpdateRemark(Kind.FIRST_MACHINE_CODE, path);
-          case IMPORTED_SYMBOL -> new UpdateRemark(Kind.IMPORTED_SYMBOL, fields.getFirst());
           case LOST_ATTESTATION -> new UpdateRemark(Kind.LOST_ATTESTATION, fields.getFirst());
           case OTHER_PUBLISHER -> new UpdateRemark(Kind.OTHER_PUBLISHER, fields.getFirst());
           default -> null;
