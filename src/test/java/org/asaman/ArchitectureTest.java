@@ -396,7 +396,7 @@ class ArchitectureTest {
         .should()
         .onlyBeCalled()
         .byClassesThat()
-        .haveSimpleName("WheelVerificationPipeline")
+        .haveNameMatching(".*\\.(WheelVerificationPipeline|UpdateReviewService)")
         .check(PRODUCTION_CLASSES);
   }
 

@@ -125,6 +125,10 @@ public record UpdateRow(
     return firstResult.artifact().name();
   }
 
+  String displayName() {
+    return firstResult.displayName();
+  }
+
   UpdateDescription description() {
     return firstResult
         .update()
@@ -161,7 +165,7 @@ public record UpdateRow(
     return description().isNewPackage()
         ? "new, " + version
         : previous()
-            .map(old -> isSameRelease() ? version + ", new file" : old + " -> " + version)
+            .map(old -> isSameRelease() ? version + ", other files" : old + " -> " + version)
             .orElse(version);
   }
 
@@ -281,16 +285,22 @@ public record UpdateRow(
   }
 
   /// Returns the command that shows every changed line.
-  Optional<Hint> diffHint() {
+  ///
+  /// @param options the options that make that command read the same lock file and indexes
+  Optional<Hint> diffHint(List<String> options) {
     return previous()
         .filter(_ -> !isSameRelease() && description().size().isPresent())
         .map(old ->
             Hint.command(
                 "to read an update, run",
-                "asaman",
-                "diff",
-                name() + "==" + old,
-                name() + "==" + firstResult.artifact().version()));
+                Stream.concat(
+                        Stream.of(
+                            "asaman",
+                            "diff",
+                            name() + "==" + old,
+                            name() + "==" + firstResult.artifact().version()),
+                        options.stream())
+                    .toList()));
   }
 
   /// Returns the code host's page that compares the two commits.

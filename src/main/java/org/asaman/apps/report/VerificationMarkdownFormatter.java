@@ -55,7 +55,7 @@ public final class VerificationMarkdownFormatter {
         .formatMissingSdistSummary()
         .ifPresent(line -> formatter.appendParagraph(formatCodeSpan(line)));
     report.diffHint().ifPresent(formatter::appendHint);
-    formatter.appendHints(VerificationFailureHints.forReport(report));
+    formatter.appendHints(VerificationFailureHints.forReport(report), report.isReview());
     formatter.appendVerifiedReleases(report.formatVerifiedReleases());
     if (report.isReview()) {
       formatter.appendWheelList(new ReviewSummaryFormatter(report.run()).listWheels());
@@ -130,7 +130,7 @@ public final class VerificationMarkdownFormatter {
         appendParagraph("The text report has the other stopped updates.");
         return;
       }
-      appendParagraph("### " + formatCodeSpan(row.firstResult().displayName()) + ": stopped");
+      appendParagraph("### " + formatCodeSpan(row.displayName()) + ": stopped");
       row.stops().forEach(stop -> appendDetails(stop, report, Optional.of(row)));
       AcceptedEntryHints.forUpdate(row, report).ifPresent(this::appendHint);
     }
@@ -219,16 +219,18 @@ public final class VerificationMarkdownFormatter {
     }
   }
 
-  private void appendHints(VerificationFailureHints hints) {
+  /// @param isReview true to leave out each rule's advice, which is about `asaman verify`
+  private void appendHints(VerificationFailureHints hints, boolean isReview) {
     hints.fixes().forEach(this::appendHint);
     for (String id : hints.ruleIds()) {
+      FindingTypeDocumentation rule = FindingTypeDocumentation.findById(id).orElseThrow();
       appendParagraph(
           "**"
               + id
               + "** (`"
               + FindingTypeDocumentation.formatManualLink(id)
               + "`): "
-              + FindingTypeDocumentation.findById(id).orElseThrow().meaningAndAdvice());
+              + (isReview ? rule.meaning() : rule.meaningAndAdvice()));
     }
     hints.acceptHint().ifPresent(this::appendHint);
   }

@@ -104,7 +104,7 @@ public record VerificationReport(
 
   /// Returns the command that shows the changes of the worst update.
   public Optional<Hint> diffHint() {
-    return updates.stream().flatMap(row -> row.diffHint().stream()).findFirst();
+    return updates.stream().flatMap(row -> row.diffHint(command.diffOptions()).stream()).findFirst();
   }
 
   boolean isReview() {

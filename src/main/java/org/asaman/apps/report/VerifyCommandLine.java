@@ -18,12 +18,14 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param environment the virtual environment among the targets, if there is exactly one
 /// @param isSynced true if the project uses `asaman sync`
 /// @param acceptedFindingsFile returns the `asaman-accepted.toml` that decides on a result
+/// @param diffOptions the options with which `asaman diff` finds the same lock file and indexes
 public record VerifyCommandLine(
     Subcommand subcommand,
     List<String> arguments,
     Optional<Path> environment,
     boolean isSynced,
-    Function<WheelVerificationResult, Path> acceptedFindingsFile) {
+    Function<WheelVerificationResult, Path> acceptedFindingsFile,
+    List<String> diffOptions) {
   /// The commands that hints can repeat.
   public enum Subcommand {
     VERIFY,
@@ -37,12 +39,12 @@ public record VerifyCommandLine(
 
   /// The command line for a report that does not come from `asaman verify`, as in `asaman serve`.
   public static final VerifyCommandLine PLAIN =
-      forProject(Path.of(AcceptedFindingsFile.FILE_NAME));
+      forProject(Path.of(AcceptedFindingsFile.FILE_NAME), List.of());
 
   /// Returns a plain `asaman verify` in the project that has this `asaman-accepted.toml`.
-  public static VerifyCommandLine forProject(Path acceptedFindingsFile) {
+  public static VerifyCommandLine forProject(Path acceptedFindingsFile, List<String> diffOptions) {
     return new VerifyCommandLine(
-        Subcommand.VERIFY, List.of(), Optional.empty(), false, _ -> acceptedFindingsFile);
+        Subcommand.VERIFY, List.of(), Optional.empty(), false, _ -> acceptedFindingsFile, diffOptions);
   }
 
   boolean has(String flag) {
@@ -59,7 +61,7 @@ public record VerifyCommandLine(
 
   private VerifyCommandLine withArguments(Stream<String> newArguments) {
     return new VerifyCommandLine(
-        subcommand, newArguments.toList(), environment, isSynced, acceptedFindingsFile);
+        subcommand, newArguments.toList(), environment, isSynced, acceptedFindingsFile, diffOptions);
   }
 
   /// Returns a hint such as "to check more, run", followed by this command.

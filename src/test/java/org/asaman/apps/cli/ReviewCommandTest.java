@@ -123,7 +123,7 @@ class ReviewCommandTest {
     start(demo.publish("1.0"));
     addHash(demo.release("1.0").wheelFor(WINDOWS).withMarker().uploadWheel());
 
-    assertExitCode(1, review(), "1.0, new file", "MARKER = 1");
+    assertExitCode(1, review(), "1.0, other files", "MARKER = 1");
   }
 
   private void addHash(Upload upload) throws IOException {

@@ -1,10 +1,15 @@
 package org.asaman.apps.cli.commands;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.proof.input.VerifyCommandArgumentParser;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -26,7 +31,30 @@ final class RepeatableVerifyArguments {
           "--quiet",
           "--requirement");
 
+  private static final Set<String> INDEX_OPTIONS =
+      Set.of("--index-url", "--extra-index-url", "--find-links", "--no-index", "--trusted-host");
+
   private RepeatableVerifyArguments() {}
+
+  /// Returns the options with which `asaman diff` reads these lock files and the same indexes. It
+  /// finds the only lock file of the current directory by itself.
+  static List<String> forDiff(List<Path> lockFiles, ParseResult parsed, List<String> defaults) {
+    boolean isDefault =
+        ExceptionTranslator.tryGet(() -> VerifyCommandArgumentParser.findProjectTargets(Path.of("")))
+            .filter(found ->
+                found.dependencyFiles().stream()
+                    .map(PathCanonicalizer::of)
+                    .toList()
+                    .containsAll(lockFiles.stream().map(PathCanonicalizer::of).toList()))
+            .isPresent();
+    return format(
+        isDefault
+            ? List.of()
+            : lockFiles.stream().flatMap(file -> Stream.of("-r", file.toString())).toList(),
+        parsed,
+        defaults,
+        INDEX_OPTIONS::contains);
+  }
 
   /// Returns the targets, followed by the options under their long names, with credentials
   /// redacted.
@@ -34,6 +62,11 @@ final class RepeatableVerifyArguments {
   /// @param defaults the options that come from the settings, such as `--python=3.12`. They are
   ///   omitted
   static List<String> of(List<String> targets, ParseResult parsed, List<String> defaults) {
+    return format(targets, parsed, defaults, _ -> true);
+  }
+
+  private static List<String> format(
+      List<String> targets, ParseResult parsed, List<String> defaults, Predicate<String> filter) {
     List<String> arguments = new ArrayList<>(targets);
     for (OptionSpec option : parsed.matchedOptionsSet()) {
       String name =
@@ -41,7 +74,7 @@ final class RepeatableVerifyArguments {
               .filter(alias -> alias.startsWith("--"))
               .findFirst()
               .orElseThrow();
-      if (Stream.of(option.names()).anyMatch(OMITTED_OPTIONS::contains)) {
+      if (Stream.of(option.names()).anyMatch(OMITTED_OPTIONS::contains) || !filter.test(name)) {
         continue;
       }
       if (option.arity().max() == 0) {

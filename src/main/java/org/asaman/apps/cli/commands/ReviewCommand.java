@@ -210,7 +210,8 @@ public final class ReviewCommand extends AbstractCliCommand {
                     readDefaultArguments()),
                 Optional.empty(),
                 /* isSynced= */ false,
-                policies.get()::findAcceptedFindingsFile)),
+                policies.get()::findAcceptedFindingsFile,
+ RepeatableVerifyArguments.forDiff(targets.dependencyFiles(), spec.commandLine().getParseResult(), readDefaultArguments()))),
         console,
         commonOptions,
         reportWriter);

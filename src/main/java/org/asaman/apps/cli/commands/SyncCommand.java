@@ -231,8 +231,9 @@ public final class SyncCommand extends AbstractCliCommand {
   }
 
   private SyncUpdatePrinter createUpdatePrinter() {
+    Path input = projectLayout.get().input();
     return new SyncUpdatePrinter(
-        console, projectLayout.get().input(), redactCommandLine(), commonOptions.verbose);
+        console, input, redactCommandLine(), RepeatableVerifyArguments.forDiff(List.of(input), spec.commandLine().getParseResult(), readDefaultArguments()), commonOptions.verbose);
   }
 
   private int sync() throws InterruptedException {

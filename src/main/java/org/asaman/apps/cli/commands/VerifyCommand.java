@@ -677,7 +677,8 @@ public class VerifyCommand extends AbstractCliCommand {
             targets, spec.commandLine().getParseResult(), readDefaultArguments()),
         environments.size() == 1 ? Optional.of(environments.getFirst().root()) : Optional.empty(),
         console.isSyncedProject(),
-        _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()));
+        _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()),
+ plan.baseline().isEmpty() ? List.of() : RepeatableVerifyArguments.forDiff(plan.targets().dependencyFiles(), spec.commandLine().getParseResult(), readDefaultArguments()));
   }
 
   private VerifyTargets parseTargets() {

@@ -27,8 +27,9 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 ///
 /// @param input the application's lock or requirements file
 /// @param command the command line of the sync
+/// @param diffOptions the options with which `asaman diff` finds the same lock file and indexes
 public record SyncUpdatePrinter(
-    Console console, Path input, List<String> command, boolean verbose) {
+    Console console, Path input, List<String> command, List<String> diffOptions, boolean verbose) {
   /// Prints the rows of the updates that have let a sync go on.
   public void printPassed(VerificationRunResult updates) {
     printRows(updates, console.resultReportOutput());
@@ -41,7 +42,7 @@ public record SyncUpdatePrinter(
             updates,
             List.of(),
             UnixFileOwnership.readConfigBeside(settings).orDefaultIfFileMissing().settingsFile(),
-            VerifyCommandLine.forProject(AcceptedFindingsFile.pathFor(settings)));
+            VerifyCommandLine.forProject(AcceptedFindingsFile.pathFor(settings), diffOptions));
     new VerificationReportTextPrinter(output, /* quiet= */ false, verbose, console.isCi())
         .printUpdatesOfSync(report);
   }
