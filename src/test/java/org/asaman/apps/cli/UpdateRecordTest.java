@@ -397,7 +397,7 @@ final class UpdateRecordTest {
     update.delete();
     project.useNewCache();
 
-    assertExitCode(1, project.sync(), "stopped 1 update", "could not read the release");
+    assertExitCode(1, project.sync(), "stopped the update", "could not read the release");
     assertExitCode(0, project.sync("--accept", "--reason", "reviewed"));
     assertThat(project.read(VERIFIED)).contains("demo 1.1 reason=unreadable repository=" + REAL);
   }
@@ -519,7 +519,7 @@ final class UpdateRecordTest {
     project.commit();
     project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", FOUND).upload());
 
-    assertExitCode(1, project.sync(), "stopped 1 update", "extra.py");
+    assertExitCode(1, project.sync(), "stopped the update", "extra.py");
   }
 
   @ParameterizedTest

@@ -55,7 +55,7 @@ public record SyncUpdatePrinter(
                     .map(WheelVerificationVerdict::result)
                     .toList())
             .results();
-    console.error(Message.of("stopped " + ProblemFormatter.pluralize(results.size(), "update")));
+    console.error(Message.of("stopped the update of " + ProblemFormatter.pluralize(results.size(), "package")));
     printRows(updates, console.messagePrinter().toReportOutput());
     List<Release> previousReleases = new ArrayList<>();
     results.forEach((release, result) ->
