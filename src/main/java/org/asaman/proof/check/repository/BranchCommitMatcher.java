@@ -70,6 +70,10 @@ public final class BranchCommitMatcher {
   /// Whether another commit may fit better than the one in `result`. A file that is only added, as
   /// a generated one is, does not justify the search.
   public static boolean mayImprove(GitRepositoryCheckResult result) {
+    // No commit has the build files of a generated release, such as a package of typeshed's stubs.
+    if (result.problems().stream().anyMatch(problem -> problem.reason() == ProblemReason.GENERATED)) {
+      return false;
+    }
     boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();
     // An untagged release already has the closest commit, so only its version number can be at
     // fault.

@@ -1,16 +1,21 @@
 package org.asaman.proof.check.update;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.GitRepositoryConfig;
@@ -81,6 +86,8 @@ public final class UpdateCheck {
     }
   }
 
+  private record SourceAndRepositories(DistributionFile source, RepositoryClaims repositories) {}
+
   public UpdateCheck(Resources resources) {
     this.resources = resources;
   }
@@ -88,17 +95,35 @@ public final class UpdateCheck {
   /// Returns one result for each release. The keys have no local version label, such as `+cpu`.
   public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
       throws InterruptedException {
+    SortedMap<Release, List<PackageUpdate>> wheelsByRelease =
+        updates.stream()
+            .collect(
+                Collectors.groupingBy(
+                    update -> update.release().withoutLocal(), TreeMap::new, Collectors.toList()));
     Iterator<UpdateCheckResult> results =
-        ParallelTasks.map(MAX_CONCURRENT_UPDATES, updates, this::check).iterator();
+        ParallelTasks.map(
+                MAX_CONCURRENT_UPDATES, List.copyOf(wheelsByRelease.values()), this::checkRelease)
+            .iterator();
     Map<Release, UpdateCheckResult> byRelease = new TreeMap<>();
-    updates.forEach(update ->
-        byRelease.merge(update.release().withoutLocal(), results.next(), UpdateCheckResult::merge));
+    wheelsByRelease.keySet().forEach(release -> byRelease.put(release, results.next()));
     return byRelease;
   }
 
-  private UpdateCheckResult check(PackageUpdate update) throws InterruptedException {
+  private UpdateCheckResult checkRelease(List<PackageUpdate> wheels) throws InterruptedException {
+    Map<SourceAndRepositories, CommitComparison> comparisons = new HashMap<>();
+    List<UpdateCheckResult> results = new ArrayList<>();
+    for (PackageUpdate wheel : wheels) {
+      results.add(check(wheel, comparisons));
+    }
+    return results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
+  }
+
+  /// @param comparisons the comparisons of the release's sdist, which its wheels share
+  private UpdateCheckResult check(
+      PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons)
+      throws InterruptedException {
     try {
-      return compare(update);
+      return compare(update, comparisons);
     } catch (AsamanException e) {
       // One broken file must not end the review of the other updates.
       if (!update.isForReview() || e.problem().isTransient()) {
@@ -114,7 +139,7 @@ public final class UpdateCheck {
     }
   }
 
-  private UpdateCheckResult compare(PackageUpdate update) throws InterruptedException {
+  private UpdateCheckResult compare(PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons) throws InterruptedException {
     try (PreviousRelease previous = new PreviousRelease(update, resources);
         SdistOrWheelWithGitBlobIds wheel =
             SdistOrWheelWithGitBlobIds.read(
@@ -130,49 +155,40 @@ public final class UpdateCheck {
       }
       RepositorySelector.Selection selection =
           new RepositorySelector(update, previous, resources).select(wheel);
-      CommitComparison comparison =
-          CommitComparison.of(
-              resources.repositories(),
-              resources.fetcher(),
-              update.release(),
-              update.source(),
-              selection.candidates());
+      SourceAndRepositories key = new SourceAndRepositories(update.source(), selection.candidates());
+      if (!comparisons.containsKey(key)) {
+        comparisons.put(
+            key,
+            CommitComparison.of(
+                resources.repositories(),
+                resources.fetcher(),
+                update.release(),
+                update.source(),
+                selection.candidates()));
+      }
       Optional<UncommittedFileFinder> finder =
           Optional.of(wheel)
               .filter(SdistOrWheelWithGitBlobIds::isWheel)
               .map(files -> new UncommittedFileFinder(update, files, previous, resources));
-      ParallelTasks.InterruptibleFunction<CommitComparison, List<VerificationFinding>> findFiles =
-          commit ->
-              finder.isPresent()
-                  ? finder.get().find(commit)
-                  : findInUnbuiltSdist(update, wheel.files(), commit, previous);
-      // The search for a better commit is slow, so a review first tries without it. Other commands
-      // search first, as the search costs less than the builds that it may save.
-      Optional<List<VerificationFinding>> passingFiles =
-          update.isForReview() && comparison.result().problems().isEmpty()
-              ? Optional.of(findFiles.apply(comparison))
-                  .filter(findings -> findings.stream().allMatch(VerificationFinding::isNote))
-              : Optional.empty();
-      if (passingFiles.isEmpty()) {
-        comparison = comparison.orBranchCommit(previous.toBaseline());
-      }
-      List<VerificationFinding> files =
-          passingFiles.isPresent() ? passingFiles.get() : findFiles.apply(comparison);
+      CommitFindings found =
+          CommitFindings.ofBestCommit(
+              update,
+              selection,
+              Objects.requireNonNull(comparisons.get(key)),
+              previous,
+              commit ->
+                  finder.isPresent()
+                      ? finder.get().find(commit)
+                      : findInUnbuiltSdist(update, wheel.files(), commit, previous));
+      CommitComparison comparison = found.repository().current();
+      List<VerificationFinding> files = found.files();
       List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);
       Set<String> reportedPaths =
           startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());
-      RepositoryChanges repository =
-          new RepositoryChanges(
-              selection,
-              comparison,
-              previous,
-              update.history().getsNote(),
-              comparison.findOutage());
       GitRepositoryCheckResult changes =
           comparison
               .result()
-              .withProblems(
-                  repository.findNewProblems(!files.stream().allMatch(VerificationFinding::isNote)))
+              .withProblems(found.problems())
               .withFindings(startupFiles)
               .withAddedFindings(findNewBehavior(update, tripwire, source, previous))
               .withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher()))
@@ -180,7 +196,7 @@ public final class UpdateCheck {
                   files.stream()
                       .filter(finding -> !reportedPaths.contains(finding.path()))
                       .toList());
-      Optional<RepositoryProblem> obstacle = repository.findObstacle();
+      Optional<RepositoryProblem> obstacle = found.repository().findObstacle();
       if (update.quickFindings().isPresent()) {
         changes =
             new QuickFindingFilter(update, wheel.files(), previous, finder.orElseThrow())
