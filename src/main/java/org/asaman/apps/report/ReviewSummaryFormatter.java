@@ -46,7 +46,10 @@ record ReviewSummaryFormatter(VerificationRunResult run) {
         run.results().stream()
             .filter(result ->
                 result.artifact().isPlatformSpecificWheel()
-                    || result.quickCheck().filter(QuickVerificationResult::hasMachineCode).isPresent())
+                    || result
+                        .quickCheck()
+                        .filter(QuickVerificationResult::hasMachineCode)
+                        .isPresent())
             .map(result -> result.artifact().name()));
     addList(
         lines,

@@ -244,7 +244,8 @@ public record UpdateRow(
     List<VerificationFinding> notes =
         firstResult.update().map(update -> update.changes().notes()).orElse(List.of());
     if (isComplete) {
-      notes.forEach(note -> lines.add("note: " + VerificationFindingFormatter.formatHeadline(note)));
+      notes.forEach(
+          note -> lines.add("note: " + VerificationFindingFormatter.formatHeadline(note)));
     } else if (!notes.isEmpty()) {
       lines.add(
           "note: "
@@ -312,7 +313,8 @@ public record UpdateRow(
                 .flatMap(commit ->
                     description()
                         .previousCommit()
-                        .flatMap(old -> CommitComparisonUrl.of(source.repositoryUrl(), old, commit))));
+                        .flatMap(
+                            old -> CommitComparisonUrl.of(source.repositoryUrl(), old, commit))));
   }
 
   /// Whether files that every release generates stop the update.

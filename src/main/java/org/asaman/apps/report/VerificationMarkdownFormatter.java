@@ -76,13 +76,17 @@ public final class VerificationMarkdownFormatter {
     }
     return !report.isReview()
         ? "passed"
-        : rows.isEmpty() ? "no updates" : ProblemFormatter.pluralize(rows.size(), "update") + " passed";
+        : rows.isEmpty()
+            ? "no updates"
+            : ProblemFormatter.pluralize(rows.size(), "update") + " passed";
   }
 
   private static String formatShare(List<UpdateRow> rows, UpdateRow.Outcome outcome) {
     return "%s of %s %s"
         .formatted(
-            UpdateRow.count(rows, outcome), ProblemFormatter.pluralize(rows.size(), "update"), outcome);
+            UpdateRow.count(rows, outcome),
+            ProblemFormatter.pluralize(rows.size(), "update"),
+            outcome);
   }
 
   private void appendUpdateTable(List<UpdateRow> rows) {
@@ -197,7 +201,10 @@ public final class VerificationMarkdownFormatter {
               .map(line -> (!isDiff ? "" : line.published() ? "+" : "-") + line.text())
               .toList());
       if (lines.size() > MAX_PREVIEW_LINES) {
-        appendParagraph("There are more lines; `asaman " + report.command().subcommand() + " -v` shows the file.");
+        appendParagraph(
+            "There are more lines; `asaman "
+                + report.command().subcommand()
+                + " -v` shows the file.");
       }
     }
     if (findingGroups.size() > MAX_FILES) {

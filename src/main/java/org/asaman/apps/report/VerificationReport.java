@@ -89,7 +89,9 @@ public record VerificationReport(
         run,
         report.counts,
         Stream.concat(
-                Stream.of("no updates since " + run.coverage().loosenedSettings().orElseThrow().reference())
+                Stream.of(
+                        "no updates since "
+                            + run.coverage().loosenedSettings().orElseThrow().reference())
                     .filter(_ -> updates.isEmpty() && run.passes()),
                 summary.formatLines().stream())
             .toList(),
@@ -104,7 +106,9 @@ public record VerificationReport(
 
   /// Returns the command that shows the changes of the worst update.
   public Optional<Hint> diffHint() {
-    return updates.stream().flatMap(row -> row.diffHint(command.diffOptions()).stream()).findFirst();
+    return updates.stream()
+        .flatMap(row -> row.diffHint(command.diffOptions()).stream())
+        .findFirst();
   }
 
   boolean isReview() {
@@ -125,8 +129,8 @@ public record VerificationReport(
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
-  /// Returns the failures that no update's row shows, combining the wheels of a release into one entry
-  /// if they have the same result.
+  /// Returns the failures that no update's row shows, combining the wheels of a release into one
+  /// entry if they have the same result.
   List<WheelsWithSameFindings> mergeFailuresByRelease() {
     // Omit the releases without an sdist if a single summary line already lists them.
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();

@@ -87,7 +87,9 @@ public record VerificationReportTextPrinter(
     }
     if (verbose) {
       if (report.isReview()) {
-        new ReviewSummaryFormatter(report.run()).listWheels().forEach(name -> printProse("read " + name));
+        new ReviewSummaryFormatter(report.run())
+            .listWheels()
+            .forEach(name -> printProse("read " + name));
       }
       SkippedPackagesFormatter.describeSkippedItems(report.coverage())
           .forEach((reason, description) -> {

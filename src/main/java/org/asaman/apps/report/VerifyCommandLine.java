@@ -44,7 +44,12 @@ public record VerifyCommandLine(
   /// Returns a plain `asaman verify` in the project that has this `asaman-accepted.toml`.
   public static VerifyCommandLine forProject(Path acceptedFindingsFile, List<String> diffOptions) {
     return new VerifyCommandLine(
-        Subcommand.VERIFY, List.of(), Optional.empty(), false, _ -> acceptedFindingsFile, diffOptions);
+        Subcommand.VERIFY,
+        List.of(),
+        Optional.empty(),
+        false,
+        _ -> acceptedFindingsFile,
+        diffOptions);
   }
 
   boolean has(String flag) {
@@ -61,13 +66,19 @@ public record VerifyCommandLine(
 
   private VerifyCommandLine withArguments(Stream<String> newArguments) {
     return new VerifyCommandLine(
-        subcommand, newArguments.toList(), environment, isSynced, acceptedFindingsFile, diffOptions);
+        subcommand,
+        newArguments.toList(),
+        environment,
+        isSynced,
+        acceptedFindingsFile,
+        diffOptions);
   }
 
   /// Returns a hint such as "to check more, run", followed by this command.
   Hint toHint(String text) {
     return Hint.command(
-        text, Stream.concat(Stream.of("asaman", subcommand.toString()), arguments.stream()).toList());
+        text,
+        Stream.concat(Stream.of("asaman", subcommand.toString()), arguments.stream()).toList());
   }
 
   /// Returns the command that restores a package's installed files, if the environment is known.

@@ -322,7 +322,10 @@ public record BuildLockStalenessReport(
                   comparePlatform(line, wheel, platform);
                 },
                 () ->
-                    addChangedRequirement(Reason.PUBLISHED_WHEELS, line.target().name(), "it is missing the published wheel of " + line.target()));
+                    addChangedRequirement(
+                        Reason.PUBLISHED_WHEELS,
+                        line.target().name(),
+                        "it is missing the published wheel of " + line.target()));
         continue;
       }
       List<LockedPackage> candidates =
@@ -333,7 +336,9 @@ public record BuildLockStalenessReport(
           .findFirst()
           .ifPresentOrElse(
               entry -> entries.put(line, entry),
-              () -> addChangedRequirement(Reason.PACKAGES, line.target().name(), describeMismatch(candidates, line)));
+              () ->
+                  addChangedRequirement(
+                      Reason.PACKAGES, line.target().name(), describeMismatch(candidates, line)));
     }
     Set<Release> usedReleases =
         entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
@@ -357,7 +362,10 @@ public record BuildLockStalenessReport(
     lock.publishedWheels().stream()
         .filter(wheel -> !selectedWheels.contains(wheel))
         .forEach(wheel ->
-            addChangedRequirement(Reason.PUBLISHED_WHEELS, WheelName.tryParse(wheel.filename()).map(WheelName::name), "it locks the published "
+            addChangedRequirement(
+                Reason.PUBLISHED_WHEELS,
+                WheelName.tryParse(wheel.filename()).map(WheelName::name),
+                "it locks the published "
                     + wheel.filename()
                     + ", which `only-binary` does not select"));
   }

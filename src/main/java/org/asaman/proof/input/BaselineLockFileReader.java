@@ -120,10 +120,7 @@ public final class BaselineLockFileReader {
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
     return new LockFileChangeDetector(
-        loosenedSettings(),
-        baselineDependencies,
-        baselineLines,
-        baselineDirectLines);
+        loosenedSettings(), baselineDependencies, baselineLines, baselineDirectLines);
   }
 
   /// Returns the settings that have become less strict, in the files that were read so far.
@@ -464,13 +461,11 @@ public final class BaselineLockFileReader {
                 ProblemFormatter.message(cause.problem()).mapText(snapshot::toWorkingTreePaths)));
   }
 
-  private <T> List<T> treatAllAsNew(
-      InterpreterFilteredRequirements input, String reason) {
+  private <T> List<T> treatAllAsNew(InterpreterFilteredRequirements input, String reason) {
     return treatAllAsNew(input, Message.of(reason));
   }
 
-  private <T> List<T> treatAllAsNew(
-      InterpreterFilteredRequirements input, Message reason) {
+  private <T> List<T> treatAllAsNew(InterpreterFilteredRequirements input, Message reason) {
     // The file cannot be compared reliably with its earlier version, so none of its dependencies
     // may be skipped.
     listener.warn(

@@ -127,7 +127,8 @@ class ReviewCommandTest {
   }
 
   private void addHash(Upload upload) throws IOException {
-    project.replace("requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(upload.wheel) + "\n");
+    project.replace(
+        "requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(upload.wheel) + "\n");
   }
 
   @Test
@@ -179,9 +180,14 @@ class ReviewCommandTest {
   void passesAfterTheEntryFromTheReportIsPasted() throws Exception {
     start(demo.publish("1.0"));
     for (String version : List.of("1.1", "1.2")) {
-      project.lock(demo.release(version).commitTo(REAL).append("module.py", "# " + version + "\n" + MARKER).upload());
+      project.lock(
+          demo.release(version)
+              .commitTo(REAL)
+              .append("module.py", "# " + version + "\n" + MARKER)
+              .upload());
       String report = review("--format", "markdown").out();
-      Matcher entry = Pattern.compile("(?s)```text\n((version = 1\n\n)?\\[\\[.*?)```").matcher(report);
+      Matcher entry =
+          Pattern.compile("(?s)```text\n((version = 1\n\n)?\\[\\[.*?)```").matcher(report);
       assertThat(entry.find()).as(report).isTrue();
       Files.writeString(
           project.app.resolve("asaman-accepted.toml"),

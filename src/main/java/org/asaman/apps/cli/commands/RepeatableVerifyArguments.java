@@ -40,7 +40,8 @@ final class RepeatableVerifyArguments {
   /// finds the only lock file of the current directory by itself.
   static List<String> forDiff(List<Path> lockFiles, ParseResult parsed, List<String> defaults) {
     boolean isDefault =
-        ExceptionTranslator.tryGet(() -> VerifyCommandArgumentParser.findProjectTargets(Path.of("")))
+        ExceptionTranslator.tryGet(
+                () -> VerifyCommandArgumentParser.findProjectTargets(Path.of("")))
             .filter(found ->
                 found.dependencyFiles().stream()
                     .map(PathCanonicalizer::of)

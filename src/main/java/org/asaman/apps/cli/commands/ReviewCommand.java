@@ -111,7 +111,8 @@ public final class ReviewCommand extends AbstractCliCommand {
             "--toolchain-mirror",
             "--html");
     CommandSpec command = commandLine.getCommandSpec();
-    setOptionDescription(command, "--verbose", "Show every finding, and every wheel that was read.");
+    setOptionDescription(
+        command, "--verbose", "Show every finding, and every wheel that was read.");
     setOptionDescription(
         command,
         "--python",
@@ -211,7 +212,10 @@ public final class ReviewCommand extends AbstractCliCommand {
                 Optional.empty(),
                 /* isSynced= */ false,
                 policies.get()::findAcceptedFindingsFile,
- RepeatableVerifyArguments.forDiff(targets.dependencyFiles(), spec.commandLine().getParseResult(), readDefaultArguments()))),
+                RepeatableVerifyArguments.forDiff(
+                    targets.dependencyFiles(),
+                    spec.commandLine().getParseResult(),
+                    readDefaultArguments()))),
         console,
         commonOptions,
         reportWriter);

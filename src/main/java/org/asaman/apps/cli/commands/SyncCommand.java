@@ -233,7 +233,12 @@ public final class SyncCommand extends AbstractCliCommand {
   private SyncUpdatePrinter createUpdatePrinter() {
     Path input = projectLayout.get().input();
     return new SyncUpdatePrinter(
-        console, input, redactCommandLine(), RepeatableVerifyArguments.forDiff(List.of(input), spec.commandLine().getParseResult(), readDefaultArguments()), commonOptions.verbose);
+        console,
+        input,
+        redactCommandLine(),
+        RepeatableVerifyArguments.forDiff(
+            List.of(input), spec.commandLine().getParseResult(), readDefaultArguments()),
+        commonOptions.verbose);
   }
 
   private int sync() throws InterruptedException {

@@ -54,7 +54,10 @@ final class VerificationReportPrinter {
     }
     report.warnings().forEach(console::warning);
     new VerificationReportTextPrinter(
-            console.resultReportOutput(), commonOptions.quiet, commonOptions.verbose, console.isCi())
+            console.resultReportOutput(),
+            commonOptions.quiet,
+            commonOptions.verbose,
+            console.isCi())
         .print(report);
     switch (format) {
       case TEXT -> {}

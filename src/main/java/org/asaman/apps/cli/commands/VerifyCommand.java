@@ -678,7 +678,12 @@ public class VerifyCommand extends AbstractCliCommand {
         environments.size() == 1 ? Optional.of(environments.getFirst().root()) : Optional.empty(),
         console.isSyncedProject(),
         _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()),
- plan.baseline().isEmpty() ? List.of() : RepeatableVerifyArguments.forDiff(plan.targets().dependencyFiles(), spec.commandLine().getParseResult(), readDefaultArguments()));
+        plan.baseline().isEmpty()
+            ? List.of()
+            : RepeatableVerifyArguments.forDiff(
+                plan.targets().dependencyFiles(),
+                spec.commandLine().getParseResult(),
+                readDefaultArguments()));
   }
 
   private VerifyTargets parseTargets() {

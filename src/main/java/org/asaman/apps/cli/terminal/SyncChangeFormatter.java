@@ -209,16 +209,22 @@ public final class SyncChangeFormatter {
       preview.lock().stream()
           .filter(difference ->
               oldReleases.stream()
-                  .noneMatch(old -> difference.changedRequirement().equals(Optional.of(old.name()))))
+                  .noneMatch(
+                      old -> difference.changedRequirement().equals(Optional.of(old.name()))))
           .map(difference -> "   " + difference.message())
           .distinct()
           .forEach(lines::add);
       lines.addAll(buildInputChanges);
     }
-    addSection(lines, "would fetch, or else build", " + ", addOldVersions(preview.fetch(), preview));
+    addSection(
+        lines, "would fetch, or else build", " + ", addOldVersions(preview.fetch(), preview));
     addSection(lines, "would build", " + ", addOldVersions(preview.build(), preview));
     addSection(lines, "would add a build tag to", " ~ ", preview.tag());
-    addSection(lines, "would download the published wheel of", " + ", addOldVersions(preview.published(), preview));
+    addSection(
+        lines,
+        "would download the published wheel of",
+        " + ",
+        addOldVersions(preview.published(), preview));
     addSection(
         lines,
         "would remove",

@@ -55,7 +55,9 @@ public record SyncUpdatePrinter(
                     .map(WheelVerificationVerdict::result)
                     .toList())
             .results();
-    console.error(Message.of("stopped the update of " + ProblemFormatter.pluralize(results.size(), "package")));
+    console.error(
+        Message.of(
+            "stopped the update of " + ProblemFormatter.pluralize(results.size(), "package")));
     printRows(updates, console.messagePrinter().toReportOutput());
     List<Release> previousReleases = new ArrayList<>();
     results.forEach((release, result) ->

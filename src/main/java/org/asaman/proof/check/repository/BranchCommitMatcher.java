@@ -71,7 +71,8 @@ public final class BranchCommitMatcher {
   /// a generated one is, does not justify the search.
   public static boolean mayImprove(GitRepositoryCheckResult result) {
     // No commit has the build files of a generated release, such as a package of typeshed's stubs.
-    if (result.problems().stream().anyMatch(problem -> problem.reason() == ProblemReason.GENERATED)) {
+    if (result.problems().stream()
+        .anyMatch(problem -> problem.reason() == ProblemReason.GENERATED)) {
       return false;
     }
     boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();

@@ -81,14 +81,14 @@ record CommitComparison(
               ProblemReason.UNREACHABLE, String.valueOf(e.getMessage()));
     }
     return new CommitComparison(
-            repositories,
-            release,
-            file,
-            archive,
-            candidates,
-            result.withComparedFile(
-                new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
-            byCommit);
+        repositories,
+        release,
+        file,
+        archive,
+        candidates,
+        result.withComparedFile(
+            new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
+        byCommit);
   }
 
   /// Switches to a commit on a branch that fits better, if there is one.

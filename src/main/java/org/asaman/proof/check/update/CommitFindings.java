@@ -10,7 +10,9 @@ import org.asaman.proof.result.VerificationFinding;
 /// @param files the files that the commit lacks, including the notes
 /// @param problems the new problems with the repository
 record CommitFindings(
-    RepositoryChanges repository, List<VerificationFinding> files, List<RepositoryProblem> problems) {
+    RepositoryChanges repository,
+    List<VerificationFinding> files,
+    List<RepositoryProblem> problems) {
 
   /// Compares the update with its usual commit, or with a commit on a branch that fits better.
   ///
@@ -33,7 +35,8 @@ record CommitFindings(
                   previous,
                   update.history().getsNote(),
                   comparison.findOutage());
-          return new CommitFindings(repository, files, repository.findNewProblems(!areNotes(files)));
+          return new CommitFindings(
+              repository, files, repository.findNewProblems(!areNotes(files)));
         };
     if (!update.isForReview()) {
       return evaluator.apply(usual.orBranchCommit(previous.toBaseline()));

@@ -275,8 +275,7 @@ final class PreviousRelease implements AutoCloseable {
 
   /// Returns the files that the release installs.
   Optional<FileTreeWithRenamedPaths> installedFiles() {
-    return openWheel()
-        .map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
+    return openWheel().map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
   }
 
   /// Returns the installed files or, if the release has no wheel, the same packages in its sdist.

@@ -25,16 +25,17 @@ record QuickFindingFilter(
             .filter(finding -> finding.type() != FindingType.NEW_IN_UPDATE)
             .map(VerificationFinding::path)
             .collect(Collectors.toSet());
-    return changes.withAddedFindings(Stream.concat(
-            update.quickFindings().orElseThrow().stream()
-                .filter(finding -> !finding.isNote() && !stoppedPaths.contains(finding.path()))
-                .filter(finding ->
-                    !isCompared
-                        || !wheel.hasFile(finding.path())
-                        || wheel.isMachineCode(finding.path()))
-                .map(finding -> isRepeated(finding) ? finding.asNote() : finding),
-            findLostSdist().filter(_ -> !isCompared).stream())
-        .toList());
+    return changes.withAddedFindings(
+        Stream.concat(
+                update.quickFindings().orElseThrow().stream()
+                    .filter(finding -> !finding.isNote() && !stoppedPaths.contains(finding.path()))
+                    .filter(finding ->
+                        !isCompared
+                            || !wheel.hasFile(finding.path())
+                            || wheel.isMachineCode(finding.path()))
+                    .map(finding -> isRepeated(finding) ? finding.asNote() : finding),
+                findLostSdist().filter(_ -> !isCompared).stream())
+            .toList());
   }
 
   private boolean isRepeated(VerificationFinding finding) {

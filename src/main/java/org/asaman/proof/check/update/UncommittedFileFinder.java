@@ -208,7 +208,8 @@ final class UncommittedFileFinder {
         && findInSource(sourceDifferences).isEmpty()
         && installed.paths().stream()
             .filter(path -> !path.startsWith(InstalledLayout.DIST_INFO))
-            .allMatch(path -> previous.installedFiles().filter(old -> old.hasFile(path)).isPresent())
+            .allMatch(
+                path -> previous.installedFiles().filter(old -> old.hasFile(path)).isPresent())
         && installed.paths().stream()
             .filter(WheelDeclarations::isIn)
             .allMatch(path -> findNewDeclarations(path).isEmpty());

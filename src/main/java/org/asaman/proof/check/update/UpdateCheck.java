@@ -139,11 +139,12 @@ public final class UpdateCheck {
     }
   }
 
-  private UpdateCheckResult compare(PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons) throws InterruptedException {
+  private UpdateCheckResult compare(
+      PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons)
+      throws InterruptedException {
     try (PreviousRelease previous = new PreviousRelease(update, resources);
         SdistOrWheelWithGitBlobIds wheel =
-            SdistOrWheelWithGitBlobIds.read(
-                update.fileName(), update.wheel(), resources.store())) {
+            SdistOrWheelWithGitBlobIds.read(update.fileName(), update.wheel(), resources.store())) {
       Tripwire tripwire =
           new Tripwire(update.release(), wheel.toInstalledLayout(update.name().release()));
       Digest source;
@@ -155,7 +156,8 @@ public final class UpdateCheck {
       }
       RepositorySelector.Selection selection =
           new RepositorySelector(update, previous, resources).select(wheel);
-      SourceAndRepositories key = new SourceAndRepositories(update.source(), selection.candidates());
+      SourceAndRepositories key =
+          new SourceAndRepositories(update.source(), selection.candidates());
       if (!comparisons.containsKey(key)) {
         comparisons.put(
             key,
@@ -207,7 +209,11 @@ public final class UpdateCheck {
           changes,
           obstacle,
           comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences),
-          finder.isPresent() ? finder.get().findPatterns(files) : new RegeneratedFileFinder(wheel.files(), new InheritedFiles(update, previous, resources)).findPatterns(files),
+          finder.isPresent()
+              ? finder.get().findPatterns(files)
+              : new RegeneratedFileFinder(
+                      wheel.files(), new InheritedFiles(update, previous, resources))
+                  .findPatterns(files),
           update.quickFindings().isPresent(),
           new UpdateDescriber(update, wheel, tripwire, previous, resources)
               .describe(changes, selection.candidates()));
@@ -276,7 +282,9 @@ public final class UpdateCheck {
     }
     try (SdistOrWheelWithGitBlobIds sdist =
         SdistOrWheelWithGitBlobIds.read(
-            update.source().filename(), resources.store().verifiedPath(source), resources.store())) {
+            update.source().filename(),
+            resources.store().verifiedPath(source),
+            resources.store())) {
       return tripwire.findStopsWithoutPatches(
           previous::toTripwireBaseline, sdist.files(), update.build().patchedFiles());
     }

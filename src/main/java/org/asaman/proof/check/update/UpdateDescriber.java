@@ -183,7 +183,8 @@ record UpdateDescriber(
         switch (ability.code()) {
           case DEPENDENCY, URL_DEPENDENCY ->
               new UpdateRemark(Kind.DEPENDENCY, String.join(" from ", fields));
-          case ENTRY_POINT -> new UpdateRemark(Kind.ENTRY_POINT, fields.getFirst().replaceFirst(" =.*", ""));
+          case ENTRY_POINT ->
+              new UpdateRemark(Kind.ENTRY_POINT, fields.getFirst().replaceFirst(" =.*", ""));
           case MACHINE_CODE -> new UpdateRemark(Kind.FIRST_MACHINE_CODE, path);
           case LOST_ATTESTATION -> new UpdateRemark(Kind.LOST_ATTESTATION, fields.getFirst());
           case OTHER_PUBLISHER -> new UpdateRemark(Kind.OTHER_PUBLISHER, fields.getFirst());
@@ -195,17 +196,19 @@ record UpdateDescriber(
   private Optional<UpdateRemark> findNewBranch(SourceRevision source, GitRefs refs) {
     return source
         .branch()
-        .filter(branch ->
-refs.mainBranches().stream().noneMatch(main -> main.name().equals(branch)))
+        .filter(
+            branch -> refs.mainBranches().stream().noneMatch(main -> main.name().equals(branch)))
         .filter(_ -> !findPreviousSource().flatMap(SourceRevision::branch).equals(source.branch()))
         .map(branch -> new UpdateRemark(Kind.NEW_BRANCH, branch));
   }
 
   /// Prefers the previous release's tag, which needs no download of that release's sdist.
   private Optional<String> findPreviousCommit(GitRefs refs) {
-    return new ReleaseGitTagMatcher(previousRelease()).findMatchingTags(refs.tags()).stream().findFirst()
-        .map(GitRefs.Ref::commit)
-        .or(() -> findPreviousSource().flatMap(SourceRevision::commit));
+    return new ReleaseGitTagMatcher(previousRelease())
+        .findMatchingTags(refs.tags()).stream()
+            .findFirst()
+            .map(GitRefs.Ref::commit)
+            .or(() -> findPreviousSource().flatMap(SourceRevision::commit));
   }
 
   private Optional<SourceRevision> findPreviousSource() {

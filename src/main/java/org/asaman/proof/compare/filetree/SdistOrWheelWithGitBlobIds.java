@@ -94,7 +94,8 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
     return files;
   }
 
-  /// Returns a wheel's files under the paths at which they are installed, or an sdist's as they are.
+  /// Returns a wheel's files under the paths at which they are installed, or an sdist's as they
+  /// are.
   public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
     return files instanceof WheelFileTree wheel
         ? wheel.toInstalledLayout(release)

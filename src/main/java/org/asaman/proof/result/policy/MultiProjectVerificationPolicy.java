@@ -43,7 +43,10 @@ public record MultiProjectVerificationPolicy(
         projects.stream()
             .map(project ->
                 new ProjectAcceptedFindings(
-                    project.file(), project.acceptedFindings(), project.listsDistribution(), _ -> true))
+                    project.file(),
+                    project.acceptedFindings(),
+                    project.listsDistribution(),
+                    _ -> true))
             .toList());
   }
 
