@@ -246,7 +246,9 @@ final class PythonExpressionParser {
       if (peek().kind() == PythonToken.Kind.NUMBER) {
         return PythonAstNode.of(Kind.NUMBER, "." + next().text());
       }
-      require(skip(".") && skip(".")); // The rest of an ellipsis (`...`).
+      // The rest of an ellipsis (`...`).
+      require(skip("."));
+      require(skip("."));
       return PLACEHOLDER;
     }
     require(token.is("(") || token.is("[") || token.is("{"));

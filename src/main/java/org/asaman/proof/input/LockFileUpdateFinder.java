@@ -67,7 +67,7 @@ final class LockFileUpdateFinder {
 
   private boolean hasOtherIndexes() {
     return reader.loosenedSettings().settings().stream()
-        .anyMatch(setting -> setting.kind() == LoosenedVerificationSetting.Kind.INDEX);
+        .anyMatch(setting -> setting.kind().equals(LoosenedVerificationSetting.Kind.INDEX));
   }
 
   List<RequirementLine> gainedLines() {

@@ -23,9 +23,13 @@ import org.asaman.proof.result.VerificationScope;
 /// @param finder finds the wheels for this machine, or for all platforms if the user asks for them
 public record UpdateFileSelector(
     InstallableWheelFinder finder, PythonInterpreter python, VerifyTargets.ResolvedInputs inputs) {
+  /// The files to read.
+  ///
   /// @param sdist present if an installer may build the sdist instead of taking a wheel
   public record Selection(WheelSelection wheels, Optional<DistributionFile> sdist) {}
 
+  /// Selects the files of one update.
+  ///
   /// @param replaced the earlier lock file's entry for the package
   public Selection select(DependencyToVerify update, Optional<DependencyToVerify> replaced) {
     Optional<DependencyToVerify> sameRelease =

@@ -39,6 +39,8 @@ public record UpdateReviewService(
     WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
+  /// The results of one run.
+  ///
   /// @param uncheckable the new requirements that pin no release of an index, and do not fail
   public record Review(
       VerificationRunResult verification,
@@ -51,6 +53,8 @@ public record UpdateReviewService(
       List<PackageUpdate> updates,
       List<VerificationScope.SkippedItem> skippedFiles) {}
 
+  /// Checks each release that the lock files have gained.
+  ///
   /// @param lockFiles must have a baseline
   public Review review(VerifyTargets lockFiles) throws InterruptedException {
     try (WheelBuildService.RebuildSession session =

@@ -22,12 +22,12 @@ import org.asaman.proof.check.tripwire.PossibleValues.Context;
 import org.asaman.proof.check.tripwire.PossibleValues.ContextFactory;
 import org.asaman.proof.check.tripwire.PossibleValues.Decoded;
 import org.asaman.proof.check.tripwire.PossibleValues.Deferred;
+import org.asaman.proof.check.tripwire.PossibleValues.DefinedClass;
 import org.asaman.proof.check.tripwire.PossibleValues.Function;
 import org.asaman.proof.check.tripwire.PossibleValues.Instance;
 import org.asaman.proof.check.tripwire.PossibleValues.Method;
 import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.PossibleValues.Super;
-import org.asaman.proof.check.tripwire.PossibleValues.Type;
 import org.asaman.proof.check.tripwire.PossibleValues.Value;
 
 /// Works out what a call or an attribute gives, and records the [Effect]s of watched functions.
@@ -113,11 +113,11 @@ final class CallFollower {
           found.or(
               switch (object) {
                 case Name(String owner) -> getNamedAttribute(owner, name);
-                case Type _ -> bind(findMember(List.of(object), name), object, scope);
+                case DefinedClass _ -> bind(findMember(List.of(object), name), object, scope);
                 case Instance(Scope body) ->
                     name.equals("__class__")
-                        ? PossibleValues.of(new Type(body))
-                        : bind(findMember(List.of(new Type(body)), name), object, scope);
+                        ? PossibleValues.of(new DefinedClass(body))
+                        : bind(findMember(List.of(new DefinedClass(body)), name), object, scope);
                 case Super(Scope body, PossibleValues receiver) -> {
                   PossibleValues members = findMember(body.bases.objects(), name);
                   PossibleValues bound = receiver.data();
@@ -169,7 +169,7 @@ final class CallFollower {
       if (!seen.add(next)) {
         continue;
       }
-      if (next instanceof Type(Scope body)) {
+      if (next instanceof DefinedClass(Scope body)) {
         if (body.variables.containsKey(name)) {
           found = found.or(CodeWalker.readVariable(body, name));
         } else {
@@ -198,7 +198,7 @@ final class CallFollower {
       PossibleValues values = PossibleValues.of(member);
       if (member instanceof Function function && function.binding() != Binding.STATIC) {
         if (receiver instanceof Instance(Scope body)) {
-          Value self = function.binding() == Binding.CLASS ? new Type(body) : receiver;
+          Value self = function.binding() == Binding.CLASS ? new DefinedClass(body) : receiver;
           PossibleValues method = PossibleValues.of(new Method(function, self));
           // A function in an attribute of the instance gets no `self`.
           values =
@@ -212,7 +212,7 @@ final class CallFollower {
         values = toContextFactories(bind(PossibleValues.of(function), receiver, scope));
       } else if (member.equals(new Name("threading.Thread.start"))
           && receiver instanceof Instance(Scope body)) {
-        PossibleValues run = findMember(List.of(new Type(body)), "run");
+        PossibleValues run = findMember(List.of(new DefinedClass(body)), "run");
         values = bind(run.only(Function.class), receiver, scope);
       }
       bound = bound.or(values);
@@ -280,10 +280,10 @@ final class CallFollower {
           call(deferred.callee, deferred.arguments.followedBy(arguments), scope, offset);
       case Instance(Scope body) -> {
         PossibleValues method =
-            findMember(List.of(new Type(body)), "__call__").only(Function.class);
+            findMember(List.of(new DefinedClass(body)), "__call__").only(Function.class);
         yield call(bind(method, callee, scope).or(ownData), arguments, scope, offset);
       }
-      case Type(Scope body) -> {
+      case DefinedClass(Scope body) -> {
         PossibleValues instance = PossibleValues.of(new Instance(body));
         PossibleValues type = PossibleValues.of(callee);
         callMethod(type, "__new__", Arguments.of(type).followedBy(arguments), scope, offset);

@@ -18,11 +18,11 @@ import org.asaman.proof.check.tripwire.PossibleValues.Arguments;
 import org.asaman.proof.check.tripwire.PossibleValues.Binding;
 import org.asaman.proof.check.tripwire.PossibleValues.Context;
 import org.asaman.proof.check.tripwire.PossibleValues.Decoded;
+import org.asaman.proof.check.tripwire.PossibleValues.DefinedClass;
 import org.asaman.proof.check.tripwire.PossibleValues.Function;
 import org.asaman.proof.check.tripwire.PossibleValues.Instance;
 import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.PossibleValues.Pending;
-import org.asaman.proof.check.tripwire.PossibleValues.Type;
 import org.asaman.proof.check.tripwire.PossibleValues.Value;
 
 /// Visits statements and expressions once each, and works out their [PossibleValues]. It takes
@@ -343,7 +343,7 @@ final class CodeWalker {
           Optional<Scope> owner =
               switch (object) {
                 case Instance(Scope body) -> Optional.of(body);
-                case Type(Scope body) -> Optional.of(body);
+                case DefinedClass(Scope body) -> Optional.of(body);
                 case Name(String name) -> simulator.findGlobals(name);
                 default -> Optional.empty();
               };
@@ -516,11 +516,11 @@ final class CodeWalker {
     Scope body = new Scope(scope.module, scope, /* isClass= */ true);
     body.bases = header.allExcept(_ -> true).withoutTexts();
     body.metaclass = header.keywords().getOrDefault("metaclass", NONE);
-    for (Type base : body.bases.select(Type.class)) {
+    for (DefinedClass base : body.bases.select(DefinedClass.class)) {
       body.metaclass = body.metaclass.or(base.body().metaclass);
     }
     evaluate(node.child(0), body);
     simulator.calls.runClassHooks(body, scope, node.offset());
-    return PossibleValues.of(new Type(body));
+    return PossibleValues.of(new DefinedClass(body));
   }
 }

@@ -70,7 +70,7 @@ record PossibleValues(List<Value> objects, List<String> texts) {
   record Method(Function function, Value receiver) implements Value {}
 
   /// A class, whose scope also holds its bases.
-  record Type(Scope body) implements Value {}
+  record DefinedClass(Scope body) implements Value {}
 
   /// Any instance of a class. All instances share their attributes with the class.
   record Instance(Scope body) implements Value {}

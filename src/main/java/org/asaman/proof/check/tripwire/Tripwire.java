@@ -132,7 +132,7 @@ public final class Tripwire {
     });
     stops.sort(
         Comparator.comparing((Stop stop) -> stop.place().path())
-            .thenComparing(stop -> stop.place().offset()));
+            .thenComparingInt(stop -> stop.place().offset()));
     return stops;
   }
 

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ final class GeneratedFilePatterns {
 
   private final Set<String> committedDirectories;
   private final Set<String> generatedDirectories;
-  private final Map<Group, SortedSet<String>> oldGroups;
+  private final Map<Group, NavigableSet<String>> oldGroups;
 
   /// The files with one extension in one directory. A directory without committed files includes
   /// its subdirectories.
@@ -64,10 +64,10 @@ final class GeneratedFilePatterns {
   ///
   /// @param addedPaths the update's files that its commit lacks
   List<PathGlob> find(Collection<String> addedPaths) {
-    Map<String, SortedSet<String>> pathsByPattern = new TreeMap<>();
+    Map<String, NavigableSet<String>> pathsByPattern = new TreeMap<>();
     group(addedPaths)
         .forEach((group, paths) -> {
-          SortedSet<String> oldPaths = oldGroups.get(group);
+          NavigableSet<String> oldPaths = oldGroups.get(group);
           if (oldPaths != null) {
             findPatterns(oldPaths, paths).forEach(pattern -> pathsByPattern.put(pattern, paths));
           }
@@ -91,7 +91,7 @@ final class GeneratedFilePatterns {
     return !path.contains("*") && ArchiveMemberPaths.hasOnlyPlainSegments(path);
   }
 
-  private Map<Group, SortedSet<String>> group(Collection<String> paths) {
+  private Map<Group, NavigableSet<String>> group(Collection<String> paths) {
     return paths.stream()
         .filter(GeneratedFilePatterns::isLiteral)
         .collect(Collectors.groupingBy(this::groupOf, Collectors.toCollection(TreeSet::new)));
@@ -110,8 +110,9 @@ final class GeneratedFilePatterns {
         name.contains(".") ? name.substring(name.lastIndexOf('.')) : "");
   }
 
-  private Stream<String> findPatterns(SortedSet<String> oldPaths, SortedSet<String> newPaths) {
-    SortedSet<String> paths = new TreeSet<>(oldPaths);
+  private Stream<String> findPatterns(
+      NavigableSet<String> oldPaths, NavigableSet<String> newPaths) {
+    NavigableSet<String> paths = new TreeSet<>(oldPaths);
     paths.addAll(newPaths);
     String directory =
         ArchiveMemberPaths.ancestorDirectories(paths.first()).stream()
@@ -138,7 +139,7 @@ final class GeneratedFilePatterns {
 
   /// Returns the longest common end of the file names that starts with `.` or `_`, such as
   /// `_pb2.py`.
-  private static String findCommonSuffix(SortedSet<String> paths) {
+  private static String findCommonSuffix(NavigableSet<String> paths) {
     String name = ArchiveMemberPaths.fileName(paths.first());
     for (int start = 0; start < name.length(); start++) {
       String suffix = name.substring(start);
