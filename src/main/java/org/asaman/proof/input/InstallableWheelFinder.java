@@ -94,6 +94,15 @@ public record InstallableWheelFinder(
   /// @throws AsamanException if the release cannot be found, or if a file has a different hash on
   ///   the index than in the lock file
   public WheelSelection select(DependencyToVerify dependency) {
+    return select(dependency, /* mustBeInstallable= */ true);
+  }
+
+  /// Like [#select], but selects nothing from a release that has only wheels for other platforms.
+  WheelSelection selectOrNone(DependencyToVerify dependency) {
+    return select(dependency, /* mustBeInstallable= */ false);
+  }
+
+  private WheelSelection select(DependencyToVerify dependency, boolean mustBeInstallable) {
     Release release = dependency.release();
     indexClient.requireNotQuarantined(release.name());
     Optional<LockedPackageIndex> unconfiguredIndex =
@@ -121,7 +130,7 @@ public record InstallableWheelFinder(
             .filter(wheel -> UnavailableDistributionFile.isValidName(wheel.filename()))
             .toList();
     if (hasAllLockedFiles
-        && candidateWheels.isEmpty()
+        && (mustBeInstallable ? candidateWheels : permittedWheels).isEmpty()
         && files.stream().allMatch(DistributionFile::isWheel)) {
       List<SdistCandidate> _ =
           new SdistFinder(indexClient).findPinned(release.name(), release.version(), List.of());

@@ -37,7 +37,7 @@ public record UpdateFileSelector(
     if (sameRelease.isPresent()) {
       return selectChangedFiles(update, sameRelease.get());
     }
-    WheelSelection wheels = finder.select(update);
+    WheelSelection wheels = finder.selectOrNone(update);
     if (isEmpty(wheels)) {
       wheels = selectClosestWheel(update);
     }
@@ -139,7 +139,7 @@ public record UpdateFileSelector(
             finder.nameMatcher(),
             finder.wheelFilter(),
             onAnyPlatform)
-        .select(dependency);
+        .selectOrNone(dependency);
   }
 
   /// Returns true if the release is gone, because an uploader can cause that.

@@ -108,6 +108,18 @@ class ReviewCommandTest {
   }
 
   @Test
+  void checksAReleaseThatHasOnlyWheelsForAnotherPlatform() throws Exception {
+    lockWheelOnly(demo.release("1.0").wheelFor(WINDOWS).commitTo(REAL).upload());
+    project.commit();
+
+    lockWheelOnly(demo.release("1.1").wheelFor(WINDOWS).commitTo(REAL).upload());
+    assertExitCode(0, review(), "passed  demo  1.0 -> 1.1", "demo-1.1-" + WINDOWS + ".whl");
+
+    lockWheelOnly(demo.release("1.2").wheelFor(WINDOWS).commitTo(REAL).withMarker().upload());
+    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "MARKER = 1");
+  }
+
+  @Test
   void namesTheWheelsThatItLeavesOutAndReadsThemOnRequest() throws Exception {
     start(demo.publish("1.0"));
     Upload update = demo.publish("1.1");
