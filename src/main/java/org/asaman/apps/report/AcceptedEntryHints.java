@@ -24,7 +24,7 @@ final class AcceptedEntryHints {
     if (entries.size() > MAX_ENTRIES) {
       return Optional.of(
           Hint.of(
-              "this update needs %s entries, so accept it with `--accept` on your own machine"
+              "this update needs %s entries, so accept it with `asaman review --accept` or `asaman sync --accept`"
                   .formatted(entries.size())));
     }
     Path file = report.command().acceptedFindingsFile().apply(row.firstResult());

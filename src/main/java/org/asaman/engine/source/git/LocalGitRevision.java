@@ -76,7 +76,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
   public static Optional<String> findDefaultBranch(Path folder, Map<String, String> environment) {
     List<String> refs =
         new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
-            .run("for-each-ref", "--format=%(refname) %(symref)", "refs/remotes", "refs/heads")
+            .run("for-each-ref", "--format", "%(refname) %(symref)", "refs/remotes", "refs/heads")
             .lines()
             .map(String::strip)
             .toList();
