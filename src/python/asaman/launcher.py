@@ -45,6 +45,8 @@ NO_PROFILING_JIT_OPTIONS = [
 ]
 # These options make the JIT compiler optimise only ciphers, hashes and zip compression. That leaves more CPU time for building wheels.
 BUILD_JIT_OPTIONS = [*SHORT_RUN_JIT_OPTIONS, *QUICK_VERIFY_JIT_OPTIONS, "-XX:CompileCommand=MaxNodeLimit,com.jcraft.jzlib.*::*,80000"]
+# `asaman review` has a fixed young generation, and returns memory to the system at once. Otherwise one large package sets the size for the run.
+REVIEW_JVM_OPTIONS = [*QUICK_VERIFY_JIT_OPTIONS, *NO_PROFILING_JIT_OPTIONS, "-Xmn24m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=30", "-XX:-ShrinkHeapInSteps"]
 COMMON_JVM_OPTIONS = [
     # Limit the heap size. The default can be so large that the JVM cannot use its class data sharing (CDS) archive, which speeds up start-up.
     "-Xmx2g",
@@ -122,7 +124,7 @@ def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[st
     if "--quick" in arguments:
         return QUICK_VERIFY_JIT_OPTIONS
     options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS,
-                          "review": QUICK_VERIFY_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS}
+                          "review": REVIEW_JVM_OPTIONS}
     return options_by_command.get(arguments[0], SHORT_RUN_JIT_OPTIONS) if arguments else SHORT_RUN_JIT_OPTIONS
 
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
@@ -57,7 +58,8 @@ public record UpdateReviewService(
   ///
   /// @param lockFiles must have a baseline
   public Review review(VerifyTargets lockFiles) throws InterruptedException {
-    try (WheelBuildService.RebuildSession session =
+    try (ExecutorService _ = JvmHeapTrimmer.startTrimming();
+        WheelBuildService.RebuildSession session =
         buildService.openRebuildSession(
             options.buildRequest(),
             options.groupsAndExtras(),
@@ -172,7 +174,6 @@ public record UpdateReviewService(
                 replaced.stream().allMatch(old -> selector.buildsSdist(old, dependency))));
         results.addAll(ReleaseVerificationPlan.forSdistOnly(dependency).knownResults());
       }
-      JvmHeapTrimmer.collectGarbageIfHeapGrew();
       return new ScreenedRelease(
           results.stream()
               .map(plan::addLocationAndYankReason)

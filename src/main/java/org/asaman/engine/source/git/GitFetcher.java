@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -37,6 +38,9 @@ final class GitFetcher {
   /// The prefix of the local refs that point at fetched commits. Git uses these refs to avoid
   /// downloading the same commits again.
   private static final String FETCHED_REF_PREFIX = "refs/fetched/";
+
+  private static final Pattern TEMPORARY_FILE_PATTERN = Pattern.compile("tmp_(pack|idx|rev)_.*|.*\\.lock");
+  private static final Pattern PACK_FILE_PATTERN = Pattern.compile("pack-.*\\.(pack|promisor)");
 
   /// Serializes fetches between threads, because a file lock only excludes other processes.
   private static final PerKeyMutex<Path> THREAD_LOCKS = new PerKeyMutex<>();
@@ -293,9 +297,9 @@ final class GitFetcher {
 
   private static boolean isLeftover(Path file) {
     String name = String.valueOf(file.getFileName());
-    return name.matches("tmp_(pack|idx|rev)_.*|.*\\.lock")
-        || (name.matches("pack-.*\\.(pack|promisor)")
-            && !Files.exists(file.resolveSibling(name.replaceFirst("\\w+$", "idx"))));
+    return TEMPORARY_FILE_PATTERN.matcher(name).matches()
+        || (PACK_FILE_PATTERN.matcher(name).matches()
+            && !Files.exists(file.resolveSibling(name.substring(0, name.lastIndexOf('.')) + ".idx")));
   }
 
   private boolean isTooLarge() {

@@ -33,7 +33,6 @@ import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.check.tripwire.Tripwire;
-import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -51,7 +50,7 @@ import org.asaman.proof.result.VerificationFinding;
 /// Many honest releases differ from their commit, so a difference counts only if it reaches the
 /// wheel and the previous release did not have it.
 public final class UpdateCheck {
-  private static final int MAX_CONCURRENT_UPDATES = 4;
+  private static final int MAX_CONCURRENT_UPDATES = 3;
 
   private final Resources resources;
 
@@ -134,8 +133,6 @@ public final class UpdateCheck {
           .withChanges(
               GitRepositoryCheckResult.ofEarlyFailure(
                   ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
-    } finally {
-      JvmHeapTrimmer.collectGarbageIfHeapGrew();
     }
   }
 
@@ -216,7 +213,7 @@ public final class UpdateCheck {
                   .findPatterns(files),
           update.quickFindings().isPresent(),
           new UpdateDescriber(update, wheel, tripwire, previous, resources)
-              .describe(changes, selection.candidates()));
+              .describe(changes, comparison));
     }
   }
 

@@ -48,8 +48,9 @@ record UpdateDescriber(
   private static final int MAX_DIFFS = 50;
 
   /// @param changes the update's findings, and the commit that it was compared with
-  /// @param repositories the repositories that the update was compared with
-  UpdateDescription describe(GitRepositoryCheckResult changes, RepositoryClaims repositories) {
+  UpdateDescription describe(GitRepositoryCheckResult changes, CommitComparison comparison) {
+    // The closest commit of a generated release is not its source, so a link would mislead.
+    boolean isGenerated = comparison.has(GitRepositoryCheckResult.ProblemReason.GENERATED);
     FileTree current = files.toInstalledLayout(update.name().release());
     Optional<SdistOrWheelWithGitBlobIds> old = previous.openWheelWithoutBuild();
     Optional<FileTree> oldFiles = old.map(archive -> archive.toInstalledLayout(previousRelease()));
@@ -74,7 +75,7 @@ record UpdateDescriber(
     }
     Optional<SourceRevision> source =
         changes.source().filter(revision -> revision.commit().isPresent() && !isNewPackage());
-    Optional<GitRefs> refs = source.flatMap(revision -> findRefs(revision, repositories));
+    Optional<GitRefs> refs = source.filter(_ -> !isGenerated).flatMap(revision -> findRefs(revision, comparison.candidates()));
     refs.flatMap(known -> findNewBranch(source.orElseThrow(), known)).ifPresent(remarks::add);
     return new UpdateDescription(
         isNewPackage(),

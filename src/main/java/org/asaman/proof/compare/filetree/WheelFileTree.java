@@ -31,6 +31,7 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   private final ZipArchive archive;
   private final TreeMap<String, ZipMember> members = new TreeMap<>();
   private final Map<String, FileContentFingerprint> fingerprintCache = new HashMap<>();
+  private final Map<Release, FileTreeWithRenamedPaths> installedLayouts = new HashMap<>();
   private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
 
   /// Opens a wheel for reading.
@@ -91,7 +92,9 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
 
   /// Returns a view of the wheel's files under the paths at which they are installed.
   public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
-    return new FileTreeWithRenamedPaths(this, InstalledLayout.of(paths(), release).place(paths()));
+    return installedLayouts.computeIfAbsent(
+        release,
+        _ -> new FileTreeWithRenamedPaths(this, InstalledLayout.of(paths(), release).place(paths())));
   }
 
   @Override
