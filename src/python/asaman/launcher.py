@@ -274,7 +274,9 @@ def exec_jvm(command_line: list[str], arguments: list[str]) -> None:
     elif git_hook.is_sync_in_hook(arguments):
         exit_code = os.spawnve(os.P_WAIT, command_line[0], command_line, create_jvm_environment())
     else:
-        os.execve(command_line[0], command_line, create_jvm_environment())
+        # A review runs no build, so this setting of glibc reaches none. Fewer memory pools keep a long review smaller.
+        defaults = {"MALLOC_ARENA_MAX": "2"} if arguments[:1] == ["review"] else {}
+        os.execve(command_line[0], command_line, {**defaults, **create_jvm_environment()})
     sys.exit(git_hook.adjust_exit_code(arguments, exit_code))
 
 

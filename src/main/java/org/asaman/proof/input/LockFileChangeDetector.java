@@ -50,7 +50,9 @@ public record LockFileChangeDetector(
   /// `currentRelease`, or empty if the package is new.
   public Optional<DependencyToVerify> findReplacedDependency(Release currentRelease) {
     return selectReplaced(
-        baselineLines.stream().flatMap(line -> DependencyToVerify.of(line).stream()),
+        baselineLines.stream()
+            .filter(line -> line.target().name().equals(Optional.of(currentRelease.name())))
+            .flatMap(line -> DependencyToVerify.of(line).stream()),
         DependencyToVerify::release,
         currentRelease);
   }

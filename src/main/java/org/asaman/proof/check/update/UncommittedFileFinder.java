@@ -116,7 +116,8 @@ final class UncommittedFileFinder {
     if (!source.isWheel()
         && !findInSource(sourceDifferences).isEmpty()
         && !(areNotes(select(source, sourceDifferences, wheelDifferences, _ -> true))
-            && areNotes(findPossibleInputs(source, sourceDifferences)))) {
+            && areNotes(findPossibleInputs(source, sourceDifferences)))
+        && canBuild()) {
       sourceDifferences =
           comparison
               .compare(source, resources.builders().get(), resources.config())
@@ -146,7 +147,7 @@ final class UncommittedFileFinder {
     }
     // Do not compile a published wheel's source: users choose `only-binary` to avoid compiling.
     boolean mayBuildWheel = isBuilt() || compilerInputs.machineCode().isEmpty();
-    if (mayBuildWheel && !areNotes(findings) && inputs.isEmpty()) {
+    if (mayBuildWheel && !areNotes(findings) && inputs.isEmpty() && canBuild()) {
       findings =
           select(
               source,
@@ -188,6 +189,11 @@ final class UncommittedFileFinder {
     UnexplainedFiles files = differences.unexplainedFiles();
     return files.findings().values().stream()
         .filter(finding -> files.isInUnreadSubmodule(finding.path()));
+  }
+
+  /// This may search for a Python, so ask it last.
+  private boolean canBuild() {
+    return !resources.builders().get().isEmpty();
   }
 
   private boolean isBuilt() {

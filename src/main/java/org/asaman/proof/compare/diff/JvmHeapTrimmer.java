@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /// collector keeps large unused objects until the heap reaches its maximum size.
 public final class JvmHeapTrimmer {
   private static final long MIN_GROWTH_BYTES = 64L << 20;
-  private static final long MIN_PERIODIC_GROWTH_BYTES = 48L << 20;
+  private static final long MIN_PERIODIC_GROWTH_BYTES = 40L << 20;
   private static final long PERIOD_MILLIS = 100;
   private static long usedBytesAfterLastGc;
 
