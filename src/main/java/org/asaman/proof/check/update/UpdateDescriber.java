@@ -47,8 +47,15 @@ record UpdateDescriber(
     UpdateCheck.Resources resources) {
   private static final int MAX_DIFFS = 50;
 
+  /// Never fails: if an old file cannot be read, the row only says less.
+  ///
   /// @param changes the update's findings, and the commit that it was compared with
   UpdateDescription describe(GitRepositoryCheckResult changes, CommitComparison comparison) {
+    return ExceptionTranslator.tryGet(() -> compare(changes, comparison))
+        .orElse(UpdateDescription.ofUnread(isNewPackage()));
+  }
+
+  private UpdateDescription compare(GitRepositoryCheckResult changes, CommitComparison comparison) {
     // The closest commit of a generated release is not its source, so a link would mislead.
     boolean isGenerated = comparison.has(GitRepositoryCheckResult.ProblemReason.GENERATED);
     FileTree current = files.toInstalledLayout(update.name().release());
