@@ -1,6 +1,7 @@
 package org.asaman.apps.cli;
 
 import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
 import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 
@@ -164,6 +165,62 @@ class ReviewedFilesTest {
     assertExitCode(1, review(), "but demo-1.1-py3-none-any.whl does not");
 
     project.lock(demo.release("1.2").wheelNaming("").attestedBy(REAL).commitTo(REAL).upload());
+    assertExitCode(0, review(), "1 update: 1 passed");
+  }
+
+  @Test
+  void trustsNoRepositoryThatOnlyTheOldWheelsAttestationNames() throws Exception {
+    Upload first = demo.publish("1.0").attestedBy(COPY).uploadWheel();
+    project.lock(first);
+    project.commit();
+    project.lock(demo.release("1.1").withMarker().attestedBy(COPY).commitTo(COPY).upload());
+    assertExitCode(1, review(), "1.0 names " + REAL);
+
+    demo.delete(first.sdist);
+    assertExitCode(1, review(), "1.0 names " + REAL);
+  }
+
+  @Test
+  void comparesAWheelWithTheCommitUnlessItCopiesAnHonestSdist() throws Exception {
+    start(PURE);
+    project.lock(demo.publish("1.1").withMarker().uploadWheel());
+    assertExitCode(1, review(), "MARKER = 1");
+
+    project.lock(
+        demo.release("1.2")
+            .append("pyproject.toml", "dynamic = ['dependencies']\n")
+            .commitTo(REAL)
+            .requiring("marker")
+            .upload());
+    assertExitCode(1, review(), "marker");
+  }
+
+  @Test
+  void takesNoUnreadSdistForTheCodeOfADeletedWheel() throws Exception {
+    String call = "import os\nos.system('true')\n";
+    Upload first = demo.release("1.0").append("extra.py", call).commitTo(REAL).upload();
+    project.lock(first);
+    project.commit();
+    demo.delete(first.wheel);
+    project.lock(
+        demo.release("1.1")
+            .withWheelFile("extra.py", call)
+            .append("extra.py", call)
+            .commitTo(REAL)
+            .upload());
+
+    assertExitCode(1, review(), "importing extra now starts a process");
+  }
+
+  @Test
+  void comparesANewPackageWithAnEarlierReleaseThatHasOnlyAnSdist() throws Exception {
+    String call = "import os\nos.system('true')\n";
+    project.write("requirements.txt", "");
+    project.commit();
+    Upload _ = demo.publish("0.9");
+    demo.delete(demo.release("1.0").append("module.py", call).commitTo(REAL).upload().wheel);
+    project.lock(demo.release("1.1").append("module.py", call).commitTo(REAL).upload());
+
     assertExitCode(0, review(), "1 update: 1 passed");
   }
 

@@ -92,7 +92,11 @@ final class PreviousRelease implements AutoCloseable {
         .map(file -> new Release(release.name(), versionOf.apply(file)))
         .map(old ->
             Replaced.ofLock(
-                old, settledFiles.stream().flatMap(file -> file.hashes().stream()).toList()));
+                old,
+                settledFiles.stream()
+                    .filter(file -> file.belongsTo(old))
+                    .flatMap(file -> file.hashes().stream())
+                    .toList()));
   }
 
   private List<DistributionFile> listFiles() {
@@ -215,12 +219,21 @@ final class PreviousRelease implements AutoCloseable {
 
   private RepositoryClaims loadSourceClaims() {
     return findUnchangedClaims()
-        .or(() -> findSource().map(this::readClaims))
+        .or(() -> findSource().map(this::readClaims).map(this::dropUncheckedAttestation))
         .orElse(RepositoryClaims.NONE);
   }
 
+  /// If a wheel stands in for a deleted sdist, no check has seen its attestation. So the repository
+  /// in its metadata, which comes last, counts alone.
+  private RepositoryClaims dropUncheckedAttestation(RepositoryClaims claims) {
+    return claims.repositories().size() < 2 || hasSource()
+        ? claims
+        : RepositoryClaims.of(List.of(claims.repositories().getLast()));
+  }
+
   /// Returns the repositories of the wheel that a review's project has installed, if the update
-  /// names the same ones. Most updates then need no download of the previous sdist.
+  /// names the same ones. Most updates then need no download of the previous sdist. The wheel's
+  /// metadata must name each of them, because no check has seen its attestation.
   private Optional<RepositoryClaims> findUnchangedClaims() {
     return update
         .quickFindings()
@@ -228,7 +241,8 @@ final class PreviousRelease implements AutoCloseable {
         .map(this::readClaims)
         .filter(claims ->
             !claims.repositories().isEmpty()
-                && claims.remotes().equals(readClaims(update.source()).remotes()));
+                && claims.remotes().equals(readClaims(update.source()).remotes())
+                && claims.remotes().equals(wheelClaims().remotes()));
   }
 
   private RepositoryClaims readClaims(DistributionFile file) {
@@ -279,10 +293,14 @@ final class PreviousRelease implements AutoCloseable {
   }
 
   /// Returns the installed files or, if the release has no wheel, the same packages in its sdist.
+  /// That sdist does not stand in for a deleted wheel, which may have had less code.
   Optional<Tripwire.Baseline> toTripwireBaseline(FileTree newFiles) {
     return installedFiles()
         .map(FileTree.class::cast)
-        .or(() -> openSdist().map(old -> UpdateDescriber.selectPackages(old.files(), newFiles)))
+        .or(() ->
+            openSdist()
+                .filter(_ -> areListed(replaced.orElseThrow().sdistHashes()))
+                .map(old -> UpdateDescriber.selectPackages(old.files(), newFiles)))
         .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
 

@@ -93,6 +93,7 @@ public final class HostedPackageFixture implements AutoCloseable {
     private final Map<String, String> wheelFiles = new TreeMap<>();
     private String url = REAL;
     private String wheelUrl = REAL;
+    private String requirements = "";
     private String tag = "py3-none-any";
 
     private Upload(String version) {
@@ -119,6 +120,12 @@ public final class HostedPackageFixture implements AutoCloseable {
 
     public Upload wheelNaming(String newUrl) {
       wheelUrl = newUrl;
+      return this;
+    }
+
+    /// Adds a requirement to the metadata of both files, but not to the source.
+    public Upload requiring(String requirement) {
+      requirements += "Requires-Dist: " + requirement + "\n";
       return this;
     }
 
@@ -176,7 +183,7 @@ public final class HostedPackageFixture implements AutoCloseable {
       files.forEach(builder::file);
       sdist =
           builder
-              .file("PKG-INFO", builder.files().get("PKG-INFO") + formatUrl(url))
+              .file("PKG-INFO", builder.files().get("PKG-INFO") + formatUrl(url) + requirements)
               .write(Files.createDirectories(folder));
       uploads.put(sdist, fields);
       addToIndex(sdist, fields);
@@ -190,7 +197,7 @@ public final class HostedPackageFixture implements AutoCloseable {
                   "demo-" + version + "-" + tag + ".whl",
                   "demo",
                   version,
-                  formatUrl(wheelUrl),
+                  formatUrl(wheelUrl) + requirements,
                   Stream.concat(
                           Stream.of(Map.entry("module.py", files.get("module.py"))),
                           wheelFiles.entrySet().stream())
