@@ -483,6 +483,18 @@ final class CallFollower {
               .orElse(NONE);
       case IDENTITY -> arguments.all();
       case GLOBALS -> simulator.toValues(scope.module.name);
+      case MAP -> {
+        PossibleValues elements =
+            arguments.positional().stream()
+                .skip(1)
+                .reduce(arguments.unpacked(), PossibleValues::or);
+        yield call(first.withoutTexts(), Arguments.unpack(elements), scope, offset);
+      }
+      case SORT -> {
+        PossibleValues elements = arguments.allExcept("key"::equals);
+        call(arguments.keywords().getOrDefault("key", NONE), Arguments.of(elements), scope, offset);
+        yield elements;
+      }
       case CALL_ARGUMENT -> callArguments(arguments, scope, offset);
       case TYPE_CHECKING -> NONE;
     };

@@ -25,6 +25,7 @@ final class ImportSimulator {
 
   private static final int MAX_STEPS_PER_RELEASE = 20_000_000;
   private static final int MAX_CHARS_PER_RELEASE = 512 << 20;
+  private static final int MAX_OCCURRENCES = 10_000;
 
   final CodeWalker walker = new CodeWalker(this);
   final CallFollower calls = new CallFollower(this);
@@ -144,8 +145,13 @@ final class ImportSimulator {
     int _ = calls.swapDepth(outerDepth);
     module.dropFunctions();
     trace.effects.forEach((effect, offsets) ->
-        offsets.forEach(
-            offset -> behavior.occurrences.add(new Occurrence(effect, module.path, offset))));
+        offsets.forEach(offset -> {
+          if (behavior.occurrences.size() < MAX_OCCURRENCES) {
+            behavior.occurrences.add(new Occurrence(effect, module.path, offset));
+          } else {
+            skipCodeOf(module);
+          }
+        }));
     trace.imports.forEach(
         (imported, offset) -> behavior.addImport(module.path, offset, imported.path));
     trace = outerTrace;

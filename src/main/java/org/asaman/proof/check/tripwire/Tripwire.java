@@ -125,7 +125,15 @@ public final class Tripwire {
           oldCalls.containsKey(signature) ? signature : takeLongerForm(signature, removed);
       List<Occurrence> before = oldCalls.getOrDefault(counterpart, List.of());
       if (countPlaces(calls) > countPlaces(before)) {
-        stops.add(describeNewCall(signature, calls, before, current, baseline));
+        // Each description reads a module again, and only the first stops are shown.
+        Occurrence last = calls.getLast();
+        stops.add(
+            stops.size() < MAX_STOPS
+                ? describeNewCall(signature, calls, before, current, baseline)
+                : new Stop(
+                    signature,
+                    current.names.getOrDefault(last.module(), last.module()),
+                    placeOfEffect(last)));
       } else if (signature.kind() != Effect.Kind.DECODED_CODE) {
         findNewTrigger(signature, calls, before, current, old).ifPresent(stops::add);
       }

@@ -76,11 +76,16 @@ enum WatchedApi {
   /// Returns its arguments, or a collection of them.
   IDENTITY(
       "builtins.list|tuple|set|dict|iter|next|reversed|enumerate|zip|vars|staticmethod",
+      "contextlib.closing",
+      "functools.cache",
       "typing.cast"),
   GLOBALS("builtins.globals"),
+  /// Calls its first argument with the elements of the others.
+  MAP("builtins.map|filter"),
+  /// Calls its `key` argument with the elements of the others, and returns these.
+  SORT("builtins.sorted|min|max"),
   /// Calls the function that it is given, at once or later.
   CALL_ARGUMENT(
-      "builtins.map|filter|sorted|min|max",
       "_thread.start_new_thread|start_new",
       "threading.Thread|Timer.__init__",
       "asyncio.to_thread",
@@ -117,7 +122,7 @@ enum WatchedApi {
         names.forEach(name -> BY_NAME.put(name, api));
       }
     }
-    PREFIXES.addAll(List.of("six.moves", "contextlib", "contextlib.contextmanager"));
+    PREFIXES.addAll(List.of("six.moves", "contextlib.contextmanager"));
   }
 
   private final String patterns;
@@ -141,6 +146,7 @@ enum WatchedApi {
       case "posix", "nt" -> "os";
       case "_socket" -> "socket";
       case "six.moves.urllib" -> "urllib";
+      case "six.moves.urllib.request" -> "urllib.request";
       case "six.moves.builtins", "builtins.__builtins__" -> "builtins";
       default -> name;
     };

@@ -96,6 +96,10 @@ final class TripwireTest {
         DEF + "def g(x: f()): pass",
         DEF + "x = f'{f()}'",
         DEF + "for g in [print, f]: g()",
+        DEF + "for g in sorted([f]): g()",
+        DEF + "max([1], key=lambda x: f())",
+        DEF + "list(map(lambda g: g(), [f]))",
+        DEF + "import functools\ng = functools.cache(f)\ng()",
         DEF + "match 1:\n  case 1: f()",
         "from .a import f\nf()\n--- demo/a.py\n" + DEF,
         "from . import a\na.f()\n--- demo/a.py\n" + DEF,
@@ -133,6 +137,8 @@ final class TripwireTest {
         "from socket import socket\nwith socket() as s: s.connect(address)",
         "from urllib import request\nrequest.urlopen(url).read()",
         "import http.client\nhttp.client.HTTPSConnection(host).request('GET', '/')",
+        "import socket, contextlib\nwith contextlib.closing(socket.socket()) as s: s.connect(a)",
+        "from six.moves.urllib.request import urlopen\nurlopen(url)",
         "import requests\nrequests.Session().post(url)",
         "import httpx\nclass C:\n  def __init__(s): s.c = httpx.Client()\n  def go(s): s.c.get(u)\nC().go()",
       })
@@ -177,6 +183,7 @@ final class TripwireTest {
         DEF + "import threading, functools\nthreading.Thread(target=f)\nfunctools.partial(f)",
         DEF + "def wrap(g):\n  def inner(): return g()\n  return inner\n@wrap\ndef h(): f()",
         DEF + "import contextlib\n@contextlib.contextmanager\ndef c(): yield f()\n@c()\ndef g(): 1",
+        DEF + "COMMANDS = {'a': f}\nsorted(COMMANDS)\nmax(COMMANDS, key=len)\nmap(str, COMMANDS)",
         "import os\ndef f(os): os.system('true')\nf(other)",
         "import platform, socket\nplatform.system()\nsocket.socket().bind(('::1', 0))",
         "'''os.system('true')'''\n# os.system('true')",
@@ -343,6 +350,16 @@ final class TripwireTest {
           .as(prefix.substring(0, 20))
           .hasSize(1);
     }
+  }
+
+  @Test
+  void mergesTheStopsOfVeryManyCalls() {
+    String calls =
+        IntStream.range(0, 10_001)
+            .mapToObj("os.system('echo %d')\n"::formatted)
+            .collect(Collectors.joining("", "import os\n", ""));
+    assertThat(findStops("", calls)).hasSize(21);
+    assertThat(findRemarks("", calls)).contains("unreadable module demo/__init__.py");
   }
 
   @Test
