@@ -60,11 +60,11 @@ public record UpdateReviewService(
   public Review review(VerifyTargets lockFiles) throws InterruptedException {
     try (ExecutorService _ = JvmHeapTrimmer.startTrimming();
         WheelBuildService.RebuildSession session =
-        buildService.openRebuildSession(
-            options.buildRequest(),
-            options.groupsAndExtras(),
-            VerificationPythonFinder.Scope.TARGET_OR_DEFAULT,
-            listener)) {
+            buildService.openRebuildSession(
+                options.buildRequest(),
+                options.groupsAndExtras(),
+                VerificationPythonFinder.Scope.TARGET_OR_DEFAULT,
+                listener)) {
       VerifyTargetsResolver resolver = new VerifyTargetsResolver(lockFiles);
       resolver.resolveUpdates(session, options.groupsAndExtras(), buildService.store(), listener);
       VerifyTargets targets = resolver.build();

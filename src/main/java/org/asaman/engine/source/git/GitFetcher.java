@@ -39,7 +39,8 @@ final class GitFetcher {
   /// downloading the same commits again.
   private static final String FETCHED_REF_PREFIX = "refs/fetched/";
 
-  private static final Pattern TEMPORARY_FILE_PATTERN = Pattern.compile("tmp_(pack|idx|rev)_.*|.*\\.lock");
+  private static final Pattern TEMPORARY_FILE_PATTERN =
+      Pattern.compile("tmp_(pack|idx|rev)_.*|.*\\.lock");
   private static final Pattern PACK_FILE_PATTERN = Pattern.compile("pack-.*\\.(pack|promisor)");
 
   /// Serializes fetches between threads, because a file lock only excludes other processes.
@@ -299,7 +300,8 @@ final class GitFetcher {
     String name = String.valueOf(file.getFileName());
     return TEMPORARY_FILE_PATTERN.matcher(name).matches()
         || (PACK_FILE_PATTERN.matcher(name).matches()
-            && !Files.exists(file.resolveSibling(name.substring(0, name.lastIndexOf('.')) + ".idx")));
+            && !Files.exists(
+                file.resolveSibling(name.substring(0, name.lastIndexOf('.')) + ".idx")));
   }
 
   private boolean isTooLarge() {

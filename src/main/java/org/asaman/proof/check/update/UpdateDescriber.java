@@ -82,7 +82,10 @@ record UpdateDescriber(
     }
     Optional<SourceRevision> source =
         changes.source().filter(revision -> revision.commit().isPresent() && !isNewPackage());
-    Optional<GitRefs> refs = source.filter(_ -> !isGenerated).flatMap(revision -> findRefs(revision, comparison.candidates()));
+    Optional<GitRefs> refs =
+        source
+            .filter(_ -> !isGenerated)
+            .flatMap(revision -> findRefs(revision, comparison.candidates()));
     refs.flatMap(known -> findNewBranch(source.orElseThrow(), known)).ifPresent(remarks::add);
     return new UpdateDescription(
         isNewPackage(),

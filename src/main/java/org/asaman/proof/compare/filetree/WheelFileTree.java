@@ -94,7 +94,9 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
     return installedLayouts.computeIfAbsent(
         release,
-        _ -> new FileTreeWithRenamedPaths(this, InstalledLayout.of(paths(), release).place(paths())));
+        _ ->
+            new FileTreeWithRenamedPaths(
+                this, InstalledLayout.of(paths(), release).place(paths())));
   }
 
   @Override
