@@ -29,6 +29,7 @@ final class UpdateRecordTest {
   private static final String FOUND = "MARKER = 1";
   private static final String WRONG_NOTE = "does not say what its update check found";
   private static final String UNCONFIRMED = "cannot confirm what";
+  private static final String UPDATE_TOTALS = "\\d updates?: ";
   private static final String BUILD_LOCK = "requirements.build.toml";
   private static final String APPEND_VERSION =
       "build = build_wheel\ndef build_wheel(*arguments, **options):\n  open('module.py', 'a').write('# ' + VERSION)\n  return build(*arguments, **options)\n";
@@ -230,7 +231,7 @@ final class UpdateRecordTest {
     project.commit();
     Upload upload = lockMarker("1.0");
     assertExitCode(0, project.sync());
-    assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("new release");
+    assertThat(assertExitCode(0, project.verifyChange())).doesNotContainPattern(UPDATE_TOTALS);
 
     upload.recent().upload();
     assertExitCode(1, project.verifyChange(), FOUND);
@@ -265,7 +266,7 @@ final class UpdateRecordTest {
     project.lock(demo.release("1.1").commitTo(REAL).append("backend/own.py", script).upload());
     assertExitCode(0, project.sync(), "1 passed");
     project.commit();
-    assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
+    assertThat(assertExitCode(0, project.sync())).doesNotContainPattern(UPDATE_TOTALS);
     project.replace(VERIFIED, " scope=wheels", "");
     assertExitCode(1, project.verifyChange(), WRONG_NOTE);
     project.removeRecord();
@@ -461,7 +462,7 @@ final class UpdateRecordTest {
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
     demo.setHostAnswers(true);
     assertExitCode(0, project.verifyChange(), "1 passed");
-    assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
+    assertThat(assertExitCode(0, project.sync())).doesNotContainPattern(UPDATE_TOTALS);
   }
 
   @Test
@@ -469,7 +470,7 @@ final class UpdateRecordTest {
     project.lock(demo.publish("1.0"));
     project.commit();
     assertExitCode(0, project.sync());
-    assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("new release");
+    assertThat(assertExitCode(0, project.verifyChange())).doesNotContainPattern(UPDATE_TOTALS);
 
     project.git("clean -qfdx");
     project.lock(demo.release("1.0").append("README", "new").upload());
@@ -542,7 +543,7 @@ final class UpdateRecordTest {
     project.replace(VERIFIED, " +# (unchecked|wheel|inputs): .*\n", "");
     project.commit();
 
-    assertThat(assertExitCode(0, project.sync())).doesNotContain("new release");
+    assertThat(assertExitCode(0, project.sync())).doesNotContainPattern(UPDATE_TOTALS);
   }
 
   @Test
@@ -604,7 +605,7 @@ final class UpdateRecordTest {
     project.git("rm -q " + VERIFIED);
     project.commit();
     project.write("requirements.txt", project.read("requirements.txt") + publishHelper());
-    assertExitCode(0, project.sync(), "1 new release");
+    assertExitCode(0, project.sync(), "1 update: 1 unchecked");
     assertThat(project.read(VERIFIED)).contains("helper 1.0 reason=no-repository");
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
@@ -49,16 +50,31 @@ class VerificationJsonSchemaTest {
             Optional.of(Path.of("wheels")),
             false,
             Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>())));
+    // Only a review has the field `updates` even if there are none.
+    VerifyCommandLine review =
+        new VerifyCommandLine(
+            VerifyCommandLine.Subcommand.REVIEW,
+            List.of(),
+            Optional.empty(),
+            /* isSynced= */ false,
+            VerifyCommandLine.PLAIN.acceptedFindingsFile(),
+            List.of());
     JsonNode report =
         JsonMapper.shared()
             .readTree(
                 VerificationJsonFormatter.format(
                     "asaman",
-                    VerificationReport.of(new VerificationRunResult(List.of(), coverage))));
+                    VerificationReport.of(
+                        new VerificationRunResult(List.of(), coverage),
+                        List.of(),
+                        PackageSettingsFile.DEFAULT,
+                        review)));
     assertThat(schema.path("properties").propertyNames())
         .containsExactlyInAnyOrderElementsOf(report.propertyNames());
     assertSchemaMatchesType(
         VerificationJsonFormatter.FailureGroupJson.class, schema.at("/properties/failures/items"));
+    assertSchemaMatchesType(
+        VerificationJsonFormatter.UpdateRowJson.class, schema.at("/properties/updates/items"));
     assertSchemaMatchesType(
         VerificationJsonFormatter.OfflineJson.class, schema.at("/properties/offline"));
     assertSchemaMatchesType(
