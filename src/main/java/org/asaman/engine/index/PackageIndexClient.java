@@ -238,7 +238,7 @@ public final class PackageIndexClient {
   }
 
   /// Undoes [#filterToReleases] for one project.
-  public void removeVersionFilter(ProjectName name) {
+  public synchronized void removeVersionFilter(ProjectName name) {
     if (versionFilters.remove(name) != null) {
       pageCache.remove(name);
       laterIndexFiles.remove(name);

@@ -43,6 +43,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Decides which findings stop a package update, for `asaman sync` and for `asaman verify --since`.
@@ -123,16 +124,17 @@ public final class UpdateCheck {
       throws InterruptedException {
     try {
       return compare(update, comparisons);
-    } catch (AsamanException e) {
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       // One broken file must not end the review of the other updates.
-      if (!update.isForReview() || e.problem().isTransient()) {
+      Problem problem = VerificationErrorClassification.toReleaseProblem(update.release(), e);
+      if (!update.isForReview() || problem.isTransient()) {
         throw e;
       }
       return UpdateCheckResult.ofUnread(
               update.history().replaced().map(old -> old.release().version()))
           .withChanges(
               GitRepositoryCheckResult.ofEarlyFailure(
-                  ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
+                  ProblemReason.UNREADABLE, ProblemFormatter.oneLine(problem)));
     }
   }
 
