@@ -2,8 +2,10 @@ package org.asaman.apps.report;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.Hint;
@@ -13,10 +15,11 @@ import org.asaman.formats.problem.Hint;
 final class AcceptedEntryHints {
   private static final int MAX_ENTRIES = 40;
 
-  private AcceptedEntryHints() {}
+  /// The missing files that an earlier hint of this report has offered to create.
+  private final Set<Path> offeredFiles = new HashSet<>();
 
   /// Returns empty if nothing can be accepted.
-  static Optional<Hint> forUpdate(UpdateRow row, VerificationReport report) {
+  Optional<Hint> forUpdate(UpdateRow row, VerificationReport report) {
     List<AcceptedFinding> entries = row.suggestEntries("WHY");
     if (entries.isEmpty()) {
       return Optional.empty();
@@ -29,11 +32,16 @@ final class AcceptedEntryHints {
     }
     Path file = report.command().acceptedFindingsFile().apply(row.firstResult());
     boolean exists = Files.exists(file);
+    // Only one entry may start the file, or else pasting all of them would repeat its first line.
+    boolean startsFile = !exists && offeredFiles.add(file);
     return Optional.of(
         Hint.snippet(
             "if you trust this update, put your reason in place of WHY, and "
-                + (exists ? "add this to the end of " + file : "create " + file + " with this text")
+                + (startsFile
+                    ? "create " + file + " with this text"
+                    : "add this to the end of " + file)
+                + (exists || startsFile ? "" : ", which must start with `version = 1`")
                 + (row.hasGeneratedFiles() ? " (its pattern covers later releases too)" : ""),
-            AcceptedFindingsFile.renderEntries(entries, /* startsFile= */ !exists)));
+            AcceptedFindingsFile.renderEntries(entries, startsFile)));
   }
 }

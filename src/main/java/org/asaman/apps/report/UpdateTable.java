@@ -1,29 +1,56 @@
 package org.asaman.apps.report;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /// Lays out the rows of updates as text.
-record UpdateTable(List<Integer> columnWidths, int maxWidth) {
+///
+/// @param isStacked whether the last cell of each row goes on a second line, below the one before
+///   it
+record UpdateTable(List<Integer> columnWidths, int maxWidth, boolean isStacked) {
   private static final String GAP = "  ";
 
-  /// Chooses the widths at which most rows are aligned, and fit on one line.
-  static UpdateTable fit(List<UpdateRow> rows, int maxWidth) {
-    List<List<String>> cells = rows.stream().map(UpdateRow::cells).toList();
+  /// With fewer aligned rows, the columns are hard to follow.
+  private static final double MIN_ALIGNED_SHARE = 0.75;
+
+  /// Chooses a layout in which most rows are aligned, with one line for each row if possible.
+  static UpdateTable fit(List<List<String>> rows, int maxWidth) {
+    UpdateTable flat = fit(rows, maxWidth, /* isStacked= */ false);
+    UpdateTable stacked = fit(rows, maxWidth, /* isStacked= */ true);
+    return flat.countAligned(rows) >= MIN_ALIGNED_SHARE * stacked.countAligned(rows)
+        ? flat
+        : stacked;
+  }
+
+  private static UpdateTable fit(List<List<String>> rows, int maxWidth, boolean isStacked) {
     // Each column is as wide as this share of its cells needs.
     return DoubleStream.of(1, 0.95, 0.9, 0.8, 0.7, 0.5)
-        .mapToObj(share -> new UpdateTable(computeWidths(cells, share), maxWidth))
-        .max(Comparator.comparingLong(table -> cells.stream().filter(table::isAligned).count()))
+        .mapToObj(share -> new UpdateTable(computeWidths(rows, share), maxWidth, isStacked))
+        .max(Comparator.comparingLong(table -> table.countAligned(rows)))
         .orElseThrow();
   }
 
+  private long countAligned(List<List<String>> rows) {
+    return rows.stream().filter(this::isAligned).count();
+  }
+
   private boolean isAligned(List<String> cells) {
-    return pad(cells).length() <= maxWidth
-        && IntStream.range(0, cells.size() - 1)
+    return align(cells).stream().allMatch(line -> line.length() <= maxWidth)
+        && IntStream.range(0, cells.size() - (isStacked ? 2 : 1))
             .allMatch(column -> cells.get(column).length() <= columnWidths.get(column));
+  }
+
+  private List<String> align(List<String> cells) {
+    if (!isStacked || cells.getLast().isEmpty()) {
+      return List.of(pad(cells));
+    }
+    List<String> secondLine = new ArrayList<>(Collections.nCopies(cells.size() - 2, ""));
+    secondLine.add(cells.getLast());
+    return List.of(pad(cells.subList(0, cells.size() - 1)), pad(secondLine));
   }
 
   private static List<Integer> computeWidths(List<List<String>> rows, double share) {
@@ -37,11 +64,11 @@ record UpdateTable(List<Integer> columnWidths, int maxWidth) {
         .toList();
   }
 
-  /// Returns one line if the cells fit, without their padding if need be, and otherwise more.
+  /// Returns the aligned lines if they fit. Otherwise drops the padding, and wraps if need be.
   List<String> format(List<String> cells) {
-    String paddedLine = pad(cells);
-    if (paddedLine.length() <= maxWidth) {
-      return List.of(paddedLine);
+    List<String> alignedLines = align(cells);
+    if (alignedLines.stream().allMatch(line -> line.length() <= maxWidth)) {
+      return alignedLines;
     }
     List<String> lines = new ArrayList<>(List.of(pad(cells.subList(0, 2))));
     for (String cell : cells.subList(2, cells.size())) {

@@ -126,6 +126,7 @@ public final class VerificationMarkdownFormatter {
   }
 
   private void appendStops(VerificationReport report) {
+    AcceptedEntryHints entryHints = new AcceptedEntryHints();
     for (UpdateRow row : report.updates()) {
       if (row.stops().isEmpty()) {
         continue;
@@ -136,7 +137,7 @@ public final class VerificationMarkdownFormatter {
       }
       appendParagraph("### " + formatCodeSpan(row.displayName()) + ": stopped");
       row.stops().forEach(stop -> appendDetails(stop, report, Optional.of(row)));
-      AcceptedEntryHints.forUpdate(row, report).ifPresent(this::appendHint);
+      entryHints.forUpdate(row, report).ifPresent(this::appendHint);
     }
   }
 

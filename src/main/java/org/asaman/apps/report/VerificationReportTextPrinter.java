@@ -117,7 +117,9 @@ public record VerificationReportTextPrinter(
     if (rows.isEmpty()) {
       return;
     }
-    UpdateTable table = UpdateTable.fit(rows, output.width());
+    UpdateTable table =
+        UpdateTable.fit(rows.stream().map(UpdateRow::cells).toList(), output.width());
+    AcceptedEntryHints entryHints = new AcceptedEntryHints();
     for (UpdateRow row : rows) {
       table.format(row.cells()).forEach(this::printVerbatim);
       row.stops().forEach(stop -> printStop(report, row, stop));
@@ -127,7 +129,7 @@ public record VerificationReportTextPrinter(
           .distinct()
           .forEach(output.hint());
       if (showsEntries || (!quiet && row.hasGeneratedFiles())) {
-        AcceptedEntryHints.forUpdate(row, report).ifPresent(output.hint());
+        entryHints.forUpdate(row, report).ifPresent(output.hint());
       }
     }
     if (!quiet) {
