@@ -50,6 +50,6 @@ public record UpdateCheckRunner(
                 builders,
                 config,
                 verifyConfig.repository()))
-        .run(updates);
+        .run(updates, listener);
   }
 }

@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
@@ -93,7 +95,7 @@ public final class UpdateCheck {
   }
 
   /// Returns one result for each release. The keys have no local version label, such as `+cpu`.
-  public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
+  public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates, ProgressListener listener)
       throws InterruptedException {
     SortedMap<Release, List<PackageUpdate>> wheelsByRelease =
         updates.stream()
@@ -102,19 +104,25 @@ public final class UpdateCheck {
                     update -> update.release().withoutLocal(), TreeMap::new, Collectors.toList()));
     Iterator<UpdateCheckResult> results =
         ParallelTasks.map(
-                MAX_CONCURRENT_UPDATES, List.copyOf(wheelsByRelease.values()), this::checkRelease)
+                MAX_CONCURRENT_UPDATES,
+                List.copyOf(wheelsByRelease.values()),
+                wheels -> checkRelease(wheels, listener))
             .iterator();
     Map<Release, UpdateCheckResult> byRelease = new TreeMap<>();
     wheelsByRelease.keySet().forEach(release -> byRelease.put(release, results.next()));
     return byRelease;
   }
 
-  private UpdateCheckResult checkRelease(List<PackageUpdate> wheels) throws InterruptedException {
+  private UpdateCheckResult checkRelease(List<PackageUpdate> wheels, ProgressListener listener)
+      throws InterruptedException {
+    String subject = wheels.getFirst().release().displayName();
+    listener.onEvent(new ProgressEvent.Phase(subject, "compare"));
     Map<SourceAndRepositories, CommitComparison> comparisons = new HashMap<>();
     List<UpdateCheckResult> results = new ArrayList<>();
     for (PackageUpdate wheel : wheels) {
       results.add(check(wheel, comparisons));
     }
+    listener.onEvent(new ProgressEvent.Waiting(subject));
     return results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
   }
 

@@ -69,7 +69,8 @@ final class UpdateCheckFixture {
                           .orElseThrow(),
                       history,
                       UpdateBuild.NONE,
-                      HiddenRequirementFinder.NONE)))
+                      HiddenRequirementFinder.NONE)),
+              _ -> {})
           .get(upload.release());
     }
   }
