@@ -72,9 +72,16 @@ public record VerificationPythonFinder(
           new VerificationPythonFinder(
                   request.withOnlyInputs(List.of(), List.of()), environment, fileCache, rootfs)
               .findTarget(listener);
-      listener.note(
-          "using Python " + python.minorVersion() + ", because the project's is not installed",
-          Hint.of("to read the wheels for the project's Python, install that Python"));
+      // A preference that this Python does not meet gets a warning of its own, which says more.
+      if (new ProjectPythonFinder(request.requirements(), environment).hasRequest()
+          || request.requirements().stream()
+              .flatMap(input -> ProjectPythonFinder.findVerificationPreference(input).stream())
+              .limit(1)
+              .allMatch(preference -> preference.accepts(python))) {
+        listener.note(
+            "using Python " + python.minorVersion() + ", because the project's is not installed",
+            Hint.of("to read the wheels for the project's Python, install that Python"));
+      }
       return python;
     }
   }

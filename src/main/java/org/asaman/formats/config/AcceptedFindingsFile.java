@@ -153,7 +153,7 @@ public final class AcceptedFindingsFile {
               line + 1,
               0,
               "the file has a merge conflict",
-              Hint.of("keep both sides, or keep one and run `asaman verify --accept` again")),
+              Hint.of("keep both sides, or keep one and accept the findings of the other again")),
           e);
     }
   }

@@ -202,7 +202,8 @@ public final class VerifyCommandArgumentParser {
     throwUsageIf(
         projectFiles.isEmpty(),
         "this directory has no lock or requirements file",
-        Hint.of("pass the path of one, or a package such as `six==1.17.0`"));
+        Hint.of("change to your project's directory, or pass the file as an argument"),
+        Hint.of("to check a single package, run `asaman verify six==1.17.0`"));
     directories.add(directory);
     dependencyFiles.addAll(projectFiles);
   }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -90,7 +91,60 @@ class ReviewCommandTest {
     start(demo.publish("1.0"));
     project.git("branch -m work");
 
-    assertExitCode(2, review(), "no default branch", "--since main");
+    assertExitCode(
+        2, review(), "no default branch", "main:refs/remotes/origin/main", "--since main");
+  }
+
+  @Test
+  void asksForAnOlderLockFileOutsideARepository() throws Exception {
+    Path file = Files.writeString(directory.resolve("requirements.txt"), "demo==1.0\n");
+
+    assertExitCode(
+        2,
+        project.run(List.of("review", file.toString())),
+        "not in a Git repository",
+        "--since uv.lock.old");
+  }
+
+  @Test
+  void saysOnceThatTheProjectsPythonIsMissing() throws Exception {
+    project.write(
+        "pylock.toml",
+        "lock-version = '1.0'\ncreated-by = 'test'\nrequires-python = '==3.99.*'\npackages = []\n");
+    project.commit();
+
+    CliTestRunner.Result result = review();
+    assertExitCode(0, result, "but this run uses Python");
+    assertThat(result.err()).doesNotContain("the project's is not installed");
+  }
+
+  @Test
+  void namesTheUpdateThatItIsComparing() throws Exception {
+    start(demo.publish("1.0"));
+    project.lock(demo.publish("1.1"));
+
+    assertExitCode(0, review("-v"), "compare  demo 1.1");
+  }
+
+  @Test
+  void startsANewFileOfAcceptedFindingsOnlyOnce() throws Exception {
+    start(demo.publish("1.0"));
+    List<String> pins = new ArrayList<>();
+    for (String version : List.of("1.1", "1.2")) {
+      Upload upload = demo.release(version).commitTo(REAL).withMarker().upload();
+      pins.add(
+          "%s ; python_version == '3.1%s' --hash=%s --hash=%s"
+              .formatted(
+                  upload.release(),
+                  pins.size(),
+                  upload.hashes().getFirst(),
+                  upload.hashes().getLast()));
+    }
+    project.write("requirements.txt", String.join("\n", pins));
+
+    assertThat(review("--format", "markdown").out())
+        .contains("2 of 2 updates stopped", "create ", "add this to the end of ")
+        .containsOnlyOnce("\nversion = 1\n");
   }
 
   @Test

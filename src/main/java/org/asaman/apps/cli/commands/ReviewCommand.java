@@ -27,6 +27,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
@@ -41,6 +42,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -118,6 +120,10 @@ public final class ReviewCommand extends AbstractCliCommand {
         "--python",
         "Read the wheels for this Python: a version such as 3.12, or a path (default: the"
             + " project's, or python3).");
+    // A review builds nothing, so its help has no section for build options.
+    OptionSpec python = command.findOption("--python");
+    command.remove(python);
+    command.addOption(python.toBuilder().order(0).build());
     return commandLine;
   }
 
@@ -235,13 +241,22 @@ public final class ReviewCommand extends AbstractCliCommand {
                   AsamanException.usage(
                       Message.of(
                           "this clone has no default branch, such as origin/main",
-                          Hint.of("in a shallow clone, fetch that branch first")))),
+                          Hint.command(
+                              "if the branch is `main` and the clone is shallow, run",
+                              "git",
+                              "fetch",
+                              "origin",
+                              "main:refs/remotes/origin/main")))),
           console.environment());
     } catch (AsamanException e) {
+      Message message = Message.of("cannot tell which updates are new");
       throw AsamanException.usage(
-          Message.of("cannot tell which updates are new")
-              .withCause(ProblemFormatter.message(e.problem()))
-              .withHints(sinceHint));
+          Files.exists(ProjectRootFinder.ancestorsInRepository(directory).getLast().resolve(".git"))
+              ? message.withCause(ProblemFormatter.message(e.problem())).withHints(sinceHint)
+              : message
+                  .withCause("the project is not in a Git repository")
+                  .withHints(
+                      Hint.of("pass an older copy of the lock file, as in `--since uv.lock.old`")));
     }
   }
 }
