@@ -6,10 +6,12 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
@@ -41,6 +43,9 @@ public final class CachedGitClone implements AutoCloseable {
   private final LinkedHashMap<String, Map<String, Entry>> treeCache =
       new LinkedHashMap<>(64, 0.75f, true);
   private int cachedEntryCount;
+
+  /// The objects that this instance has fetched or found. Asking git again would start a process.
+  private final Set<String> fetchedIds = new HashSet<>();
 
   CachedGitClone(GitCloneCache cache, GitRemote remote) {
     this(cache, remote, /* isSubmodule= */ false);
@@ -102,10 +107,11 @@ public final class CachedGitClone implements AutoCloseable {
 
   /// Fetches blobs or trees in one request.
   public void fetchObjects(Collection<String> ids) {
-    ids.stream()
-        .findFirst()
-        .filter(_ -> !isOffline())
-        .ifPresent(id -> historyFor(id).fetcher().fetchObjects(ids));
+    List<String> newIds = ids.stream().filter(id -> !fetchedIds.contains(id)).toList();
+    if (!newIds.isEmpty() && !isOffline()) {
+      historyFor(newIds.getFirst()).fetcher().fetchObjects(newIds);
+      fetchedIds.addAll(newIds);
+    }
   }
 
   private boolean isOffline() {
@@ -196,6 +202,7 @@ public final class CachedGitClone implements AutoCloseable {
     GitObjectReader objectReader = historyFor(id).objectReader();
     GitObjectReader.CopyResult result = objectReader.copy(id, type, maxBytes, out);
     if (result == GitObjectReader.CopyResult.MISSING) {
+      fetchedIds.remove(id);
       fetchObjects(List.of(id));
       result = objectReader.copy(id, type, maxBytes, out);
     }

@@ -201,6 +201,18 @@ public final class PublishedAndExpectedFileTrees {
 
   /// Returns the paths of source files with the given file name and content, ignoring line endings.
   Stream<String> findSourcesByNameAndContent(String fileName, FileContentFingerprint fingerprint) {
+    if (sourcePathsByNameAndHash.isEmpty()) {
+      // The other added files will need the same search, so fetch a commit's files in one request.
+      project()
+          .files()
+          .prefetch(
+              published.paths().stream()
+                  .filter(this::isAdded)
+                  .map(ArchiveMemberPaths::fileName)
+                  .distinct()
+                  .flatMap(name -> sourcePathsByFileName.get().getOrDefault(name, List.of()).stream())
+                  .toList());
+    }
     return sourcePathsByNameAndHash
         .computeIfAbsent(
             fileName,
