@@ -210,7 +210,8 @@ public final class PublishedAndExpectedFileTrees {
                   .filter(this::isAdded)
                   .map(ArchiveMemberPaths::fileName)
                   .distinct()
-                  .flatMap(name -> sourcePathsByFileName.get().getOrDefault(name, List.of()).stream())
+                  .flatMap(
+                      name -> sourcePathsByFileName.get().getOrDefault(name, List.of()).stream())
                   .toList());
     }
     return sourcePathsByNameAndHash
