@@ -46,7 +46,8 @@ NO_PROFILING_JIT_OPTIONS = [
 # These options make the JIT compiler optimise only ciphers, hashes and zip compression. That leaves more CPU time for building wheels.
 BUILD_JIT_OPTIONS = [*SHORT_RUN_JIT_OPTIONS, *QUICK_VERIFY_JIT_OPTIONS, "-XX:CompileCommand=MaxNodeLimit,com.jcraft.jzlib.*::*,80000"]
 # `asaman review` has a fixed young generation, and returns memory to the system at once. Otherwise one large package sets the size for the run.
-REVIEW_JVM_OPTIONS = [*QUICK_VERIFY_JIT_OPTIONS, *NO_PROFILING_JIT_OPTIONS, "-Xmn24m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=30", "-XX:-ShrinkHeapInSteps"]
+SMALL_HEAP_JVM_OPTIONS = ["-Xmn24m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=30", "-XX:-ShrinkHeapInSteps"]
+REVIEW_JVM_OPTIONS = [*QUICK_VERIFY_JIT_OPTIONS, *NO_PROFILING_JIT_OPTIONS, *SMALL_HEAP_JVM_OPTIONS]
 COMMON_JVM_OPTIONS = [
     # Limit the heap size. The default can be so large that the JVM cannot use its class data sharing (CDS) archive, which speeds up start-up.
     "-Xmx2g",
