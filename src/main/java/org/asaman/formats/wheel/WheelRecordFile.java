@@ -24,7 +24,7 @@ public final class WheelRecordFile {
 
   private WheelRecordFile() {}
 
-  private static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{0,18}");
+  static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{0,18}");
 
   /// One row of RECORD. `hash` has the form `algorithm=value`, and `size` is a decimal number. Both
   /// may be empty.
