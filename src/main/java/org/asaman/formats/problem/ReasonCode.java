@@ -27,9 +27,6 @@ public enum ReasonCode {
   OTHER_PUBLISHER(ability("has an attestation of another publisher: %s, not %s", "")),
   NO_PREVIOUS_WHEEL(ability("could not be compared with %s, of which the index has no wheel", "")),
   FAILED_COMPARISON(ability("could not be compared with %s: %s", "")),
-  PROCESS_ON_IMPORT(""),
-  CONNECTION_ON_IMPORT(""),
-  DECODED_CODE(""),
 
   // Differences between what a release declares and what its git commit declares
   LINK("a link to %s", LegacyForm.SHORTENED),
@@ -111,7 +108,12 @@ public enum ReasonCode {
       "%s: hash mismatch: expected %s, got %s; do not use this file: it is not the one that is listed"),
   BAD_ARCHIVE("%s: %s"),
   BAD_MEMBER("%s: member '%s': %s"),
-  OTHER_ERROR("%2$s");
+  OTHER_ERROR("%2$s"),
+
+  // Behavior that the tripwire finds in an updated release
+  PROCESS_ON_IMPORT(""),
+  CONNECTION_ON_IMPORT(""),
+  DECODED_CODE("");
 
   /// How older versions of asaman transformed a formatted sentence before hashing it.
   private enum LegacyForm {
