@@ -3,12 +3,13 @@
 Usage, in src/e2e: python3 -m released.record CHECKOUT NAME [SAMPLE...]
 
 CHECKOUT is a git checkout of that asaman version. The files are stored in src/test/released/NAME.
-A SAMPLE is tiny, ci, synced, platforms, tagged, older-python, crates or updated. The default is all of them.
+A SAMPLE is tiny, options, ci, synced, platforms, tagged, older-python, crates, updated or reviewed. The default is all of them.
 """
 
 import contextlib
 import json
 import os
+import pty
 import re
 import shutil
 import sys
@@ -18,30 +19,35 @@ from pathlib import Path
 
 from harness.crates import Registry
 from harness.index import Index
-from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel, pack_wheel, read_archive
+from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel, pack_wheel, read_archive, sha256
 from harness.project import AUTHOR, Project, wait_for
 from harness.scripted import scripted_sdist
 from harness.shared import Shared
 from released.releases import (
     EARLIER_VERSIONS_DIR,
     REGISTRY_PLACEHOLDER,
+    apply_only_these_updates,
     collect_build_and_verify_reports,
     collect_comparison_reports,
+    commit_including_ignored_files,
     configure_cargo_for_mock_registry,
     prepare_project_for_tiny_package,
     read_ci_parameters,
     run_and_read_json_report,
     run_asaman_server,
+    run_review_case,
     serve_directory_as_index,
+    serve_index_and_code_hosts,
     serve_index_for_synced_projects,
     serve_index_with_tiny_package,
     verify_tampered_wheel,
 )
+from released.sample_updates import create_index_and_repositories
 
 SERVER_ROUTES = """/ /search?q=ti /project/tiny /wheel/SHA /badge/tiny /feed.atom /metrics /health /simple/ /simple/tiny/
 /files/tiny/WHEEL /evidence/ /openapi.json /api/state /api/queue /api/wheels /api/wheels?result=match
 /api/wheels/SHA /api/projects /api/projects/tiny /api/projects/nothing"""
-STORED_FILES = """accepted.toml bundle.tar cache.tar.gz data.tar.gz evidence options.json public.pem recipes reports.json requirements.build.toml
+STORED_FILES = """accepted.toml bundle.tar cache.tar.gz data.tar.gz evidence public.pem recipes reports.json requirements.build.toml
 routes.json sample-key.pem sample-token.txt verified-requirements.txt wheels"""
 SYNCED_PYPROJECT = """[project]
 name = "app"
@@ -134,6 +140,21 @@ def get_requires_for_build_wheel(*_, **__):
     return []
 MADE = open("web.in").read(), os.path.getmtime("web.in") > os.path.getmtime("backend.py"), hooks"""
 PACK_SRC_DIRECTORY = 'import pathlib\nFILES = {file.name: file.read_text() for file in sorted(pathlib.Path("src").iterdir())}'
+REVIEWED_SETTINGS = """only-binary = ["native", "padded"]
+
+[verify]
+repository-hosts = ["code.example", "down.example"]
+"""
+# Each case has the updated packages, the command and its exit code. Only the case `accepted` runs with asaman-accepted.toml.
+REVIEW_CASES = {
+    "passed": (["honest"], "review --since HEAD", 0),
+    "unchecked": (["homeless"], "review --since HEAD", 0),
+    "stopped": (["edited", "hooked", "tripped"], "review --since HEAD --all-platforms", 1),
+    "unreachable": (["unreachable"], "review --since HEAD", 0),
+    "strict": (["unreachable"], "review --since HEAD --strict", 1),
+    "diff": (["edited"], "diff edited==1.0 edited==1.1", 1),
+    "accepted": (["edited", "hooked", "tripped"], "review --since HEAD", 0),
+}
 
 
 def list_command_line_options(project):
@@ -172,7 +193,7 @@ def store_asaman_output_for_tiny_package(project, target):
         wait_for(lambda: send_request("/api/wheels/SHA")["answer"].startswith("200"))
         routes = {route: send_request(route) for route in SERVER_ROUTES.split()}
     reports = collect_comparison_reports(project) | collect_build_and_verify_reports(project)
-    for name, value in {"routes": routes, "reports": reports, "options": list_command_line_options(project)}.items():
+    for name, value in {"routes": routes, "reports": reports}.items():
         project.write({f"{name}.json": json.dumps(value, indent=1) + "\n"})
     verify_tampered_wheel(project, "--accept --reason 'a sample'")
     project.run("mv asaman-accepted.toml accepted.toml; tar -czf data.tar.gz data")
@@ -333,6 +354,53 @@ def store_project_with_accepted_update(folder, target):
     shutil.copytree(folder, target)
 
 
+def format_pins(index_dir, version):
+    """Returns a requirement line for each package of the sample `reviewed`, with its newest release up to `version`."""
+    releases = dict(sdist.name.removesuffix(".tar.gz").split("-") for sdist in sorted(index_dir.glob(f"*-1.[0-{version[-1]}].tar.gz")))
+    hashes = {name: [f" --hash=sha256:{sha256(file)}" for file in sorted(index_dir.glob(f"{name}-{releases[name]}*"))] for name in releases}
+    return "".join(f"{name}=={releases[name]}{''.join(hashes[name])}\n" for name in releases)
+
+
+def accept_all_updates(folder, project, command):
+    """Lets `command --accept` write the decisions for every update of the sample `reviewed`, starting from the project's last commit."""
+    apply_only_these_updates(project, folder.path, ["patterned", "generated"])
+    # Only the prompt writes patterns, and it needs a terminal. The empty answer takes the pattern that asaman suggests.
+    keyboard, terminal = pty.openpty()
+    with open(keyboard, "wb", buffering=0) as answers, open(terminal, "rb") as stdin:
+        answers.write(b"p\n\na sample\n" * 2 + b"q\n")
+        project.run(f"asaman {command} --accept", stdin=stdin)
+    project.run("git restore .; git clean -qfx -e asaman-accepted.toml; cp ../project/requirements.txt .")
+    project.run(f"asaman {command}", code=1)
+    project.run(f"asaman {command} --accept --reason 'a sample'")
+
+
+def store_project_with_reviewed_updates(folder, target):
+    """Syncs a project, and then reviews, accepts and syncs an update of each package in sample_updates.py.
+
+    Copies the project to `target` with its index and the packages' git repositories. The directory `before` gets its state before the updates.
+    The directory `review` gets the exit codes, reports and decisions of `asaman review`.
+    """
+    create_index_and_repositories(folder)
+    project = folder.at("work")
+    folder.at("project").write({"requirements.txt": format_pins(folder / "index", "1.1")})
+    with serve_index_and_code_hosts(project, folder.path) as index:
+        project.write({"asaman.toml": REVIEWED_SETTINGS, "uv.toml": f'[[index]]\nurl = "{index.url}"\n'})
+        project.write({"requirements.txt": format_pins(folder / "index", "1.0")}).run("asaman sync --no-install --python 3.11; cp -r . ../before")
+        commit_including_ignored_files(project)
+        accept_all_updates(folder, project, "review --since HEAD")
+        project.run("mkdir ../review; mv asaman-accepted.toml ../review")
+        cases = {}
+        for name, (updated, command, code) in REVIEW_CASES.items():
+            case = {"updated": updated, "command": command, "code": code, "decisions": name == "accepted"}
+            cases[name] = case | {"report": run_review_case(project, folder.path, case)}
+        folder.write({"review/cases.json": json.dumps(cases, indent=1) + "\n"})
+        accept_all_updates(folder, project, "sync --no-install")
+        # The published wheel of `padded` also differs from its sdist, which takes a second decision.
+        project.run("asaman verify wheels --since HEAD --accept --reason 'a sample'")
+    folder.run("rm -rf host work/.git; cp -r work/. project; rm -r work")
+    shutil.copytree(folder, target)
+
+
 PROJECT_RECORDERS = {
     "synced": store_project_synced_for_two_pythons,
     "platforms": store_project_synced_for_two_platforms,
@@ -340,8 +408,9 @@ PROJECT_RECORDERS = {
     "older-python": store_project_with_build_python_setting,
     "crates": store_project_with_upgraded_rust_crates,
     "updated": store_project_with_accepted_update,
+    "reviewed": store_project_with_reviewed_updates,
 }
-SAMPLES = ["tiny", "ci", *PROJECT_RECORDERS]
+SAMPLES = ["tiny", "options", "ci", *PROJECT_RECORDERS]
 
 
 def store_sample(sample, checkout, folder, release_dir):
@@ -350,6 +419,8 @@ def store_sample(sample, checkout, folder, release_dir):
         with serve_index_with_tiny_package() as index:
             prepare_project_for_tiny_package(folder, index)
             store_asaman_output_for_tiny_package(folder.at(XDG_CACHE_HOME=folder / "cache"), release_dir)
+    elif sample == "options":
+        (release_dir / "options.json").write_text(json.dumps(list_command_line_options(folder), indent=1) + "\n")
     elif sample == "ci":
         (release_dir / "ci.json").write_text(json.dumps(read_ci_parameters(Shared(folder), checkout), indent=1) + "\n")
     else:

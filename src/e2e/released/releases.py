@@ -22,6 +22,8 @@ WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", EARLIER_VERSIONS_DIR / "index/tiny-1
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
 # The Cargo.lock patches in src/test/released contain this placeholder instead of the URL of Cargo's default registry.
 REGISTRY_PLACEHOLDER = "DEFAULT-REGISTRY"
+# The packages of the sample `reviewed` name their repositories below these URLs, which git rewrites to local ones.
+CODE_HOST, UNREACHABLE_CODE_HOST = "https://code.example/team/", "https://down.example/team/"
 
 
 def serve_directory_as_index(folder):
@@ -47,6 +49,31 @@ def prepare_project_for_tiny_package(project, index):
 def serve_index_for_synced_projects():
     """Starts a package index with the dependencies of the projects stored in src/test/released/*/synced."""
     return serve_directory_as_index(EARLIER_VERSIONS_DIR / "synced-index")
+
+
+@contextlib.contextmanager
+def serve_index_and_code_hosts(project, sample_dir):
+    """Serves the distributions and git repositories of a sample `reviewed` to the project's commands, and yields the index.
+
+    UNREACHABLE_CODE_HOST answers each request with an error, until the caller deletes ../host/outage.
+    """
+    host = project.at(project.path.with_name("host"))
+    host.run(f'for file in "{sample_dir}"/repositories/*; do git clone -q --bare "$file" "$(basename "$file" .bundle)"; done')
+    with serve_directory_as_index(sample_dir / "index") as index, Index(lambda request: request.send(status=503)) as failing_host:
+        # A rebuild takes only build dependencies that are older than the package.
+        index.publish({file.name: file.read_bytes() for file in sample_dir.glob("index/packer-*")}, "2019-01-01T00:00:00Z")
+        local_copies = f'[url "file://{host}/"]\ninsteadOf = {CODE_HOST}\ninsteadOf = {UNREACHABLE_CODE_HOST}\n'
+        # Among rules for the same prefix, git takes the first.
+        host.write({"gitconfig": f'[include]\npath = outage\n[protocol "file"]\nallow = always\n{local_copies}'})
+        host.write({"outage": f'[url "{failing_host.root}/"]\ninsteadOf = {UNREACHABLE_CODE_HOST}\n'})
+        project.env |= {"GIT_CONFIG_GLOBAL": host / "gitconfig", "PIP_FIND_LINKS": None}
+        yield index
+
+
+def apply_only_these_updates(project, sample_dir, names):
+    """Writes the requirements.txt of a sample `reviewed`, with the new release of each named package and the old one of all others."""
+    old, new = ((sample_dir / state / "requirements.txt").read_text().splitlines(keepends=True) for state in ("before", "project"))
+    project.write({"requirements.txt": "".join(line if line.partition("==")[0] in names else old[number] for number, line in enumerate(new))})
 
 
 def commit_including_ignored_files(project):
@@ -109,6 +136,16 @@ def list_json_fields(value, path=""):
 def run_and_read_json_report(project, arguments, code=0):
     project.run(f"rm -f report.json; asaman {arguments} --json report.json", code=code)
     return json.loads(project.read("report.json"))
+
+
+def run_review_case(project, sample_dir, case):
+    """Runs one entry of review/cases.json in a sample `reviewed`, checks its exit code, and returns its JSON report."""
+    apply_only_these_updates(project, sample_dir, case["updated"])
+    if case["decisions"]:
+        shutil.copy(sample_dir / "review/asaman-accepted.toml", project)
+    report = run_and_read_json_report(project, case["command"], case["code"])
+    project.run("rm -f report.json asaman-accepted.toml")
+    return report
 
 
 def collect_comparison_reports(project, legacy_syntax=False):

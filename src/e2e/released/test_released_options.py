@@ -35,7 +35,7 @@ def test_command_accepts_options_of_earlier_asaman_versions(project, command):
     If the error is about `--the-last`, the parser accepted all the options before it.
     """
     program = "asaman-generate" if command == "generate" else f"asaman {command}"
-    values = OPTION_VALUES | {"--format": "json"} if command in ("verify", "evidence") else OPTION_VALUES
+    values = OPTION_VALUES | {"--format": "json"} if command in ("verify", "evidence", "review") else OPTION_VALUES
     # Some options may be given only once, so short and long names are tested in separate commands.
     patterns = (r"(?<!\S)(-\w)(=?)", r"(--[a-z-]+)(=?)")
     option_lists = {frozenset(re.findall(pattern, release.get(command, ""))) for release in RELEASED_OPTIONS for pattern in patterns}
