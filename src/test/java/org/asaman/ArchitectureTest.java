@@ -396,7 +396,7 @@ class ArchitectureTest {
         .should()
         .onlyBeCalled()
         .byClassesThat()
-        .haveNameMatching(".*\\.(WheelVerificationPipeline|UpdateReviewService)")
+        .haveNameMatching(".*\\.(WheelVerificationPipeline|PublishedUpdateCheck)")
         .check(PRODUCTION_CLASSES);
   }
 

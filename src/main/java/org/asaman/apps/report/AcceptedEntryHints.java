@@ -40,8 +40,7 @@ final class AcceptedEntryHints {
                 + (startsFile
                     ? "create " + file + " with this text"
                     : "add this to the end of " + file)
-                + (exists || startsFile ? "" : ", which must start with `version = 1`")
-                + (row.hasGeneratedFiles() ? " (its pattern covers later releases too)" : ""),
+                + (exists || startsFile ? "" : ", which must start with `version = 1`"),
             AcceptedFindingsFile.renderEntries(entries, startsFile)));
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -40,21 +39,6 @@ record ReviewSummaryFormatter(VerificationRunResult run) {
         run.results().stream()
             .filter(result -> result.hasCause(VerificationResultCause.NO_WHEEL))
             .map(result -> result.artifact().name()));
-    addList(
-        lines,
-        "did not check the machine code of: ",
-        run.results().stream()
-            .filter(result ->
-                result.artifact().isPlatformSpecificWheel()
-                    || result
-                        .quickCheck()
-                        .filter(QuickVerificationResult::hasMachineCode)
-                        .isPresent())
-            .map(result -> result.artifact().name()));
-    addList(
-        lines,
-        "found no file for a locked hash of: ",
-        run.coverage().skippedNames(VerificationScope.SkipReason.HASH).stream());
     lines.addAll(VerificationSummaryFormatter.formatLoosenedSettings(run.coverage()));
     return lines;
   }

@@ -3,13 +3,11 @@ package org.asaman.apps.report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -22,7 +20,9 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateRemark;
+import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
@@ -37,24 +37,12 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 /// @param stops the failures to show below the row
 public record UpdateRow(
     WheelVerificationResult firstResult,
-    Outcome outcome,
+    UpdateOutcome outcome,
     List<WheelVerificationVerdict> wheels,
     List<WheelsWithSameFindings> stops) {
   private static final int SHORT_COMMIT_CHARS = 7;
   private static final int MAX_REF_CHARS = 40;
   private static final int MAX_LISTED_REMARKS = 6;
-
-  /// The results of an update, worst first.
-  enum Outcome {
-    STOPPED,
-    UNCHECKED,
-    PASSED;
-
-    @Override
-    public String toString() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
 
   /// Returns a row for each update, worst first.
   ///
@@ -70,7 +58,8 @@ public record UpdateRow(
                     wheel -> wheel.result().displayName())
                 .map(wheels -> of(wheels, failures)),
             uncheckable.stream()
-                .map(result -> new UpdateRow(result, Outcome.UNCHECKED, List.of(), List.of())))
+                .map(
+                    result -> new UpdateRow(result, UpdateOutcome.UNCHECKED, List.of(), List.of())))
         .sorted(
             Comparator.comparing(UpdateRow::outcome)
                 .thenComparing(row -> row.description().remarks().isEmpty())
@@ -84,10 +73,12 @@ public record UpdateRow(
     return new UpdateRow(
         result,
         wheels.stream().anyMatch(WheelVerificationVerdict::fails)
-            ? Outcome.STOPPED
-            : result.update().orElseThrow().unchecked().isPresent()
-                ? Outcome.UNCHECKED
-                : Outcome.PASSED,
+            ? UpdateOutcome.STOPPED
+            : result.update().orElseThrow().obstacle().isPresent()
+                    || wheels.getFirst().updatedFiles().stream()
+                        .anyMatch(file -> file.outcome() != UpdateOutcome.PASSED)
+                ? UpdateOutcome.UNCHECKED
+                : UpdateOutcome.PASSED,
         wheels,
         WheelsWithSameFindings.mergeByRelease(
             failures.stream()
@@ -111,13 +102,13 @@ public record UpdateRow(
   static String formatTotals(List<UpdateRow> rows) {
     return ProblemFormatter.pluralize(rows.size(), "update")
         + ": "
-        + List.of(Outcome.values()).reversed().stream()
+        + List.of(UpdateOutcome.values()).reversed().stream()
             .filter(outcome -> count(rows, outcome) > 0)
             .map(outcome -> count(rows, outcome) + " " + outcome)
             .collect(Collectors.joining(", "));
   }
 
-  static long count(List<UpdateRow> rows, Outcome outcome) {
+  static long count(List<UpdateRow> rows, UpdateOutcome outcome) {
     return rows.stream().filter(row -> row.outcome == outcome).count();
   }
 
@@ -179,12 +170,32 @@ public record UpdateRow(
           ? "not from an index"
           : "not pinned";
     }
+    Optional<RepositoryProblem> obstacle = firstResult.update().get().obstacle();
+    List<String> reasons =
+        Stream.concat(
+                obstacle.map(UpdateRow::formatObstacle).stream(),
+                UpdatedFilesFormatter.listGaps(files()).stream()
+                    .filter(_ -> obstacle.isEmpty() && outcome == UpdateOutcome.UNCHECKED))
+            .toList();
+    return reasons.isEmpty() ? formatRevision(source().orElseThrow()) : String.join(", ", reasons);
+  }
+
+  /// Returns the verdict on each file, worst first.
+  List<UpdatedFile> files() {
+    return wheels.isEmpty() ? List.of() : wheels.getFirst().updatedFiles();
+  }
+
+  /// Returns the ID of the first reason why the update, or one of its files, is unchecked.
+  Optional<String> findUncheckedReason() {
     return firstResult
         .update()
-        .get()
-        .unchecked()
-        .map(UpdateRow::formatObstacle)
-        .orElseGet(() -> formatRevision(source().orElseThrow()));
+        .flatMap(UpdateCheckResult::obstacle)
+        .map(problem -> problem.reason().toString())
+        .or(() ->
+            files().stream()
+                .filter(file -> file.outcome() == UpdateOutcome.UNCHECKED)
+                .findFirst()
+                .map(file -> file.reason().toString()));
   }
 
   private static String formatRevision(SourceRevision source) {
@@ -206,13 +217,15 @@ public record UpdateRow(
           problem.repositoryNotFound() ? "repository not found" : "repository unreachable";
       case TOO_LARGE -> "repository too large";
       case UNREADABLE -> "could not be read";
-      case NO_COMMIT, GENERATED, NOT_ON_BRANCH, TAG_MOVED -> "no matching commit";
+      case NO_COMMIT, GENERATED, NOT_ON_BRANCH, TAG_MOVED, OLDER_COMMIT -> "no matching commit";
     };
   }
 
   private static String formatSize(UpdateDescription.Size size) {
     return ProblemFormatter.pluralize(size.files(), "file")
-        + (size.files() == 0 ? "" : ", +" + size.addedLines() + " -" + size.removedLines());
+        + (size.addedLines() + size.removedLines() == 0
+            ? ""
+            : ", +" + size.addedLines() + " -" + size.removedLines());
   }
 
   /// Returns the lines below the row that do not stop the update.
@@ -242,11 +255,12 @@ public record UpdateRow(
         "yanked: ",
         wheels.stream().flatMap(wheel -> wheel.result().publication().yankReason().stream()));
     List<VerificationFinding> notes =
-        firstResult.update().map(update -> update.changes().notes()).orElse(List.of());
-    if (isComplete) {
-      notes.forEach(
-          note -> lines.add("note: " + VerificationFindingFormatter.formatHeadline(note)));
-    } else if (!notes.isEmpty()) {
+        files().stream()
+            .filter(file -> file.reason().getsNote())
+            .flatMap(file -> file.finding().stream())
+            .distinct()
+            .toList();
+    if (!isComplete && !notes.isEmpty()) {
       lines.add(
           "note: "
               + VerificationFindingFormatter.formatHeadline(notes.getFirst())
@@ -317,31 +331,12 @@ public record UpdateRow(
                             old -> CommitComparisonUrl.of(source.repositoryUrl(), old, commit))));
   }
 
-  /// Whether files that every release generates stop the update.
-  boolean hasGeneratedFiles() {
-    return wheels.stream().anyMatch(wheel -> !wheel.suggestPatterns("").isEmpty());
-  }
-
-  /// Returns the entries of `asaman-accepted.toml` that let the update pass. They use a pattern for
-  /// the files that every release generates.
+  /// Returns the entries of `asaman-accepted.toml` that let the update pass.
   List<AcceptedFinding> suggestEntries(String reason) {
-    List<AcceptedFinding> patterns =
-        wheels.stream().flatMap(wheel -> wheel.suggestPatterns(reason).stream()).toList();
-    return WheelsWithSameFindings.groupBy(
-            Stream.concat(
-                patterns.stream(),
-                AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
-                        stops.stream().flatMap(stop -> stop.wheels().stream()).toList())
-                    .stream()
-                    .filter(violation ->
-                        patterns.stream()
-                            .noneMatch(entry ->
-                                entry.subject() instanceof AcceptedFinding.Paths(PathGlob pattern)
-                                    && entry.check().appliesTo(violation.check())
-                                    && violation.matches(pattern)))
-                    .map(violation -> violation.toAcceptedFinding(ProjectName.of(name()), reason))),
-            entry -> List.of(entry.check(), entry.subject()))
-        .map(List::getFirst)
+    return AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+            stops.stream().flatMap(stop -> stop.wheels().stream()).toList())
+        .stream()
+        .map(violation -> violation.toAcceptedFinding(ProjectName.of(name()), reason))
         .toList();
   }
 }

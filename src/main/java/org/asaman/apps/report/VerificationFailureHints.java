@@ -111,6 +111,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
                   "check that the project really moved before you install this release";
               case NOT_ON_BRANCH -> "review that commit before you install this release";
               case TAG_MOVED -> "find out why the tag changed before you install this release";
+              case OLDER_COMMIT -> "check that this release has the fixes that you rely on";
               case NO_COMMIT -> "ask the maintainers to push the tag of this release";
               case GENERATED ->
                   "review the release's files, or ask its maintainers how they are generated";
@@ -171,12 +172,6 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
   /// own repository, and leave the old URL in the metadata.
   private static boolean mayHaveMoved(WheelsWithSameFindings group) {
     GitRepositoryCheckResult result = group.repositoryResult().orElse(null);
-    boolean hasGeneratedFiles =
-        group
-            .firstResult()
-            .update()
-            .filter(update -> !update.generatedPatterns().isEmpty())
-            .isPresent();
     if (result == null || result.source().isEmpty()) {
       return false;
     }
@@ -187,7 +182,6 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
                 .anyMatch(
                     problem -> problem.reason() == GitRepositoryCheckResult.ProblemReason.NO_COMMIT)
             || (source.tag().isEmpty()
-                && !hasGeneratedFiles
                 && result.blockingFindings().stream()
                     .anyMatch(VerificationFinding::isModifiedFile)));
   }

@@ -198,7 +198,7 @@ public final class VerificationJsonFormatter {
     static UpdateJson of(UpdateCheckResult update) {
       return new UpdateJson(
           update.previous().map(Version::toString),
-          update.unchecked().map(problem -> problem.reason().toString()),
+          update.obstacle().map(problem -> problem.reason().toString()),
           update.changes().problems().stream().map(problem -> problem.reason().toString()).toList(),
           update.changes().blockingFindings().stream().map(NoteJson::of).toList(),
           update.changes().notes().stream().map(NoteJson::of).toList());
@@ -221,7 +221,15 @@ public final class VerificationJsonFormatter {
       @JsonProperty("compare-url") Optional<String> compareUrl,
       Optional<SizeJson> size,
       List<RemarkJson> news,
-      List<String> wheels) {
+      List<String> wheels,
+      List<FileJson> files) {
+    record FileJson(
+        String archive,
+        String path,
+        String result,
+        String reason,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> rule) {}
+
     record SizeJson(int files, long added, long removed) {}
 
     record RemarkJson(String kind, String subject) {}
@@ -233,10 +241,7 @@ public final class VerificationJsonFormatter {
           row.firstResult().artifact().version(),
           row.previous().map(Version::toString),
           row.outcome().toString(),
-          row.firstResult()
-              .update()
-              .flatMap(UpdateCheckResult::unchecked)
-              .map(problem -> problem.reason().toString()),
+          row.findUncheckedReason(),
           source.map(revision -> revision.repositoryUrl()),
           source.flatMap(revision -> revision.commit()),
           source.flatMap(revision -> revision.tag()),
@@ -251,6 +256,15 @@ public final class VerificationJsonFormatter {
           row.wheels().stream()
               .map(wheel -> wheel.result().artifact().filename())
               .filter(name -> !name.isEmpty())
+              .toList(),
+          row.files().stream()
+              .map(file ->
+                  new FileJson(
+                      file.archive(),
+                      file.path(),
+                      file.outcome().toString(),
+                      file.reason().toString(),
+                      file.rule()))
               .toList());
     }
   }

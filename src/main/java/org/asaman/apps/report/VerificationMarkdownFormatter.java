@@ -11,6 +11,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DiffPreviewSelector;
+import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Formats a verification report as Markdown, for a CI job summary or pull request comment.
@@ -67,12 +68,12 @@ public final class VerificationMarkdownFormatter {
   private static String formatVerdict(VerificationReport report) {
     List<UpdateRow> rows = report.updates();
     if (!report.passes()) {
-      return report.isReview() && UpdateRow.count(rows, UpdateRow.Outcome.STOPPED) > 0
-          ? formatShare(rows, UpdateRow.Outcome.STOPPED)
+      return report.isReview() && UpdateRow.count(rows, UpdateOutcome.STOPPED) > 0
+          ? formatShare(rows, UpdateOutcome.STOPPED)
           : "failed";
     }
-    if (UpdateRow.count(rows, UpdateRow.Outcome.UNCHECKED) > 0) {
-      return formatShare(rows, UpdateRow.Outcome.UNCHECKED);
+    if (UpdateRow.count(rows, UpdateOutcome.UNCHECKED) > 0) {
+      return formatShare(rows, UpdateOutcome.UNCHECKED);
     }
     return !report.isReview()
         ? "passed"
@@ -81,7 +82,7 @@ public final class VerificationMarkdownFormatter {
             : ProblemFormatter.pluralize(rows.size(), "update") + " passed";
   }
 
-  private static String formatShare(List<UpdateRow> rows, UpdateRow.Outcome outcome) {
+  private static String formatShare(List<UpdateRow> rows, UpdateOutcome outcome) {
     return "%s of %s %s"
         .formatted(
             UpdateRow.count(rows, outcome),
@@ -102,7 +103,7 @@ public final class VerificationMarkdownFormatter {
       output.append(
           "| %s | %s | %s | %s | %s | %s |\n"
               .formatted(
-                  row.outcome() == UpdateRow.Outcome.PASSED
+                  row.outcome() == UpdateOutcome.PASSED
                       ? row.outcome()
                       : "**" + row.outcome() + "**",
                   formatCell(cells.get(1)),

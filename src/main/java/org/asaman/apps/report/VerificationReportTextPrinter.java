@@ -13,6 +13,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 
@@ -106,7 +107,7 @@ public record VerificationReportTextPrinter(
   ///
   /// @param terminalWidth empty if the output is a file or a pipe
   public void printUpdatesOfSync(VerificationReport report, OptionalInt terminalWidth) {
-    if (verbose || UpdateRow.count(report.updates(), UpdateRow.Outcome.STOPPED) > 0) {
+    if (verbose || UpdateRow.count(report.updates(), UpdateOutcome.STOPPED) > 0) {
       printUpdates(report);
     } else {
       printOneLineEach(report.updates(), terminalWidth);
@@ -144,7 +145,7 @@ public record VerificationReportTextPrinter(
   private void printUpdates(VerificationReport report) {
     List<UpdateRow> rows =
         report.updates().stream()
-            .filter(row -> !quiet || row.outcome() == UpdateRow.Outcome.STOPPED)
+            .filter(row -> !quiet || row.outcome() == UpdateOutcome.STOPPED)
             .toList();
     if (rows.isEmpty()) {
       return;
@@ -156,11 +157,14 @@ public record VerificationReportTextPrinter(
       table.format(row.cells()).forEach(this::printVerbatim);
       row.stops().forEach(stop -> printStop(report, row, stop));
       row.formatRemarks(verbose).forEach(line -> printProse(INDENT + line));
+      if (verbose) {
+        UpdatedFilesFormatter.formatLines(row.files()).forEach(line -> printProse(INDENT + line));
+      }
       row.stops().stream()
           .flatMap(stop -> report.hintsFor(stop).stream())
           .distinct()
           .forEach(output.hint());
-      if (showsEntries || (!quiet && row.hasGeneratedFiles())) {
+      if (showsEntries) {
         entryHints.forUpdate(row, report).ifPresent(output.hint());
       }
     }

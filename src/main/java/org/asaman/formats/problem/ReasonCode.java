@@ -113,7 +113,10 @@ public enum ReasonCode {
   // Behavior that the tripwire finds in an updated release
   PROCESS_ON_IMPORT(""),
   CONNECTION_ON_IMPORT(""),
-  DECODED_CODE("");
+  DECODED_CODE(""),
+
+  // A locked file of an update that asaman has not read
+  UNREAD_FILE("");
 
   /// How older versions of asaman transformed a formatted sentence before hashing it.
   private enum LegacyForm {

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,30 @@ public record InstallableWheelFinder(
     /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
     public WheelSelection withAllWheelsSkipped() {
       return retain(_ -> false, VerificationScope.SkipReason.NO_BINARY);
+    }
+
+    /// Returns the names of the files that were left out for this reason.
+    public List<String> listLeftOut(VerificationScope.SkipReason reason) {
+      return leftOut.stream()
+          .filter(item -> item.reason() == reason)
+          .map(VerificationScope.SkippedItem::name)
+          .toList();
+    }
+
+    /// Returns a copy with the wheels of `other` too. A file that only `other` misses stays left
+    /// out.
+    WheelSelection add(WheelSelection other) {
+      List<WheelToVerify.Published> allWheels =
+          Stream.concat(wheels.stream(), other.wheels.stream()).distinct().toList();
+      Set<String> names =
+          allWheels.stream().map(WheelToVerify.Published::filename).collect(Collectors.toSet());
+      Map<String, String> allYanked = new HashMap<>(other.yanked);
+      allYanked.putAll(yanked);
+      return new WheelSelection(
+          allWheels,
+          leftOut.stream().filter(item -> !names.contains(item.name())).toList(),
+          missing,
+          allYanked);
     }
 
     /// Returns a copy in which the wheels that fail `filter` are marked as skipped.

@@ -57,6 +57,17 @@ public record LockFileChangeDetector(
         currentRelease);
   }
 
+  /// Returns false if the earlier lock file has the same release, with the same hashes or with
+  /// none.
+  public boolean mayAllowNewFiles(DependencyToVerify dependency) {
+    return findReplacedDependency(dependency.release())
+        .filter(old -> old.release().equals(dependency.release()))
+        .filter(old ->
+            old.hashes().isEmpty()
+                || Set.copyOf(old.hashes()).equals(Set.copyOf(dependency.hashes())))
+        .isEmpty();
+  }
+
   /// Returns the earlier dependency, among `candidates`, that `currentRelease` replaces.
   public static <T> Optional<T> selectReplaced(
       Stream<T> candidates, Function<T, Release> releaseOf, Release currentRelease) {

@@ -1,54 +1,79 @@
 package org.asaman.proof.input;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.input.InstallableWheelFinder.WheelSelection;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.VerificationScope;
 
-/// Chooses the files of an update that `asaman review` reads.
-///
-/// A release can have a hundred wheels, so these are the wheels that an installer could take on
-/// this machine, and the sdist if it could build that. A release without such a wheel still gets
-/// one wheel read.
+/// Chooses the files of an update that the check of updates reads.
 ///
 /// @param finder finds the wheels for this machine, or for all platforms if the user asks for them
 public record UpdateFileSelector(
     InstallableWheelFinder finder, PythonInterpreter python, VerifyTargets.ResolvedInputs inputs) {
+  private static final WheelTag UNIVERSAL_TAG = new WheelTag("py3", "none", "any");
+
+  /// Which wheels for other Pythons and platforms to read.
+  public enum OtherWheels {
+    /// The pure ones, and one platform wheel if this machine takes none. A release with machine
+    /// code can have a hundred wheels, which stay unchecked whether or not they are read.
+    SAMPLE,
+    ALL
+  }
+
   /// The files to read.
   ///
-  /// @param sdist present if an installer may build the sdist instead of taking a wheel
-  public record Selection(WheelSelection wheels, Optional<DistributionFile> sdist) {}
+  /// @param sdists the sdists of which every file matters, as an installer may build them in place
+  ///   of a wheel that it took before
+  /// @param sdistUse who may build the wheels' own sdist, if `sdists` lacks it
+  public record Selection(
+      WheelSelection wheels, List<DistributionFile> sdists, SdistUse sdistUse) {}
 
   /// Selects the files of one update.
   ///
   /// @param replaced the earlier lock file's entry for the package
-  public Selection select(DependencyToVerify update, Optional<DependencyToVerify> replaced) {
+  public Selection select(
+      DependencyToVerify update, Optional<DependencyToVerify> replaced, OtherWheels otherWheels) {
     Optional<DependencyToVerify> sameRelease =
         replaced.filter(old -> old.release().equals(update.release()) && !old.hashes().isEmpty());
     if (sameRelease.isPresent()) {
       return selectChangedFiles(update, sameRelease.get());
     }
-    WheelSelection wheels = finder.selectOrNone(update);
-    if (isEmpty(wheels)) {
-      wheels = selectClosestWheel(update);
-    }
+    WheelSelection wheels = addOtherWheels(update, finder.selectOrNone(update), otherWheels);
     // An uploader can leave out a wheel, so that installers run the sdist's build script.
     boolean needsWheelHere =
         isInstalledHere(update) || replaced.filter(old -> hasWheel(old, false)).isPresent();
-    return new Selection(
-        wheels,
+    Optional<DistributionFile> sdist =
         isEmpty(wheels) || isNoBinary(update)
             ? finder.findSdist(update)
-            : findSdistToBuild(update, /* onAnyPlatform= */ !needsWheelHere));
+            : findSdistToBuild(update, /* onAnyPlatform= */ !needsWheelHere)
+                .or(() -> replaced.flatMap(old -> findSdistForOtherPlatforms(update, old)));
+    return new Selection(
+        wheels,
+        Stream.concat(sdist.stream(), listFurtherSdists(update)).toList(),
+        findLockedSdist(update)
+            .filter(_ -> sdist.isEmpty())
+            .map(
+                file -> hasUniversalWheel(update, file) ? SdistUse.SPARE : SdistUse.OTHER_PLATFORMS)
+            .orElse(SdistUse.NONE));
   }
 
   /// Whether the project has built the release's sdist. If not, no review has read that file.
@@ -56,16 +81,35 @@ public record UpdateFileSelector(
     return isNoBinary(update) || !hasWheel(old, /* onAnyPlatform= */ !isInstalledHere(update));
   }
 
-  private WheelSelection selectClosestWheel(DependencyToVerify update) {
-    WheelSelection allWheels = selectWheels(update, /* onAnyPlatform= */ true);
+  private WheelSelection addOtherWheels(
+      DependencyToVerify update, WheelSelection own, OtherWheels otherWheels) {
+    List<String> otherNames = own.listLeftOut(VerificationScope.SkipReason.PLATFORM);
+    boolean hasPlatformWheel =
+        own.wheels().stream().anyMatch(wheel -> !wheel.name().isForAnyPlatform());
+    if (otherNames.isEmpty()
+        || (otherWheels == OtherWheels.SAMPLE
+            && hasPlatformWheel
+            && otherNames.stream().noneMatch(name -> name.endsWith("-any.whl")))) {
+      return own;
+    }
+    WheelSelection all = selectWheels(update, /* onAnyPlatform= */ true);
     Optional<WheelToVerify.Published> closestWheel =
-        allWheels.wheels().stream()
+        all.wheels().stream()
+            .filter(wheel -> !hasPlatformWheel && !wheel.name().isForAnyPlatform())
             .max(
                 Comparator.comparing((WheelToVerify.Published wheel) ->
                         finder.nameMatcher().hasSupportedPlatform(wheel.name()))
+                    .thenComparing(wheel ->
+                        wheel.name().tags().stream()
+                            .anyMatch(tag -> tag.interpreter().startsWith("cp")))
                     .thenComparing(WheelToVerify.Published::filename));
-    return allWheels.retain(
-        wheel -> closestWheel.equals(Optional.of(wheel)), VerificationScope.SkipReason.PLATFORM);
+    return own.add(
+        all.retain(
+            wheel ->
+                otherWheels == OtherWheels.ALL
+                    || wheel.name().isForAnyPlatform()
+                    || closestWheel.equals(Optional.of(wheel)),
+            VerificationScope.SkipReason.PLATFORM));
   }
 
   /// Selects every file that the lock has gained for an old release, as few releases gain any. Also
@@ -74,8 +118,10 @@ public record UpdateFileSelector(
     boolean onAnyPlatform = !isInstalledHere(update);
     if (!update.hashes().isEmpty()
         && old.hashes().containsAll(update.hashes())
-        && (namesWheel(update, onAnyPlatform) || buildsSdist(old, update))) {
-      return new Selection(WheelSelection.NONE, Optional.empty());
+        && ((namesWheel(update, onAnyPlatform)
+                && namesUniversalWheel(update) == namesUniversalWheel(old))
+            || buildsSdist(old, update))) {
+      return new Selection(WheelSelection.NONE, List.of(), SdistUse.NONE);
     }
     Predicate<String> isAdded = sha256 -> !old.allows(update.release(), sha256);
     return new Selection(
@@ -83,27 +129,106 @@ public record UpdateFileSelector(
             .retain(
                 wheel -> isAdded.test(wheel.sha256()) && isLocked(update, wheel),
                 VerificationScope.SkipReason.UNCHANGED_WHEEL),
-        findLockedSdist(update)
-            .filter(sdist -> sdist.sha256().stream().allMatch(isAdded))
-            .or(() ->
-                findSdistToBuild(update, onAnyPlatform).filter(_ -> !buildsSdist(old, update))));
+        Stream.concat(
+                findLockedSdist(update)
+                    .filter(sdist -> sdist.sha256().stream().allMatch(isAdded))
+                    .or(() ->
+                        findSdistToBuild(update, onAnyPlatform)
+                            .filter(_ -> !buildsSdist(old, update)))
+                    .or(() -> findSdistForOtherPlatforms(update, old))
+                    .stream(),
+                listFurtherSdists(update)
+                    .filter(sdist -> sdist.sha256().stream().allMatch(isAdded)))
+            .toList(),
+        SdistUse.NONE);
   }
 
   /// Returns the locked sdist, unless the lock has a wheel that every installer prefers to it.
   private Optional<DistributionFile> findSdistToBuild(
       DependencyToVerify dependency, boolean onAnyPlatform) {
-    List<String> wheelNames =
-        selectWheels(dependency, onAnyPlatform).wheels().stream()
-            .filter(wheel -> isLocked(dependency, wheel))
-            .map(WheelToVerify.Published::filename)
-            .toList();
+    // The finder also accepts the odd names and tags that only some installers take.
     return findLockedSdist(dependency)
         .filter(sdist ->
-            finder.indexClient().listFilesFromAllIndexes(dependency.release().name()).stream()
-                .filter(file -> wheelNames.contains(file.filename()))
-                .allMatch(wheel ->
-                    (wheel.yanked().isPresent() && sdist.yanked().isEmpty())
-                        || (!allowsPython(wheel) && allowsPython(sdist))));
+            listPreferredWheels(dependency, sdist)
+                .filter(wheel -> allowsPython(wheel) || !allowsPython(sdist))
+                .noneMatch(wheel ->
+                    onAnyPlatform
+                        || !Collections.disjoint(
+                            WheelName.parse(wheel.filename()).tags(), python.tags())));
+  }
+
+  /// Returns the locked sdist if some platform now lacks the wheel that it had.
+  private Optional<DistributionFile> findSdistForOtherPlatforms(
+      DependencyToVerify update, DependencyToVerify old) {
+    return findLockedSdist(update)
+        .filter(sdist -> !hasUniversalWheel(update, sdist) && mayHaveHadUniversalWheel(old));
+  }
+
+  /// Whether every Python 3 on every platform takes a wheel.
+  private boolean hasUniversalWheel(DependencyToVerify dependency, DistributionFile sdist) {
+    Function<DistributionFile, Optional<Set<String>>> pythons =
+        file ->
+            file.requiresPython()
+                .map(text -> Set.copyOf(List.of(text.replace(" ", "").split(",", -1))));
+    return listPreferredWheels(dependency, sdist)
+        .anyMatch(wheel ->
+            isUniversal(wheel.filename())
+                && (wheel.requiresPython().isEmpty()
+                    || pythons.apply(wheel).equals(pythons.apply(sdist))));
+  }
+
+  /// A hash without a file may have been that wheel's, because an uploader can delete it.
+  private boolean mayHaveHadUniversalWheel(DependencyToVerify old) {
+    List<DistributionFile> files = listLockedFiles(old).toList();
+    return namesUniversalWheel(old)
+        || files.isEmpty()
+        || files.stream().anyMatch(file -> isUniversal(file.filename()))
+        || (old.files().isEmpty() && files.size() < Set.copyOf(old.hashes()).size());
+  }
+
+  private static boolean namesUniversalWheel(DependencyToVerify dependency) {
+    return dependency.files().stream().anyMatch(file -> isUniversal(file.name()));
+  }
+
+  private static boolean isUniversal(String fileName) {
+    return WheelName.tryParse(fileName)
+        .filter(name -> name.tags().contains(UNIVERSAL_TAG))
+        .isPresent();
+  }
+
+  /// Returns the locked wheels that an installer takes before the sdist, if they fit.
+  private Stream<DistributionFile> listPreferredWheels(
+      DependencyToVerify dependency, DistributionFile sdist) {
+    return listLockedFiles(dependency)
+        .filter(file -> WheelName.tryParse(file.filename()).isPresent())
+        .filter(wheel -> wheel.yanked().isEmpty() || sdist.yanked().isPresent());
+  }
+
+  /// Returns the locked sdists beside the one that the wheels are compared with.
+  private Stream<DistributionFile> listFurtherSdists(DependencyToVerify dependency) {
+    Optional<String> firstName = finder.findSdist(dependency).map(DistributionFile::filename);
+    return listLockedFiles(dependency)
+        .filter(file -> !file.isWheel() && !firstName.equals(Optional.of(file.filename())))
+        .filter(file -> SdistCandidate.of(file, dependency.release().name()).isPresent());
+  }
+
+  private Stream<DistributionFile> listLockedFiles(DependencyToVerify dependency) {
+    Release release = dependency.release();
+    return finder.indexClient().listFilesFromAllIndexes(release.name()).stream()
+        .filter(file ->
+            file.version(release.name())
+                .filter(VersionSpecifierSet.pinnedTo(release.version())::contains)
+                .isPresent())
+        .filter(file -> file.mayHaveAnyHash(dependency.hashes()))
+        .filter(file ->
+            dependency.hashes().isEmpty()
+                || file.hasAnyHash(dependency.hashes())
+                || FileHasher.matchesAny(
+                    finder
+                        .store()
+                        .verifiedPath(
+                            finder.indexClient().download(file, List.of(), finder.store())),
+                    dependency.hashes()));
   }
 
   private Optional<DistributionFile> findLockedSdist(DependencyToVerify dependency) {

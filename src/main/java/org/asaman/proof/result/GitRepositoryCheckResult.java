@@ -99,6 +99,7 @@ public record GitRepositoryCheckResult(
     OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
     NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch of the repository"),
     TAG_MOVED(Status.DIFFERS, "the tag has moved"),
+    OLDER_COMMIT(Status.DIFFERS, "the commit is older than that of the old release"),
     NO_COMMIT(Status.UNKNOWN, "no tag or commit matches this release"),
     GENERATED(
         Status.UNKNOWN,

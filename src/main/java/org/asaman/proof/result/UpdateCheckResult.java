@@ -3,26 +3,26 @@ package org.asaman.proof.result;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// The result of comparing an update with its commit, and with the release that it replaces.
 ///
 /// @param previous the replaced release's version; empty if the package has no earlier one
-/// @param changes the files and repository problems that stop the update, and the notes
-/// @param unchecked why the release was not compared with a commit of a trusted repository
+/// @param changes the findings and repository problems that stop the update. Its notes are the
+///   unchecked files that differ from their source
+/// @param obstacle why the release was not compared with a commit of a trusted repository
+/// @param files the verdict on each file, before the user's decisions
+/// @param lostAttestation present if the previous release had an attestation that this one lacks
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
-/// @param generatedPatterns patterns for the files that this release and the previous one both
-///   generate; empty unless such a file stops the update
-/// @param coversQuickCheck whether `changes` includes the differences between the wheel and its
-///   sdist that count against the update, so that the others do not fail
+/// @param coversQuickCheck whether this result decides in place of the quick check
 public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
-    Optional<RepositoryProblem> unchecked,
+    Optional<RepositoryProblem> obstacle,
+    List<UpdatedFile> files,
+    Optional<VerificationFinding> lostAttestation,
     boolean sourceDiffers,
-    List<PathGlob> generatedPatterns,
     boolean coversQuickCheck,
     UpdateDescription description) {
 
@@ -33,8 +33,9 @@ public record UpdateCheckResult(
         new GitRepositoryCheckResult(
             Optional.empty(), List.of(), List.of(), List.of(), Optional.empty()),
         Optional.of(new RepositoryProblem(GitRepositoryCheckResult.ProblemReason.UNREADABLE, "")),
-        /* sourceDiffers= */ false,
         List.of(),
+        Optional.empty(),
+        /* sourceDiffers= */ false,
         /* coversQuickCheck= */ false,
         UpdateDescription.ofUnread(previous.isEmpty()));
   }
@@ -43,40 +44,68 @@ public record UpdateCheckResult(
     return new UpdateCheckResult(
         previous,
         newChanges,
-        unchecked,
+        obstacle,
+        files,
+        lostAttestation,
         sourceDiffers,
-        generatedPatterns,
         coversQuickCheck,
+        description);
+  }
+
+  /// Returns a copy that decides in place of the quick check, if it has read the release.
+  public UpdateCheckResult coveringQuickCheck() {
+    return new UpdateCheckResult(
+        previous,
+        changes,
+        obstacle,
+        files,
+        lostAttestation,
+        sourceDiffers,
+        !files.isEmpty(),
         description);
   }
 
   /// Whether a code host did not answer, so that a later run may be able to check more.
   public boolean isIncomplete() {
-    return unchecked.filter(RepositoryProblem::isUnanswered).isPresent();
+    return obstacle.filter(RepositoryProblem::isUnanswered).isPresent();
+  }
+
+  /// Whether the update has published machine code that nothing has checked.
+  public boolean hasUncheckedMachineCode() {
+    return files.stream().anyMatch(file -> file.reason().isMachineCode());
   }
 
   /// Returns what the user must accept before the update passes, or empty if there is nothing.
   public Optional<GitRepositoryCheckResult> findBlockingChanges(VerificationStrictness strictness) {
-    boolean needsHost = isIncomplete() && strictness == VerificationStrictness.STRICT;
+    boolean isStrict = strictness == VerificationStrictness.STRICT;
+    List<VerificationFinding> generatedFiles =
+        files.stream()
+            .filter(file -> isStrict && file.reason().isGenerated())
+            .flatMap(file -> file.finding().stream())
+            .distinct()
+            .toList();
     GitRepositoryCheckResult result =
-        changes.withProblems(
-            Stream.concat(changes.problems().stream(), unchecked.filter(_ -> needsHost).stream())
-                .distinct()
-                .toList());
+        changes
+            .withProblems(
+                union(
+                    changes.problems(),
+                    obstacle.filter(_ -> isStrict && isIncomplete()).stream().toList()))
+            .withAddedFindings(generatedFiles);
     return Optional.of(result)
         .filter(_ -> !result.problems().isEmpty() || !result.blockingFindings().isEmpty());
   }
 
-  /// Combines the results for two wheels of one release.
+  /// Combines the results for two files of one release.
   public UpdateCheckResult merge(UpdateCheckResult other) {
     return new UpdateCheckResult(
         previous,
         changes
             .withProblems(union(changes.problems(), other.changes.problems()))
             .withFindings(union(changes.findings(), other.changes.findings())),
-        other.isIncomplete() ? other.unchecked : unchecked.or(other::unchecked),
+        other.isIncomplete() ? other.obstacle : obstacle.or(other::obstacle),
+        union(files, other.files),
+        lostAttestation.or(other::lostAttestation),
         sourceDiffers || other.sourceDiffers,
-        union(generatedPatterns, other.generatedPatterns),
         coversQuickCheck || other.coversQuickCheck,
         description.merge(other.description));
   }

@@ -31,6 +31,6 @@ public record UpdateSummary(Map<Release, UpdateCheckResult> results) {
             Message.of(
                     "could not fetch the repository of "
                         + ProblemFormatter.pluralize(incomplete.size(), "update"))
-                .withCause(first.unchecked().orElseThrow().detail()));
+                .withCause(first.obstacle().orElseThrow().detail()));
   }
 }

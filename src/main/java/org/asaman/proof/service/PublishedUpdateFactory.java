@@ -28,7 +28,10 @@ record PublishedUpdateFactory(
     Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector,
     Predicate<WheelToVerify.Published> isForOtherPlatform) {
 
-  PackageUpdate ofWheel(WheelToVerify.Published wheel, Optional<DependencyToVerify> replaced) {
+  PackageUpdate ofWheel(
+      WheelToVerify.Published wheel,
+      Optional<DependencyToVerify> replaced,
+      PackageUpdate.OtherFiles otherFiles) {
     return new PackageUpdate(
         wheel.name(),
         fetcher.store().verifiedPath(fetcher.download(wheel)),
@@ -37,7 +40,8 @@ record PublishedUpdateFactory(
         PackageHistory.withoutRecord(
             replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
         UpdateBuild.NONE,
-        HiddenRequirementFinder.NONE);
+        HiddenRequirementFinder.NONE,
+        otherFiles);
   }
 
   /// @param trustsOldSdist see [PackageHistory]
@@ -45,7 +49,8 @@ record PublishedUpdateFactory(
       Release release,
       DistributionFile sdist,
       Optional<DependencyToVerify> replaced,
-      boolean trustsOldSdist) {
+      boolean trustsOldSdist,
+      PackageUpdate.OtherFiles otherFiles) {
     WheelName name =
         WheelName.parse(
             release.name().value().replace('-', '_')
@@ -63,7 +68,8 @@ record PublishedUpdateFactory(
             /* getsNote= */ false,
             trustsOldSdist),
         UpdateBuild.NONE,
-        HiddenRequirementFinder.NONE);
+        HiddenRequirementFinder.NONE,
+        otherFiles);
   }
 
   /// Leaves out the old release's wheels for other platforms, which nothing has checked, unless the

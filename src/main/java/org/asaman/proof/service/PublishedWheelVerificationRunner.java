@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
@@ -16,26 +18,27 @@ import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
+import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
+import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.cache.InstallableWheelListCache;
@@ -143,9 +146,9 @@ final class PublishedWheelVerificationRunner {
     List<WheelVerificationResult> results =
         new ArrayList<>(
             addNewCapabilityFindings(plans, pipeline.run(plans, this::selectCheckMode, listener)));
-    Map<Release, UpdateCheckResult> updates =
-        updateCheck.run(checksUpdates() ? listUpdates(plans) : List.of());
-    results.replaceAll(result -> result.withUpdateFrom(updates));
+    if (checksUpdates()) {
+      addUpdateResults(results);
+    }
     for (VirtualEnvironment environment : targets.environments()) {
       VenvToPublishedWheelsComparer venvComparer =
           new VenvToPublishedWheelsComparer(
@@ -199,31 +202,46 @@ final class PublishedWheelVerificationRunner {
     return options.policy().checksUpdates() && targets.changeDetector().isPresent();
   }
 
-  /// Returns the published wheels that the lock file did not allow at the `--since` revision, or
-  /// whose sdist it did not allow. A wheel that cannot be downloaded is left out, as it fails
-  /// verification anyway.
-  private List<PackageUpdate> listUpdates(List<ReleaseVerificationPlan> plans) {
-    List<PackageUpdate> updates = new ArrayList<>();
-    for (WheelToVerify target : plans.stream().flatMap(plan -> plan.wheels().stream()).toList()) {
-      Optional<DependencyToVerify> old = findBaselineDependency(target.release());
-      if (target instanceof WheelToVerify.Published wheel
-          && old.filter(dependency ->
-                  dependency.allows(wheel.release(), wheel.sha256())
-                      && wheel.source().stream()
-                          .filter(sdist ->
-                              plans.stream()
-                                  .anyMatch(
-                                      plan -> plan.dependency().allows(wheel.release(), sdist)))
-                          .allMatch(sdist -> dependency.allows(wheel.release(), sdist)))
-              .isEmpty()) {
-        ExceptionTranslator.tryGet(() ->
-                new PublishedUpdateFactory(
-                        fetcher, wheelListCache::selectWheels, wheelFinder::isForOtherPlatform)
-                    .ofWheel(wheel, old))
-            .ifPresent(updates::add);
+  /// Adds the update check's result to each result of an updated release. That check also reads the
+  /// files for other platforms. They get results of their own only if they cannot be read, or if
+  /// the release has no other result.
+  private void addUpdateResults(List<WheelVerificationResult> results) throws InterruptedException {
+    LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
+    InstallableWheelFinder finder =
+        new InstallableWheelFinder(
+            fetcher.store(),
+            fetcher.index(),
+            wheelFinder.nameMatcher(),
+            PublishedDistributionFetcher.WheelFilter.BEST,
+            options.checksAllPlatforms());
+    PublishedUpdateCheck check =
+        new PublishedUpdateCheck(
+            new UpdateFileSelector(finder, python, targets.resolvedInputs()),
+            changes,
+            new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
+            updateCheck);
+    for (PublishedUpdateCheck.CheckedRelease release :
+        check.run(targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList())) {
+      if (release.updates().isEmpty()) {
+        continue;
       }
+      Release name = release.dependency().release().withoutLocal();
+      UpdateCheckResult update = release.results().getFirst().update().orElseThrow();
+      results.replaceAll(result -> result.withUpdateFrom(Map.of(name, update)));
+      Set<String> fileNames =
+          results.stream()
+              .filter(result ->
+                  result.artifact().release().map(Release::withoutLocal).equals(Optional.of(name)))
+              .map(result -> result.artifact().filename())
+              .collect(Collectors.toSet());
+      release.results().stream()
+          .filter(result ->
+              fileNames.isEmpty()
+                  || !(result.isScreened()
+                      || result.hasCause(VerificationResultCause.NO_WHEEL)
+                      || fileNames.contains(result.artifact().filename())))
+          .forEach(result -> results.add(result.withUpdate(update.coveringQuickCheck())));
     }
-    return updates;
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {

@@ -116,7 +116,9 @@ public record ProjectUpdateCheck(
                     files.findSource(planned),
                     histories.apply(planned.lockedRelease().withoutLocal()),
                     new PlannedUpdateBuild(this, planned, index),
-                    hiddenRequirements))
+                    hiddenRequirements,
+                    // The verified file lets an installer take only the project's own wheels.
+                    PackageUpdate.OtherFiles.NONE))
             .toList();
     // Most updates need no build, so look for a Python only when one does.
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();

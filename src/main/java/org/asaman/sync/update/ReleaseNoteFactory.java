@@ -28,7 +28,7 @@ import org.asaman.sync.verifiedfile.ReleaseNote.Status;
 record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   ReleaseNote ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
     Optional<SourceRevision> source = result.changes().source();
-    Status status = result.unchecked().map(ReleaseNoteFactory::toStatus).orElse(Status.COMPARED);
+    Status status = result.obstacle().map(ReleaseNoteFactory::toStatus).orElse(Status.COMPARED);
     ReleaseNote note =
         create(wheels, status)
             .withSource(

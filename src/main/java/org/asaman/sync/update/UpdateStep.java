@@ -183,8 +183,7 @@ public final class UpdateStep {
       SyncProject project) {
     StoppedUpdates earlierStops =
         new StoppedUpdates(new ProjectGit(project.request().root(), engine.environment()));
-    // Judge an update strictly if an earlier sync has stopped it. Otherwise it would pass whenever
-    // its code host is down.
+    // An update that an earlier sync has stopped must not pass because its code host is down.
     VerificationPolicy strictPolicy =
         VerificationPolicy.of(
             Optional.empty(), policy.config().withFlagIf(BooleanVerificationSetting.STRICT, true));
@@ -192,7 +191,10 @@ public final class UpdateStep {
     for (PlannedWheel planned : wheels) {
       Release release = planned.lockedRelease().withoutLocal();
       WheelVerificationVerdict verdict =
-          (earlierStops.contains(release) ? strictPolicy : policy)
+          (earlierStops.contains(release)
+                      && Objects.requireNonNull(results.get(release)).isIncomplete()
+                  ? strictPolicy
+                  : policy)
               .evaluate(toResult(planned.chosenWheel()).withUpdateFrom(results));
       verdicts.add(verdict);
       if (verdict.fails()) {

@@ -174,14 +174,12 @@ class ReviewCommandTest {
   }
 
   @Test
-  void namesTheWheelsThatItLeavesOutAndReadsThemOnRequest() throws Exception {
+  void readsTheWheelsForOtherPlatforms() throws Exception {
     start(demo.publish("1.0"));
-    Upload update = demo.publish("1.1");
-    project.lock(update);
+    project.lock(demo.publish("1.1"));
     addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel());
 
-    assertExitCode(0, review(), "read 1 of 2 wheels", "other Pythons and platforms of: demo");
-    assertExitCode(1, review("--all-platforms"), "MARKER = 1");
+    assertExitCode(1, review(), "read 2 wheels", "MARKER = 1");
   }
 
   @Test
@@ -233,13 +231,14 @@ class ReviewCommandTest {
     String table = "A = 1\n".repeat(40);
     start(demo.release("1.0").naming("").withWheelFile("table.py", table).upload());
     project.lock(demo.release("1.1").naming("").withWheelFile("table.py", table).upload());
-    assertExitCode(0, review(), "note: table.py is not in the source distribution");
+    assertExitCode(0, review("-v"), "passed, unchanged: 1 file");
     assertThat(review("--format", "markdown").out())
         .startsWith("## asaman review: 1 of 1 update unchecked");
 
-    project.lock(demo.release("1.2").naming("").withWheelFile("table.py", table + MARKER).upload());
-    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "| MARKER = 1");
-    assertThat(review("--format", "markdown").out()).contains("```diff\n+MARKER = 1\n```");
+    project.lock(
+        demo.release("1.2").naming("").withWheelFile("table.py", table + "print(1)\n").upload());
+    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "| print(1)");
+    assertThat(review("--format", "markdown").out()).contains("```diff\n+print(1)\n```");
   }
 
   @Test

@@ -135,7 +135,7 @@ final class UpdateCheckTest {
             NONE,
             Map.of("src/demo/static/1f/a.js", "1"),
             Map.of("src/demo/static/9c/b.js", "2"),
-            "note: demo/static/9c/b.js"));
+            "1 generated file"));
   }
 
   @ParameterizedTest

@@ -165,7 +165,7 @@ final class UpdatedFilesTest {
   }
 
   @Test
-  void passesCopyOfSdistFileUnlessItReplacesAnother() throws Exception {
+  void stopsCommittedFileThatIsInstalledAtAnotherPath() throws Exception {
     // A published wheel with machine code gets no build that could explain the file.
     committed.putAll(
         Map.of(
@@ -189,7 +189,7 @@ final class UpdatedFilesTest {
     project.publishWheel(
         "1.1",
         Map.of("src/demo/a.py", MARKER, "src/demo/c.py", MARKER, "src/demo/b.py", "B = 1\n"));
-    assertThat(assertExitCode(1, project.sync(), "a.py", "c.py")).doesNotContain("b.py");
+    assertExitCode(1, project.sync(), "a.py", "b.py", "c.py");
   }
 
   @Test
@@ -425,7 +425,8 @@ final class UpdatedFilesTest {
     committed.putAll(Map.of("fast.c", VALUE, "build.py", RUN_HOOKS, "tests/hook.txt", EDIT_C));
     assertPasses(Map.of("src/demo/a.dat", "\0 1.0"));
     committed.put("tests/hook.txt", "");
-    assertStops(Map.of("src/demo/a.dat", "\0 1.1"), "a.dat");
+    release(Map.of("src/demo/a.dat", "\0 1.1"));
+    assertExitCode(0, project.sync(), "unchecked  demo", "1 generated file");
     assertStops(Map.of("tests/hook.txt", EDIT_C), "tests/hook.txt");
   }
 

@@ -182,7 +182,8 @@ class GitHubSarifAndMarkdownTest {
                   wheel.wheelComparison(),
                   List.of(allowEntry),
                   WheelPolicyViolations.NONE),
-              Optional.empty()));
+              Optional.empty(),
+              List.of()));
     }
     String markdown =
         VerificationMarkdownFormatter.format(

@@ -65,13 +65,10 @@ public final class AcceptFindingsPrompt {
           .toList();
     }
 
-    /// Returns the patterns for the files that the package generates for every release.
-    List<PathGlob> generatedPatterns() {
-      return report.run().results().stream()
-          .flatMap(wheel -> wheel.update().stream())
-          .flatMap(update -> update.generatedPatterns().stream())
-          .distinct()
-          .toList();
+    /// A pattern accepts any content in later releases. An update gets no suggestion, because its
+    /// generated files do not stop it.
+    boolean getsSuggestedPattern() {
+      return report.updates().isEmpty();
     }
 
     /// Returns a key for grouping packages with the same types of findings, so that the user can
@@ -129,7 +126,11 @@ public final class AcceptFindingsPrompt {
     console.status("");
     printFindings(packageViolations, false);
     while (!unacceptedViolations.isEmpty() && !hasQuit) {
-      List<PathGlob> patterns = suggestPatterns(packageViolations, unacceptedViolations);
+      Optional<PathGlob> pattern =
+          suggestPathPattern(unacceptedViolations)
+              .filter(
+                  text -> ArchiveMemberPaths.hasOnlyPlainSegments(text) && !text.matches("[*/]+"))
+              .map(PathGlob::new);
       String answer =
           readAnswer(
               "(%s) %s, %s: [a]ccept, [s]kip, show a[l]l, %s%s[q]uit? "
@@ -137,7 +138,7 @@ public final class AcceptFindingsPrompt {
                       progressLabel,
                       name,
                       ProblemFormatter.pluralize(unacceptedViolations.size(), "finding"),
-                      patterns.isEmpty() ? "" : "accept a [p]attern, ",
+                      pattern.isEmpty() ? "" : "accept a [p]attern, ",
                       similarPackages.isEmpty()
                           ? ""
                           : "accept all " + (similarPackages.size() + 1) + " of this [k]ind, "));
@@ -150,8 +151,12 @@ public final class AcceptFindingsPrompt {
         case "s", "skip" -> unacceptedViolations.clear();
         case "l", "all", "show", "show all" -> printFindings(packageViolations, true);
         case "p", "pattern" -> {
-          if (!patterns.isEmpty()) {
-            acceptedFindings.addAll(promptAndAcceptPatterns(name, patterns, unacceptedViolations));
+          if (pattern.isPresent()) {
+            acceptedFindings.addAll(
+                promptAndAcceptPattern(
+                    name,
+                    pattern.filter(_ -> packageViolations.getsSuggestedPattern()),
+                    unacceptedViolations));
           }
         }
         case "q", "quit" -> hasQuit = true;
@@ -189,21 +194,6 @@ public final class AcceptFindingsPrompt {
     return acceptedFindings;
   }
 
-  /// Suggests the patterns for the files that the package generates for every release, or else one
-  /// for the first violation.
-  private static List<PathGlob> suggestPatterns(
-      PackageViolations packageViolations, List<VerificationPolicyViolation> unacceptedViolations) {
-    List<PathGlob> patterns = packageViolations.generatedPatterns();
-    return unacceptedViolations.stream()
-            .anyMatch(violation -> patterns.stream().anyMatch(violation::matches))
-        ? patterns
-        : suggestPathPattern(unacceptedViolations)
-            .filter(text -> ArchiveMemberPaths.hasOnlyPlainSegments(text) && !text.matches("[*/]+"))
-            .map(PathGlob::new)
-            .stream()
-            .toList();
-  }
-
   /// Suggests a glob with which the user can accept several violations at once, such as
   /// `pkg/data/*.json` for the unexpected file `pkg/data/a.json`.
   private static Optional<String> suggestPathPattern(
@@ -229,23 +219,21 @@ public final class AcceptFindingsPrompt {
   /// @param unacceptedViolations the violations left to review; accepted ones are removed from this
   ///   list
   /// @return the entries to add to `asaman-accepted.toml`
-  private List<AcceptedFinding> promptAndAcceptPatterns(
+  private List<AcceptedFinding> promptAndAcceptPattern(
       ProjectName name,
-      List<PathGlob> suggestedPatterns,
+      Optional<PathGlob> suggestion,
       List<VerificationPolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");
     console.status("`*` matches part of a name, and `**` matches any directories.");
     String text =
-        readAnswer(
-            suggestedPatterns.stream()
-                .map(PathGlob::text)
-                .collect(Collectors.joining(", ", "Pattern [", "]: ")));
+        readAnswer("Pattern" + suggestion.map(glob -> " [" + glob.text() + "]").orElse("") + ": ");
+    if (text.isEmpty() && suggestion.isEmpty()) {
+      return List.of();
+    }
     try {
-      List<PathGlob> patterns = text.isEmpty() ? suggestedPatterns : List.of(new PathGlob(text));
+      PathGlob pattern = text.isEmpty() ? suggestion.orElseThrow() : new PathGlob(text);
       List<VerificationPolicyViolation> matchingViolations =
-          unacceptedViolations.stream()
-              .filter(violation -> patterns.stream().anyMatch(violation::matches))
-              .toList();
+          unacceptedViolations.stream().filter(violation -> violation.matches(pattern)).toList();
       console.status(
           "It covers "
               + matchingViolations.size()
@@ -258,8 +246,8 @@ public final class AcceptFindingsPrompt {
         return List.of();
       }
       unacceptedViolations.removeAll(new HashSet<>(matchingViolations));
-      return VerificationPolicyViolation.acceptByPatterns(
-          name, patterns, matchingViolations, reason.get());
+      return VerificationPolicyViolation.acceptByPattern(
+          name, pattern, matchingViolations, reason.get());
     } catch (IllegalArgumentException e) {
       console.status(String.valueOf(e.getMessage()));
       return List.of();

@@ -1,8 +1,8 @@
 package org.asaman.proof.check.commit;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -14,6 +14,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.CommitToSdistPathMapper;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.quick.WheelToSdistComparer;
 import org.asaman.proof.check.rules.AllowVersionFromGitTagRule;
@@ -40,7 +41,9 @@ public final class ReleaseToCommitComparer {
   ///   not be fetched
   /// @param uncheckedFindings one finding per file that could not be checked, such as a compiled
   ///   binary
-  /// @param explainedPaths the files of an sdist that match the commit or can be derived from it
+  /// @param ruleNames the name of the rule that explains a file's difference, by path
+  /// @param layout where the commit's build settings install each file
+  /// @param declaredVersion the version in those settings
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
@@ -48,7 +51,9 @@ public final class ReleaseToCommitComparer {
       List<String> notes,
       UncommittedFileInWheelDetector uncommittedFileDetector,
       FilesKnownToDifferFromCommit knownDifferences,
-      Set<String> explainedPaths,
+      Map<String, String> ruleNames,
+      PredictedWheelContents layout,
+      Optional<String> declaredVersion,
       UnexplainedFiles unexplainedFiles) {
     /// Whether anything differs, including files that only seem to be unused.
     public boolean hasDifferences() {
@@ -78,7 +83,7 @@ public final class ReleaseToCommitComparer {
     StaticallyAnalyzedProject project = analyzeProject(commit, releaseFiles.files(), release);
     ReleaseToCommitDifferenceCollector collector = new ReleaseToCommitDifferenceCollector();
     if (releaseFiles.files() instanceof WheelFileTree wheel) {
-      compareWheel(WheelName.parse(releaseFiles.fileName()), wheel, project, collector.findings);
+      compareWheel(WheelName.parse(releaseFiles.fileName()), wheel, project, collector);
     } else if (releaseFiles.files() instanceof SdistFileTree sdist) {
       new SdistToCommitComparer(sdist, commit, project, collector).compare();
     }
@@ -99,7 +104,7 @@ public final class ReleaseToCommitComparer {
         && hasGeneratedBuildConfig(releaseFiles.files(), project)) {
       collector.reportGeneratedBuildConfig();
     }
-    return collector.toResult(releaseFiles.files(), commit);
+    return collector.toResult(releaseFiles.files(), commit, project);
   }
 
   /// Analyzes the build settings in a Git commit, in preparation for comparing the commit with
@@ -190,8 +195,13 @@ public final class ReleaseToCommitComparer {
       WheelName name,
       WheelFileTree wheel,
       StaticallyAnalyzedProject project,
-      FindingCollector findings) {
+      ReleaseToCommitDifferenceCollector collector) {
+    FindingCollector findings = collector.findings;
     QuickVerificationResult quickCheckResult = WheelToSdistComparer.compare(name, wheel, project);
+    quickCheckResult
+        .memberSources()
+        .forEach(origin ->
+            origin.explainedBy().ifPresent(rule -> collector.addRuleName(origin.path(), rule)));
     for (VerificationFinding finding : quickCheckResult.findings()) {
       FindingType findingType =
           switch (finding.type()) {

@@ -1,20 +1,22 @@
 package org.asaman.proof.check.commit;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -30,6 +32,7 @@ final class ReleaseToCommitDifferenceCollector {
   private final Set<GitRepositoryCheckResult.RepositoryProblem> obstacles = new LinkedHashSet<>();
   private final Set<String> unavailablePaths = new HashSet<>();
   private final Set<String> harmlessPaths = new HashSet<>();
+  private final Map<String, String> ruleNames = new HashMap<>();
   private Optional<String> buildFailure = Optional.empty();
 
   /// Records that a file's difference from the Git commit is harmless, and removes the file from
@@ -37,6 +40,10 @@ final class ReleaseToCommitDifferenceCollector {
   void markHarmless(String path) {
     findings.removeFinding(path);
     harmlessPaths.add(path);
+  }
+
+  void addRuleName(String path, String name) {
+    ruleNames.put(path, name);
   }
 
   boolean isStray(String path) {
@@ -67,7 +74,7 @@ final class ReleaseToCommitDifferenceCollector {
   }
 
   ReleaseToCommitComparer.ComparisonResult toResult(
-      FileTree releaseFiles, CommitFileTree commitFiles) {
+      FileTree releaseFiles, CommitFileTree commitFiles, StaticallyAnalyzedProject project) {
     findings.attachMissingFingerprints(
         finding -> FindingCollector.attachFingerprint(finding, releaseFiles, commitFiles));
     List<VerificationFinding> allFindings =
@@ -106,14 +113,9 @@ final class ReleaseToCommitDifferenceCollector {
                                     commitFiles))))
                 .map(FilesKnownToDifferFromCommit::toFileNameKey)
                 .collect(Collectors.toSet())),
-        releaseFiles instanceof SdistFileTree
-            ? releaseFiles.paths().stream()
-                .filter(path ->
-                    !findings.hasFinding(path)
-                        && !isStray(path)
-                        && (harmlessPaths.contains(path) || commitFiles.hasFile(path)))
-                .collect(Collectors.toSet())
-            : Set.of(),
+        Map.copyOf(ruleNames),
+        project.predictedContents(),
+        project.metadata().version(),
         UnexplainedFiles.of(
             releaseFiles,
             commitFiles,

@@ -77,13 +77,13 @@ record SdistToCommitComparer(
   }
 
   private void classifyDifference(PublishedAndExpectedFileTrees fileTrees, String path) {
-    Optional<FindingType> findingType =
-        HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path)
-            .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType);
-    if (findingType.equals(Optional.of(FindingType.STRAY_FILE))) {
+    Optional<HarmlessDifferenceRuleRegistry.RuleMatch> rule =
+        HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path);
+    if (rule.isPresent() && rule.get().findingType() == FindingType.STRAY_FILE) {
       collector.addStrayFile(path);
-    } else if (findingType.isPresent()) {
+    } else if (rule.isPresent()) {
       collector.markHarmless(path);
+      collector.addRuleName(path, rule.get().ruleName());
     } else if (collector.findings.addMetadataMismatch(fileTrees, path, path)) {
       return;
     } else if (commit.hasFile(path)) {

@@ -1,16 +1,12 @@
 package org.asaman.proof.check.repository;
 
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CachedGitClone;
-import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.requirements.Release;
@@ -38,11 +34,6 @@ public final class BranchCommitMatcher {
   private static final Pattern VERSION_FILE_PATTERN =
       Pattern.compile("(?is).*(\\.py|version[^/]*|(pyproject|Cargo)\\.toml|setup\\.cfg)");
 
-  /// The release that an update replaces.
-  ///
-  /// @param commit supplies the ID of the commit that matches its files, if that is known
-  public record Baseline(Release release, Supplier<Optional<String>> commit) {}
-
   /// A commit on a branch, and how the release differs from it.
   ///
   /// @param assumedTag the tag that the comparison gave the commit, to let its version differ
@@ -52,14 +43,14 @@ public final class BranchCommitMatcher {
   private final ReleaseCommitFinder finder;
   private final SdistOrWheelWithGitBlobIds files;
   private final GitRepositoryCheck.FileComparison comparison;
-  private final Optional<Baseline> baseline;
+  private final Optional<ReleaseBaseline> baseline;
   private final Release release;
 
   BranchCommitMatcher(
       ReleaseCommitFinder finder,
       SdistOrWheelWithGitBlobIds files,
       GitRepositoryCheck.FileComparison comparison,
-      Optional<Baseline> baseline) {
+      Optional<ReleaseBaseline> baseline) {
     this.finder = finder;
     this.files = files;
     this.comparison = comparison;
@@ -200,34 +191,11 @@ public final class BranchCommitMatcher {
   /// Whether the commit has all that the replaced release had. Returns false if that release's
   /// commit is unknown, because an uploader can cause that by deleting the release.
   private boolean followsBaseline(CandidateCommit candidate) {
-    if (baseline.isEmpty()) {
-      return true;
-    }
-    CachedGitClone gitClone = finder.gitClone();
-    GitCommit commit = candidate.commit();
-    // If the replaced release came from a maintenance branch, the main branch has its fixes only as
-    // copies.
-    return findBaselineCommit(baseline.get())
-        .filter(old ->
-            gitClone.isAncestor(old.id(), commit.id())
-                || (candidate.branch().filter(finder.refs().mainBranches()::contains).isPresent()
-                    && !commit.time().isBefore(old.time())
-                    && !gitClone.mayBeAncestor(commit.id(), old.id())))
-        .isPresent();
-  }
-
-  private Optional<GitCommit> findBaselineCommit(Baseline old) {
-    CachedGitClone gitClone = finder.gitClone();
-    return old.commit()
-        .get()
-        .flatMap(gitClone::findCommit)
-        .or(() -> {
-          List<GitRefs.Ref> tags =
-              new ReleaseGitTagMatcher(old.release()).findMatchingTags(finder.refs().tags());
-          gitClone.fetchHistory(tags);
-          return tags.stream()
-              .flatMap(tag -> gitClone.findCommit(tag.commit()).stream())
-              .max(Comparator.comparing(GitCommit::time));
-        });
+    boolean isOnMainBranch =
+        candidate.branch().filter(finder.refs().mainBranches()::contains).isPresent();
+    return baseline.stream()
+        .allMatch(old ->
+            old.compare(finder.gitClone(), finder.refs(), candidate.commit(), isOnMainBranch)
+                == ReleaseBaseline.Order.FOLLOWS);
   }
 }

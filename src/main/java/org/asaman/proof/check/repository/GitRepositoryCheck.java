@@ -179,7 +179,7 @@ public final class GitRepositoryCheck {
       Path archive,
       GitRemote remote,
       GitRepositoryCheckResult original,
-      Optional<BranchCommitMatcher.Baseline> baseline,
+      Optional<ReleaseBaseline> baseline,
       FileComparison comparison)
       throws InterruptedException {
     try (SdistOrWheelWithGitBlobIds files =
@@ -193,6 +193,25 @@ public final class GitRepositoryCheck {
           .find(original);
     } catch (AsamanException _) {
       return Optional.empty();
+    }
+  }
+
+  /// Returns how a commit that an earlier check has fetched relates to that of `baseline`.
+  ///
+  /// @throws AsamanException if the repository cannot be read again
+  public ReleaseBaseline.Order compareWithBaseline(
+      GitRemote remote, SourceRevision source, ReleaseBaseline baseline) {
+    try (CachedGitClone gitClone = cloneCache.open(remote)) {
+      GitRefs refs = gitClone.refs();
+      boolean isReleaseLine =
+          source.tag().isPresent()
+              || refs.mainBranches().stream()
+                  .anyMatch(main -> source.branch().equals(Optional.of(main.name())));
+      return source
+          .commit()
+          .flatMap(gitClone::findCommit)
+          .map(commit -> baseline.compare(gitClone, refs, commit, isReleaseLine))
+          .orElse(ReleaseBaseline.Order.UNKNOWN);
     }
   }
 

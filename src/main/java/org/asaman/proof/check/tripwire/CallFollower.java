@@ -308,8 +308,13 @@ final class CallFollower {
     CallHistory history =
         histories.computeIfAbsent(
             new Definition(module, function.offset(), findDepthKey()), _ -> new CallHistory());
-    if (history.activeCalls >= MAX_RECURSION
-        || (isShallow() && functionDepth >= MAX_SHALLOW_DEPTH)) {
+    if (history.activeCalls >= MAX_RECURSION) {
+      return NONE;
+    }
+    if (isShallow() && functionDepth >= MAX_SHALLOW_DEPTH) {
+      if (!simulator.visitsAllCode) {
+        simulator.skipCodeOf(module);
+      }
       return NONE;
     }
     PythonAstNode node = module.findFunction(function.offset());

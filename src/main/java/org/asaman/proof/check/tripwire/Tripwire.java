@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -319,6 +320,17 @@ public final class Tripwire {
                 ? "..." + before.substring(before.length() - MAX_CHARS_BEFORE_CALL)
                 : before)
             + after.replaceAll("\\s{2,}", " "));
+  }
+
+  /// Returns the new or changed modules that could not be read, or followed to their end.
+  ///
+  /// @param baseline is called only if this release has such a module
+  public Set<String> findUnreadableModules(BaselineLoader baseline) {
+    Set<String> paths = new TreeSet<>(behavior.get().unreadable);
+    if (!paths.isEmpty()) {
+      baseline.load(files).ifPresent(old -> paths.removeIf(path -> isUnchanged(path, old.files())));
+    }
+    return paths;
   }
 
   /// Returns the package's first uses of the network, of processes and of native libraries, and the

@@ -29,6 +29,9 @@ enum AssetKind {
   /// An image or a font.
   MEDIA,
   WEBASSEMBLY,
+  /// Any other text that is no code.
+  TEXT_DATA,
+  BINARY_DATA,
   /// Content that asaman cannot identify, such as a file compressed with Brotli.
   UNKNOWN;
 
@@ -156,7 +159,7 @@ enum AssetKind {
           case OTHER_TEXT -> PASSIVE_TEXT.covers(other);
           case PASSIVE_TEXT -> other == MEDIA;
           case STUB_WITH_CODE -> other == STUB;
-          case STUB, MEDIA, WEBASSEMBLY, UNKNOWN -> false;
+          case STUB, MEDIA, WEBASSEMBLY, TEXT_DATA, BINARY_DATA, UNKNOWN -> false;
         };
   }
 }

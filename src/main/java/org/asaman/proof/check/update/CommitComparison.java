@@ -18,6 +18,7 @@ import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
+import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -91,11 +92,27 @@ record CommitComparison(
         byCommit);
   }
 
+  /// Stands for the comparison of an update whose source could not be downloaded.
+  static CommitComparison ofUnread(
+      PackageUpdate update,
+      Supplier<GitRepositoryCheck> repositories,
+      GitRepositoryCheckResult failure) {
+    DistributionFile file = update.source();
+    return new CommitComparison(
+        repositories,
+        update.release(),
+        file,
+        update.wheel(),
+        RepositoryClaims.NONE,
+        failure.withComparedFile(
+            new GitRepositoryCheckResult.ComparedFile(file.filename(), file.sha256().orElse(""))),
+        Map.of());
+  }
+
   /// Switches to a commit on a branch that fits better, if there is one.
   ///
   /// @param baseline the release that this one replaces; empty if any commit may serve
-  CommitComparison orBranchCommit(Optional<BranchCommitMatcher.Baseline> baseline)
-      throws InterruptedException {
+  CommitComparison orBranchCommit(Optional<ReleaseBaseline> baseline) throws InterruptedException {
     if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
       return this;
     }
@@ -133,6 +150,17 @@ record CommitComparison(
   /// Returns how the files differ from the commit, or empty if no commit was found.
   Optional<ComparisonResult> differences() {
     return commitKey(result).map(byCommit::get).map(ComparedCommit::differences);
+  }
+
+  Optional<String> commitId() {
+    return result.source().flatMap(GitRepositoryCheckResult.SourceRevision::commit);
+  }
+
+  /// Returns how the commit relates to that of the release which this one replaces.
+  ReleaseBaseline.Order compareWith(ReleaseBaseline baseline) {
+    return repositories
+        .get()
+        .compareWithBaseline(remote(), result.source().orElseThrow(), baseline);
   }
 
   private static Optional<List<String>> commitKey(GitRepositoryCheckResult result) {

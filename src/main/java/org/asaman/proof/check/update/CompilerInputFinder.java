@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
@@ -22,7 +21,6 @@ import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -30,19 +28,25 @@ import org.asaman.proof.result.VerificationFinding;
 /// Finds the differences between an sdist and its commit that may have changed a wheel's machine
 /// code. A wheel does not show what its build read, so only a build without a difference clears it.
 final class CompilerInputFinder {
-  private final WheelFileTree wheel;
-  private final InheritedFiles inherited;
-  private final Supplier<Set<String>> machineCode;
+  private final FileTracer tracer;
+  private final FileTree wheel;
+  private final FileTree sdist;
+  private final PreviousRelease previous;
+  private final PreviousFiles previousSources;
+  private final Set<String> machineCode;
+  private final Supplier<Set<String>> installedSources = new Lazy<>(this::findInstalledSources);
   private final Supplier<Map<String, FileContentFingerprint>> oldMachineCode =
       new Lazy<>(this::findOldMachineCode);
-  private final UnaryOperator<String> toInstalledPath;
 
-  CompilerInputFinder(
-      WheelFileTree wheel, UnaryOperator<String> toInstalledPath, InheritedFiles inherited) {
-    this.wheel = wheel;
-    this.toInstalledPath = toInstalledPath;
-    this.inherited = inherited;
-    this.machineCode = new Lazy<>(() -> findMachineCode(wheel));
+  /// @param tracer that of a wheel with machine code, an sdist and a commit
+  /// @param previousSources compares the sdist with the old one
+  CompilerInputFinder(FileTracer tracer, PreviousRelease previous, PreviousFiles previousSources) {
+    this.tracer = tracer;
+    this.wheel = tracer.archive.files();
+    this.sdist = tracer.source.sdist().orElseThrow().archive.files();
+    this.previous = previous;
+    this.previousSources = previousSources;
+    this.machineCode = findMachineCode(wheel);
   }
 
   private static Set<String> findMachineCode(FileTree files) {
@@ -50,63 +54,48 @@ final class CompilerInputFinder {
   }
 
   private Map<String, FileContentFingerprint> findOldMachineCode() {
-    return inherited
-        .oldWheel()
+    return previous
+        .installedFiles()
         .map(old ->
             findMachineCode(old).stream().collect(Collectors.toMap(path -> path, old::fingerprint)))
         .orElse(Map.of());
   }
 
-  /// Returns the paths of the wheel's compiled files.
-  Set<String> machineCode() {
-    return machineCode.get();
+  /// Whether the old wheel had machine code too.
+  boolean wasCompiled() {
+    return !oldMachineCode.get().isEmpty()
+        || (!tracer.isBuilt && previous.hadMachineCode(/* usesCommit= */ true));
   }
 
-  /// Returns the new differences that look like compiler inputs. This is all that a published wheel
+  /// Returns the differing files that look like compiler inputs. This is all that a published wheel
   /// gets, as nothing shows that its machine code comes from the sdist.
   ///
-  /// Two kinds of file are only notes: one that does not seem to be compiled, and a compiler input
-  /// that is generated for every release.
-  List<VerificationFinding> findLikelyInputs(
-      FileTree sdist, List<VerificationFinding> differences, UnexplainedFiles unexplained) {
-    if (machineCode().isEmpty()) {
-      return List.of();
-    }
-    List<VerificationFinding> findings =
-        differences.stream()
-            .filter(finding -> isLikelyInput(sdist, finding.path()) && !isInherited(sdist, finding))
-            .toList();
-    Set<String> inputs = SdistBuildInputs.find(sdist, pathsOf(findings));
-    return findings.stream()
-        .map(finding ->
-            !unexplained.isInUnreadSubmodule(finding.path())
-                    && (!inputs.contains(finding.path()) || isGeneratedAgain(sdist, finding))
-                ? finding.asNote()
-                : finding)
-        .toList();
-  }
-
-  private boolean isGeneratedAgain(FileTree sdist, VerificationFinding finding) {
-    return !finding.existsInReference()
-        && !sdist.isMachineCode(finding.path())
-        && !oldMachineCode.get().isEmpty()
-        && inherited.hasGeneratedSource(finding.path());
+  /// @param reportedPaths the differing files that do not seem to be unused
+  Set<String> findLikelyInputs(Set<String> reportedPaths, UnexplainedFiles differences) {
+    Set<String> inputs =
+        new HashSet<>(
+            SdistBuildInputs.find(
+                sdist,
+                reportedPaths.stream().filter(this::isLikelyInput).collect(Collectors.toSet())));
+    differences.findings().keySet().stream()
+        .filter(path -> differences.isInUnreadSubmodule(path) && isLikelyInput(path))
+        .forEach(inputs::add);
+    return inputs;
   }
 
   /// Returns the added, changed and newly omitted files that only a build can clear.
-  List<VerificationFinding> findCandidates(FileTree sdist, UnexplainedFiles differences) {
-    if (machineCode().isEmpty()) {
-      return List.of();
-    }
+  ///
+  /// @param findings the differences that nothing else explains
+  List<VerificationFinding> findCandidates(
+      List<VerificationFinding> findings, UnexplainedFiles differences) {
     List<VerificationFinding> candidates =
         Stream.concat(
-                differences.findings().values().stream()
-                    .filter(finding -> !isRequirementList(finding)),
-                findOmissions(sdist, differences))
+                findings.stream()
+                    .filter(finding -> finding.existsInPublished() && !isRequirementList(finding)),
+                findOmissions(differences))
             .toList();
-    boolean isUnchanged = candidates.stream().allMatch(finding -> isInherited(sdist, finding));
-    return candidates.isEmpty()
-            || (isUnchanged && machineCode().stream().allMatch(this::isOldBinary))
+    return candidates.stream().allMatch(this::isInherited)
+            && (candidates.isEmpty() || machineCode.stream().allMatch(this::isOldBinary))
         ? List.of()
         : candidates;
   }
@@ -119,10 +108,10 @@ final class CompilerInputFinder {
             .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.METADATA);
   }
 
-  private Stream<VerificationFinding> findOmissions(FileTree sdist, UnexplainedFiles differences) {
+  private Stream<VerificationFinding> findOmissions(UnexplainedFiles differences) {
     return Stream.concat(
-            differences.omittedPaths().stream().filter(path -> !inherited.hasOmission(path)),
-            findDroppedSubmoduleFiles(sdist, differences).keySet().stream())
+            differences.omittedPaths().stream().filter(path -> !wasOmitted(path)),
+            findDroppedSubmoduleFiles(differences).keySet().stream())
         .map(path ->
             FindingCollector.attachFingerprint(
                 new VerificationFinding(FindingType.ONLY_IN_COMMIT, path, false, true, List.of()),
@@ -131,16 +120,21 @@ final class CompilerInputFinder {
                 Optional.empty()));
   }
 
+  /// Whether the previous sdist also left out this file of its commit.
+  private boolean wasOmitted(String path) {
+    return previousSources.old().flatMap(old -> old.source.differences()).stream()
+        .anyMatch(old -> old.unexplainedFiles().omittedPaths().contains(path));
+  }
+
   /// Returns the files of unread submodules that only the previous sdist has.
-  private Map<String, SourceTree.Entry> findDroppedSubmoduleFiles(
-      FileTree sdist, UnexplainedFiles differences) {
+  private Map<String, SourceTree.Entry> findDroppedSubmoduleFiles(UnexplainedFiles differences) {
     return differences.unreadSubmodules().isEmpty()
         ? Map.of()
         : findOldFiles(path -> differences.isInUnreadSubmodule(path) && !sdist.hasFile(path));
   }
 
   private Map<String, SourceTree.Entry> findOldFiles(Predicate<String> filter) {
-    Map<String, SourceTree.Entry> files = new TreeMap<>(inherited.oldSource().entries());
+    Map<String, SourceTree.Entry> files = new TreeMap<>(previous.readSourceTree().entries());
     files
         .entrySet()
         .removeIf(file ->
@@ -153,14 +147,12 @@ final class CompilerInputFinder {
   /// The first build also lacks the differences that the previous release had. One of them may have
   /// passed because it did nothing, and act only now.
   List<VerificationFinding> findByBuilding(
-      FileTree sdist, UnexplainedFiles differences, RevertedSourceBuilder builder)
+      List<VerificationFinding> candidates,
+      UnexplainedFiles differences,
+      RevertedSourceBuilder builder)
       throws InterruptedException {
-    List<VerificationFinding> candidates = findCandidates(sdist, differences);
-    if (candidates.isEmpty()) {
-      return candidates;
-    }
     Map<String, SourceTree.Entry> substitutes =
-        new TreeMap<>(findDroppedSubmoduleFiles(sdist, differences));
+        new TreeMap<>(findDroppedSubmoduleFiles(differences));
     Optional<ComparisonBuild.Result> result =
         builder.buildWithout(pathsOf(candidates), differences, substitutes);
     if (result.isEmpty()) {
@@ -170,16 +162,15 @@ final class CompilerInputFinder {
       return List.of();
     }
     if (needsUncommittedFiles(result.get(), builder)) {
-      candidates = candidates.stream().filter(finding -> !mayKeep(sdist, finding)).toList();
+      candidates = candidates.stream().filter(finding -> !mayKeep(finding)).toList();
       // A backend may insist on a README or on a file that it installs. Any other file that the
       // build needs may be a script, whose change could act only in the next update.
       substitutes.putAll(
-          findOldFiles(
-              path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(sdist, path)));
+          findOldFiles(path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(path)));
     }
     // The next update may inherit whatever passes here, so a likely input always needs a review.
     List<VerificationFinding> likelyInputs =
-        candidates.stream().filter(finding -> isLikelyInput(sdist, finding.path())).toList();
+        candidates.stream().filter(finding -> isLikelyInput(finding.path())).toList();
     Set<String> otherPaths = new HashSet<>(pathsOf(candidates));
     otherPaths.removeAll(pathsOf(likelyInputs));
     return otherPaths.isEmpty()
@@ -203,7 +194,7 @@ final class CompilerInputFinder {
   private Stream<String> findChangedBinaries(ComparisonBuild.Built built) {
     return RevertedSourceBuilder.changedPaths(built).stream()
         .filter(
-            path -> machineCode().contains(path) || built.wheel().machineCode().containsKey(path));
+            path -> machineCode.contains(path) || built.wheel().machineCode().containsKey(path));
   }
 
   /// Whether the commit alone cannot give the binaries that the previous release had, as when the
@@ -221,24 +212,24 @@ final class CompilerInputFinder {
                   .allMatch(path ->
                       built.wheel().files().containsKey(path)
                           ? isOldBinary(path)
-                          : oldMachineCode.get().containsKey(toInstalledPath.apply(path)))
+                          : oldMachineCode.get().containsKey(toInstalledPath(path)))
               && builder.commitBuildsAtMost(built.wheel().machineCode().size());
     };
   }
 
   private boolean isOldBinary(String path) {
     return wheel.hasFile(path)
-        && wheel.fingerprint(path).equals(oldMachineCode.get().get(toInstalledPath.apply(path)));
+        && wheel.fingerprint(path).equals(oldMachineCode.get().get(toInstalledPath(path)));
   }
 
   /// Whether a package that needs uncommitted files may keep this one without a review. A release
   /// process has no reason to edit committed tests or documentation, so such an edit never stays.
-  private boolean mayKeep(FileTree sdist, VerificationFinding finding) {
-    return isInherited(sdist, finding)
+  private boolean mayKeep(VerificationFinding finding) {
+    return isInherited(finding)
         && !(finding.isModifiedFile() && AuxiliaryFiles.isOutsideWheels(finding.path()));
   }
 
-  private boolean isLikelyInput(FileTree sdist, String path) {
+  private boolean isLikelyInput(String path) {
     if (!sdist.hasFile(path)) {
       return false;
     }
@@ -255,27 +246,29 @@ final class CompilerInputFinder {
     if (GeneratedSourceFileVerifier.isMetadata(path)) {
       return path.endsWith("/entry_points.txt");
     }
-    return !AuxiliaryFiles.isOutsideWheels(path) && !isInstalledInPackage(sdist, path);
+    return !AuxiliaryFiles.isOutsideWheels(path) && !isInstalledInPackage(path);
   }
 
   /// Whether the wheel has an identical copy of this sdist file inside a package. Such a file is
   /// already checked when the wheel is compared with the commit.
-  private boolean isInstalledInPackage(FileTree sdist, String path) {
-    return Stream.of(path, path.substring(path.indexOf('/') + 1))
-        .anyMatch(copy ->
-            sdist.hasFile(path)
-                && copy.contains("/")
-                && !WheelPath.isInDistInfo(copy)
-                && wheel.hasFile(copy)
-                && wheel.fingerprint(copy).equals(sdist.fingerprint(path)));
+  private boolean isInstalledInPackage(String path) {
+    return installedSources.get().contains(path);
+  }
+
+  private Set<String> findInstalledSources() {
+    return wheel.paths().stream()
+        .filter(path -> path.contains("/") && !WheelPath.isInDistInfo(path))
+        .flatMap(path -> tracer.findOriginal(path).stream())
+        .collect(Collectors.toSet());
   }
 
   /// Whether the previous sdist has the same file, and the previous release also had machine code.
   /// If that release compiled nothing, the file was never checked as a compiler input.
-  private boolean isInherited(FileTree sdist, VerificationFinding finding) {
-    return (inherited.hasSourceFile(sdist, finding)
-            || (!isLikelyInput(sdist, finding.path())
-                && inherited.hasVersionFile(sdist, finding.path())))
-        && !oldMachineCode.get().isEmpty();
+  private boolean isInherited(VerificationFinding finding) {
+    return sdist.hasFile(finding.path()) && previousSources.isUnchanged(finding) && wasCompiled();
+  }
+
+  private String toInstalledPath(String path) {
+    return tracer.findInstalledPath(path).orElse(path);
   }
 }

@@ -98,11 +98,6 @@ public final class HiddenRequirementFinder {
                     Collectors.toList())));
   }
 
-  List<VerificationFinding> find(PackageUpdate update, PublishedDistributionFetcher fetcher)
-      throws InterruptedException {
-    return find(update.release(), fetcher);
-  }
-
   /// Returns the findings of one updated release. A hidden requirement belongs to the release that
   /// has it, or to the new package if that release is no update.
   List<VerificationFinding> find(Release release, PublishedDistributionFetcher fetcher)

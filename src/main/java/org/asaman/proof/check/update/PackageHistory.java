@@ -37,6 +37,10 @@ public record PackageHistory(
       List<Path> wheels,
       Optional<String> repository,
       RepositoryEvidence evidence) {
+    boolean hasHashes() {
+      return !sdistHashes.isEmpty() || !wheelHashes.isEmpty();
+    }
+
     /// Describes a release for which the project has nothing but the hashes in a lock.
     public static Replaced ofLock(Release release, List<Hash> hashes) {
       return ofLock(release, hashes, hashes);

@@ -4,18 +4,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.input.SdistUse;
 
 /// A wheel that a project is about to install in place of an earlier one, or for the first time.
 ///
 /// @param source the release's sdist, or its wheel if it has no sdist
 /// @param hiddenRequirements finds the new packages that only published metadata requires
-/// @param quickFindings how the wheel differs from its sdist. If present, the update check decides
-///   on these differences too, in place of the quick check
+/// @param otherFiles what else the lock can install for this release
 public record PackageUpdate(
     WheelName name,
     Path wheel,
@@ -24,7 +22,7 @@ public record PackageUpdate(
     PackageHistory history,
     UpdateBuild build,
     HiddenRequirementFinder hiddenRequirements,
-    Optional<List<VerificationFinding>> quickFindings) {
+    OtherFiles otherFiles) {
   /// A malicious release is usually found and removed within this time. So a first sync checks only
   /// releases that are younger than this, and a release that young is not trusted as the baseline
   /// for an update.
@@ -42,25 +40,13 @@ public record PackageUpdate(
     UNBUILT
   }
 
-  public PackageUpdate(
-      WheelName name,
-      Path wheel,
-      WheelOrigin origin,
-      DistributionFile source,
-      PackageHistory history,
-      UpdateBuild build,
-      HiddenRequirementFinder hiddenRequirements) {
-    this(name, wheel, origin, source, history, build, hiddenRequirements, Optional.empty());
-  }
-
-  public PackageUpdate withQuickFindings(List<VerificationFinding> findings) {
-    return new PackageUpdate(
-        name, wheel, origin, source, history, build, hiddenRequirements, Optional.of(findings));
-  }
-
-  /// Whether the update comes from `asaman review`.
-  boolean isForReview() {
-    return quickFindings.isPresent() || origin == WheelOrigin.UNBUILT;
+  /// The locked files of a release beside the wheels that get a check of their own.
+  ///
+  /// @param unreadWheels the names of the wheels that the caller has left out
+  /// @param missingHashes the locked hashes for which the index has no file
+  public record OtherFiles(
+      SdistUse sdistUse, List<String> unreadWheels, List<String> missingHashes) {
+    public static final OtherFiles NONE = new OtherFiles(SdistUse.NONE, List.of(), List.of());
   }
 
   /// Returns the name of the archive at [#wheel].

@@ -2,29 +2,30 @@ package org.asaman.proof.check.update;
 
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.formats.digest.Digest;
+import org.asaman.engine.source.sdist.SdistReader;
+import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.commit.WheelAndSdistBuilder;
-import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.DeclaredSourceRepository;
+import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
@@ -33,10 +34,11 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.result.VerificationFinding;
 
 /// The release that an update is compared with. Most updates match their commit, so this release's
 /// sdist, wheel and commit are loaded only on demand. This class is not thread-safe.
-final class PreviousRelease implements AutoCloseable {
+final class PreviousRelease {
   private final PackageUpdate update;
   private final UpdateCheck.Resources resources;
   private final Optional<Replaced> replaced;
@@ -44,18 +46,20 @@ final class PreviousRelease implements AutoCloseable {
       Lazy.ofInterruptible(this::loadComparison);
   private final Supplier<Optional<SdistOrWheelWithGitBlobIds>> wheel =
       Lazy.ofInterruptible(this::loadWheel);
-  private final Supplier<Optional<GeneratedAssets>> assets = Lazy.ofInterruptible(this::loadAssets);
+
   private final Supplier<Optional<RepositoryClaims>> repositories =
       new Lazy<>(this::loadRepositories);
   private final Supplier<RepositoryClaims> sourceClaims = new Lazy<>(this::loadSourceClaims);
-  private final Supplier<Optional<SdistOrWheelWithGitBlobIds>> sdist =
-      new Lazy<>(() -> findSdist().map(this::open));
   private final Supplier<List<DistributionFile>> files = new Lazy<>(this::listFiles);
-  private final List<SdistOrWheelWithGitBlobIds> openFiles = new ArrayList<>();
+  private final Supplier<SourceTree> sourceTree = new Lazy<>(this::loadSourceTree);
+  private final Map<Boolean, Optional<ReleaseSource>> sources = new HashMap<>();
+  private final Map<Boolean, Boolean> hadMachineCode = new HashMap<>();
+  private final ReleaseArchives archives;
 
-  PreviousRelease(PackageUpdate update, UpdateCheck.Resources resources) {
+  PreviousRelease(PackageUpdate update, ReleaseArchives archives) {
     this.update = update;
-    this.resources = resources;
+    this.archives = archives;
+    this.resources = archives.resources();
     this.replaced = update.history().replaced().or(this::findOnIndex);
   }
 
@@ -64,8 +68,6 @@ final class PreviousRelease implements AutoCloseable {
   /// leaves no file, it returns the package's first release.
   private Optional<Replaced> findOnIndex() {
     Release release = update.release();
-    Optional<Instant> cutoff =
-        update.source().uploadTime().map(time -> time.minus(PackageUpdate.REVIEW_PERIOD));
     Function<DistributionFile, Version> versionOf =
         file -> file.version(release.name()).orElseThrow();
     List<DistributionFile> earlierFiles =
@@ -75,11 +77,7 @@ final class PreviousRelease implements AutoCloseable {
                     .filter(version -> version.compareTo(release.version()) < 0)
                     .isPresent())
             .toList();
-    List<DistributionFile> settledFiles =
-        earlierFiles.stream()
-            .filter(
-                file -> cutoff.flatMap(time -> file.uploadTime().map(time::isAfter)).orElse(true))
-            .toList();
+    List<DistributionFile> settledFiles = earlierFiles.stream().filter(this::isSettled).toList();
     return settledFiles.stream()
         .max(
             Comparator.comparing((DistributionFile file) -> file.yanked().isEmpty())
@@ -99,6 +97,30 @@ final class PreviousRelease implements AutoCloseable {
                     .toList()));
   }
 
+  /// Returns the time from which the update's uploader may have had the account.
+  private Optional<Instant> findCutoff() {
+    return update.source().uploadTime().map(time -> time.minus(PackageUpdate.REVIEW_PERIOD));
+  }
+
+  private boolean isSettled(DistributionFile file) {
+    return findCutoff().flatMap(time -> file.uploadTime().map(time::isAfter)).orElse(true);
+  }
+
+  /// Whether the update's uploader cannot have supplied this release too: the project knows its
+  /// hashes, or its files are older than the update by two weeks.
+  boolean isSettled() {
+    return replaced.filter(old -> old.hasHashes() || files().anyMatch(this::isSettled)).isPresent();
+  }
+
+  /// Whether somebody else than the update's uploader has named one of these repositories.
+  boolean confirms(RepositoryClaims claims) {
+    return isSettled()
+        || findCutoff()
+            .map(time -> resources.claimReader().findInSmallEarlierReleases(update.release(), time))
+            .filter(earlier -> claims.remotes().stream().allMatch(earlier::has))
+            .isPresent();
+  }
+
   private List<DistributionFile> listFiles() {
     return replaced.stream()
         .map(Replaced::release)
@@ -114,15 +136,17 @@ final class PreviousRelease implements AutoCloseable {
   }
 
   /// Whether the file has a locked hash. Downloads it if the index lists no comparable hash.
+  /// Without hashes, the files that were added shortly before the update do not count.
   private boolean isLocked(DistributionFile file) {
     Replaced old = replaced.orElseThrow();
     List<Hash> hashes = file.isWheel() ? old.wheelHashes() : old.sdistHashes();
     if (hashes.isEmpty()) {
-      return old.wheelHashes().isEmpty() && old.sdistHashes().isEmpty();
+      return !old.hasHashes() && (isSettled(file) || !isSettled());
     }
     return file.hasAnyHash(hashes)
         || (file.mayHaveAnyHash(hashes)
-            && FileHasher.matchesAny(resources.store().verifiedPath(download(file)), hashes));
+            && FileHasher.matchesAny(
+                resources.store().verifiedPath(archives.download(file)), hashes));
   }
 
   private boolean areListed(List<Hash> hashes) {
@@ -231,12 +255,14 @@ final class PreviousRelease implements AutoCloseable {
         : RepositoryClaims.of(List.of(claims.repositories().getLast()));
   }
 
-  /// Returns the repositories of the wheel that a review's project has installed, if the update
-  /// names the same ones. Most updates then need no download of the previous sdist. The wheel's
-  /// metadata must name each of them, because no check has seen its attestation.
+  /// Returns the repositories of the published wheel that the project has used, if the update names
+  /// the same ones. Most updates then need no download of the previous sdist. The wheel's metadata
+  /// must name each of them, because no check has seen its attestation.
   private Optional<RepositoryClaims> findUnchangedClaims() {
-    return update
-        .quickFindings()
+    return Optional.of(update)
+        .filter(_ ->
+            update.origin() == PackageUpdate.WheelOrigin.PUBLISHED
+                && replaced.orElseThrow().wheels().isEmpty())
         .flatMap(_ -> findPublishedWheel())
         .map(this::readClaims)
         .filter(claims ->
@@ -277,14 +303,41 @@ final class PreviousRelease implements AutoCloseable {
   }
 
   /// Returns this release as the point in the history that the update must not go back beyond.
-  Optional<BranchCommitMatcher.Baseline> toBaseline() {
+  Optional<ReleaseBaseline> toBaseline() {
     return replaced.map(old ->
-        new BranchCommitMatcher.Baseline(
+        new ReleaseBaseline(
             old.release(),
-            () ->
-                compareWithCommit()
-                    .flatMap(found -> found.result().source())
-                    .flatMap(source -> source.commit())));
+            findSource().flatMap(DistributionFile::uploadTime),
+            () -> compareWithCommit().flatMap(CommitComparison::commitId)));
+  }
+
+  /// Whether the user has gone back from this release, although the index still offers it.
+  boolean isLeftByDowngrade() {
+    return version().filter(old -> old.compareTo(update.release().version()) > 0).isPresent()
+        && hasSource()
+        && files().allMatch(file -> file.yanked().isEmpty())
+        && replaced.filter(old -> areListed(old.sdistHashes())).isPresent();
+  }
+
+  /// Returns a finding if this release had an attestation, and some file of the update has none.
+  Optional<VerificationFinding> findLostAttestation() {
+    DistributionFile old = findSource().or(() -> files().findFirst()).orElse(null);
+    if (old == null || old.provenance().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean hadAttestedWheels =
+        files().filter(DistributionFile::isWheel).allMatch(file -> file.provenance().isPresent());
+    DistributionFile file =
+        resources.fetcher().index().listFiles(update.release()).stream()
+            .filter(wheel -> wheel.isWheel() && wheel.provenance().isEmpty())
+            .filter(
+                _ -> hadAttestedWheels && update.origin() == PackageUpdate.WheelOrigin.PUBLISHED)
+            .findFirst()
+            .orElse(update.source());
+    return new RiskyPackageUpdateDetector(resources.fetcher())
+        .findAttestationChange(file, old)
+        .filter(change -> change.reason().code() == ReasonCode.LOST_ATTESTATION)
+        .map(change -> RiskyPackageUpdateDetector.createFinding(update.release(), "", change));
   }
 
   /// Returns the files that the release installs.
@@ -293,31 +346,85 @@ final class PreviousRelease implements AutoCloseable {
   }
 
   /// Returns the installed files or, if the release has no wheel, the same packages in its sdist.
-  /// That sdist does not stand in for a deleted wheel, which may have had less code.
   Optional<Tripwire.Baseline> toTripwireBaseline(FileTree newFiles) {
     return installedFiles()
         .map(FileTree.class::cast)
-        .or(() ->
-            openSdist()
-                .filter(_ -> areListed(replaced.orElseThrow().sdistHashes()))
-                .map(old -> UpdateDescriber.selectPackages(old.files(), newFiles)))
+        .or(() -> findPackagesInSdist(newFiles))
         .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
 
-  /// Returns empty if the release cannot be compared with its commit.
-  Optional<GeneratedAssets> generatedAssets() {
-    return assets.get();
+  /// The sdist does not stand in for a deleted wheel, which may have had less code.
+  Optional<FileTree> findPackagesInSdist(FileTree newFiles) {
+    return replaced
+        .filter(old ->
+            areListed(old.sdistHashes())
+                && (update.origin() == PackageUpdate.WheelOrigin.BUILT
+                    || areListed(old.wheelHashes())))
+        .flatMap(_ -> source(/* usesCommit= */ false))
+        .flatMap(ReleaseSource::paths)
+        .map(paths -> paths.toInstalledLayout(newFiles));
   }
 
-  private Optional<GeneratedAssets> loadAssets() throws InterruptedException {
-    Optional<CommitComparison> commit =
-        compareWithCommit().filter(found -> found.differences().isPresent());
-    return commit.isEmpty() || openWheel().isEmpty()
-        ? Optional.empty()
-        : commit
-            .get()
-            .compare(openWheel().orElseThrow(), List.of(), resources.config())
-            .map(differences -> GeneratedAssets.of(installedFiles().orElseThrow(), differences));
+  /// @param usesCommit false to trace the files only to the sdist, as for an update without a
+  ///   commit
+  Optional<ReleaseSource> source(boolean usesCommit) {
+    return sources.computeIfAbsent(
+        usesCommit,
+        _ ->
+            replaced.map(old ->
+                new ReleaseSource(
+                    old.release(),
+                    usesCommit ? compareWithCommit() : Optional.empty(),
+                    findSdist(),
+                    VersionStamps.ANY_VERSION,
+                    archives)));
+  }
+
+  /// Returns the tracer of the wheel or sdist that the update replaces. An sdist that the project
+  /// did not build is no evidence, because some of its files never mattered.
+  Optional<FileTracer> trace(boolean usesCommit) {
+    return update.origin() == PackageUpdate.WheelOrigin.UNBUILT
+        ? source(usesCommit)
+            .filter(_ -> update.history().trustsOldSdist())
+            .flatMap(ReleaseSource::sdist)
+        : openWheel()
+            .map(files ->
+                new FileTracer(
+                    files,
+                    update.origin() == PackageUpdate.WheelOrigin.BUILT,
+                    source(usesCommit).orElseThrow()));
+  }
+
+  /// Whether a locked wheel had machine code that its commit lacks. If the package has no earlier
+  /// release, we did not know more about it either.
+  boolean hadMachineCode(boolean usesCommit) {
+    return hadMachineCode.computeIfAbsent(
+        usesCommit,
+        _ ->
+            replaced.isEmpty()
+                || Stream.<Supplier<Optional<SdistOrWheelWithGitBlobIds>>>of(
+                        this::openWheel, this::openPlatformWheel)
+                    .flatMap(wheel -> wheel.get().stream())
+                    .map(wheel ->
+                        new FileTracer(
+                            wheel, /* isBuilt= */ false, source(usesCommit).orElseThrow()))
+                    .anyMatch(wheel ->
+                        wheel.archive.files().paths().stream()
+                            .filter(wheel.archive.files()::isMachineCode)
+                            .anyMatch(path -> wheel.trace(path).fact() == Fact.DIFFERS)));
+  }
+
+  /// Opens a locked wheel for some platform, even if the project has not installed it.
+  private Optional<SdistOrWheelWithGitBlobIds> openPlatformWheel() {
+    Replaced old = replaced.orElseThrow();
+    return files()
+        .filter(file ->
+            WheelName.tryParse(file.filename())
+                .filter(name -> !name.isForAnyPlatform())
+                .isPresent())
+        .filter(file -> file.hasAnyHash(old.sdistHashes()) || isLocked(file))
+        .min(Comparator.comparing(file -> WheelName.parse(file.filename()), mostSimilarFirst()))
+        .flatMap(this::openIfReadable);
   }
 
   /// Opens the wheel to compare the update with, or the sdist if the update is an sdist.
@@ -330,71 +437,49 @@ final class PreviousRelease implements AutoCloseable {
     return update.origin() != PackageUpdate.WheelOrigin.BUILT
             || replaced.filter(old -> !old.wheels().isEmpty()).isPresent()
         ? openWheel()
-        : findPublishedWheel().map(this::open);
+        : findPublishedWheel().flatMap(this::openIfReadable);
   }
 
-  Optional<SdistOrWheelWithGitBlobIds> openSdist() {
-    return sdist.get();
+  /// Returns the files of the sdist as a build gets them, or no files if it is gone.
+  SourceTree readSourceTree() {
+    return sourceTree.get();
+  }
+
+  private SourceTree loadSourceTree() {
+    return findSdist()
+        .map(file ->
+            SdistReader.read(
+                file.filename(), file.filename(), archives.download(file), resources.store()))
+        .orElseGet(() -> new SourceTree(new TreeMap<>()));
   }
 
   private Optional<SdistOrWheelWithGitBlobIds> loadWheel() throws InterruptedException {
     if (update.origin() == PackageUpdate.WheelOrigin.UNBUILT) {
-      return openSdist();
+      return findSdist().flatMap(this::openIfReadable);
     }
     Optional<Path> ownWheel =
         replaced.stream()
             .flatMap(old -> old.wheels().stream())
             .min(Comparator.comparing(WheelName::of, mostSimilarFirst()));
     if (replaced.isEmpty() || ownWheel.isPresent()) {
-      return ownWheel.map(file -> open(WheelName.of(file).fileName(), file));
+      return ownWheel.map(file -> archives.open(WheelName.of(file).fileName(), file));
     }
     // If asaman built the update, build the previous release too. Its published wheel may have
     // files that the project's own build never installed.
-    Optional<PublishedWheelRebuilder.RebuiltWheel> built =
-        update.origin() == PackageUpdate.WheelOrigin.BUILT
-            ? build(replaced.get().release())
+    Optional<SdistOrWheelWithGitBlobIds> built =
+        update.origin() == PackageUpdate.WheelOrigin.BUILT && findSdist().isPresent()
+            ? archives.build(replaced.get().release(), findSdist().orElseThrow())
             : Optional.empty();
-    DiskCacheStore store = resources.store();
-    return built
-        .map(file -> open(file.fileName(), store.verifiedPath(file.digest())))
-        .or(() -> findPublishedWheel().map(this::open));
+    return built.or(() -> findPublishedWheel().flatMap(this::openIfReadable));
   }
 
-  private Optional<PublishedWheelRebuilder.RebuiltWheel> build(Release release)
-      throws InterruptedException {
-    Optional<DistributionFile> sdist = findSdist();
-    if (sdist.isEmpty() || resources.builders().get().isEmpty()) {
-      return Optional.empty();
-    }
+  /// A file that cannot be read counts as gone, so it excuses nothing.
+  private Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
     try {
-      return Optional.of(
-          WheelAndSdistBuilder.buildWheelOf(
-              release,
-              sdist.get(),
-              download(sdist.get()),
-              resources.builders().get().getFirst(),
-              resources.config()));
+      return Optional.of(archives.open(file));
     } catch (AsamanException e) {
       e.rethrowIfTransient();
       return Optional.empty();
     }
-  }
-
-  private Digest download(DistributionFile file) {
-    return resources.fetcher().findOrDownload(update.name().name(), file);
-  }
-
-  private SdistOrWheelWithGitBlobIds open(DistributionFile file) {
-    return open(file.filename(), resources.store().verifiedPath(download(file)));
-  }
-
-  private SdistOrWheelWithGitBlobIds open(String fileName, Path file) {
-    openFiles.add(SdistOrWheelWithGitBlobIds.read(fileName, file, resources.store()));
-    return openFiles.getLast();
-  }
-
-  @Override
-  public void close() {
-    openFiles.forEach(SdistOrWheelWithGitBlobIds::close);
   }
 }

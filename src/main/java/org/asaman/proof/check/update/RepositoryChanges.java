@@ -3,12 +3,18 @@ package org.asaman.proof.check.update;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.check.update.RepositorySelector.Basis;
 import org.asaman.proof.check.update.RepositorySelector.Selection;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
@@ -21,6 +27,34 @@ record RepositoryChanges(
     PreviousRelease previous,
     boolean getsNote,
     Optional<RepositoryProblem> outage) {
+  /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
+  /// result keeps the previous release's repository for the next update.
+  static RepositoryChanges ofUnreadable(
+      PackageUpdate update,
+      PreviousRelease previous,
+      UpdateCheck.Resources resources,
+      Problem cause) {
+    RepositoryProblem problem =
+        new RepositoryProblem(ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause));
+    Optional<SourceRevision> source =
+        previous
+            .version()
+            .flatMap(_ -> previous.repositories())
+            .flatMap(claims -> claims.remotes().stream().findFirst())
+            .map(remote ->
+                SourceRevision.of(remote.toString(), RepositoryUrlSource.EARLIER_RELEASE));
+    return new RepositoryChanges(
+        new Selection(RepositoryClaims.NONE, Basis.UPDATE, Optional.of(problem)),
+        CommitComparison.ofUnread(
+            update,
+            resources.repositories(),
+            new GitRepositoryCheckResult(
+                source, List.of(problem), List.of(), List.of(), Optional.empty())),
+        previous,
+        update.history().getsNote(),
+        Optional.empty());
+  }
+
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
@@ -31,7 +65,7 @@ record RepositoryChanges(
     if (current.differences().isEmpty()) {
       return selection.change().or(this::findEvasion).stream().toList();
     }
-    return Stream.concat(
+    return Stream.of(
             selection.change().stream(),
             current.result().problems().stream()
                 .filter(problem ->
@@ -43,8 +77,43 @@ record RepositoryChanges(
                       case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
                       // The other reasons say nothing about the content of the release.
                       default -> false;
-                    }))
+                    }),
+            findOlderCommit().stream())
+        .flatMap(problems -> problems)
         .toList();
+  }
+
+  /// An unknown old commit counts against the update if the uploader may have hidden it, by
+  /// deleting the old release. A repository that the update has chosen does not have the old
+  /// commit.
+  private Optional<RepositoryProblem> findOlderCommit() {
+    return previous
+        .toBaseline()
+        .filter(_ -> selection.basis() != Basis.UPDATE && !previous.isLeftByDowngrade())
+        .flatMap(old ->
+            switch (current.compareWith(old)) {
+              case FOLLOWS -> Optional.<String>empty();
+              case OLDER ->
+                  Optional.of("it may lack a fix that " + old.release().version() + " has");
+              case UNKNOWN ->
+                  Optional.of(
+                          "it may be, as "
+                              + old.release().version()
+                              + " has no tag, and the index no longer has it")
+                      .filter(_ -> !previous.hasSource());
+            })
+        .map(detail -> new RepositoryProblem(ProblemReason.OLDER_COMMIT, detail));
+  }
+
+  /// Whether the user, or a release from before the update's uploader, vouches for the repository.
+  boolean isConfirmed() {
+    return switch (selection.basis()) {
+      case SETTINGS -> true;
+      case PREVIOUS_RELEASE ->
+          findUnconfirmedRepository().isEmpty() && previous.confirms(selection.candidates());
+      // The user must accept a change.
+      case UPDATE -> selection.change().isPresent();
+    };
   }
 
   /// Returns the problem that stops an update which could not be compared with any commit. An
@@ -95,6 +164,13 @@ record RepositoryChanges(
         };
     return Optional.of(new RepositoryProblem(ProblemReason.NEW_REPOSITORY, ""))
         .filter(_ -> isUnconfirmed);
+  }
+
+  boolean isSourceUnread() {
+    return selection
+        .change()
+        .filter(problem -> problem.reason() == ProblemReason.UNREADABLE)
+        .isPresent();
   }
 
   private boolean hadProblem(RepositoryProblem problem) {

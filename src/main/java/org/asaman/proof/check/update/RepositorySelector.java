@@ -100,7 +100,9 @@ final class RepositorySelector {
           .disallowedUrl()
           .filter(_ -> !declared.repositories().isEmpty())
           .map(url -> stop(declared, ProblemReason.OTHER_REPOSITORY, version + " names " + url))
-          .orElse(new Selection(declared, Basis.UPDATE));
+          .orElse(
+              new Selection(
+                  declared, Basis.UPDATE, findFirstRepository(declared, declaredByWheel)));
     }
     // The next update trusts each URL of this one, so even a URL that is not used must be an old
     // one.
@@ -133,6 +135,18 @@ final class RepositorySelector {
     return stop(declared, ProblemReason.OTHER_REPOSITORY, isComparedUrl ? detail : fullDetail);
   }
 
+  /// The next update trusts the repository that this one names, unless the project records who
+  /// chose it. So a project without a record must decide now.
+  private Optional<RepositoryProblem> findFirstRepository(
+      RepositoryClaims declared, RepositoryClaims declaredByWheel) {
+    return previous
+        .version()
+        .filter(_ -> update.history().replaced().isPresent() && !update.history().getsNote())
+        .filter(
+            _ -> !declared.repositories().isEmpty() || !declaredByWheel.repositories().isEmpty())
+        .map(RepositoryProblem::ofUnconfirmedRepository);
+  }
+
   /// Returns a repository that the next update would no longer know, because neither this update
   /// nor the project's record names it.
   private Optional<GitRemote> findDropped(RepositoryClaims expected, RepositoryClaims declared) {
@@ -147,12 +161,13 @@ final class RepositorySelector {
             .findFirst();
   }
 
-  /// Whether only the sdist of a reviewed wheel still names the repository. The uploader could
+  /// Whether only the sdist of a published wheel still names the repository. The uploader could
   /// delete that sdist, and the next update would then count as unchecked.
   private boolean isDroppedByWheel(
       RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     ProjectName name = update.name().name();
-    return update.quickFindings().isPresent()
+    return update.origin() == PackageUpdate.WheelOrigin.PUBLISHED
+        && !update.history().getsNote()
         && namesAny(declared, expected)
         && !namesAny(declaredByWheel, expected)
         && (update.source().provenance().isPresent() || !previous.wheelClaims().isEmpty())

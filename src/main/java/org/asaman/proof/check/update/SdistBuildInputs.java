@@ -50,7 +50,7 @@ final class SdistBuildInputs {
     return isSourceOrSettings(path) || sdist.isMachineCode(path);
   }
 
-  private static boolean isSourceOrSettings(String path) {
+  static boolean isSourceOrSettings(String path) {
     return AuxiliaryFiles.isCompiled(path) || COMPILER_SETTINGS_PATTERN.matcher(path).matches();
   }
 }

@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
@@ -33,25 +35,22 @@ import org.asaman.proof.check.repository.DeclaredSourceRepository;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.check.repository.RepositoryClaims;
-import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.check.tripwire.Tripwire;
-import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
-import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
-import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Decides which findings stop a package update, for `asaman sync` and for `asaman verify --since`.
+/// Checks package updates, for `asaman review`, `asaman sync` and `asaman verify --since`.
 ///
-/// Many honest releases differ from their commit, so a difference counts only if it reaches the
-/// wheel and the previous release did not have it.
+/// It finds each update's commit, has [UpdateEvidence] collect the facts on each file, and has
+/// [VerdictTable] decide. The commands differ only in the evidence that they allow: the builders in
+/// [Resources], and the record in [PackageHistory].
 public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
 
@@ -70,6 +69,11 @@ public final class UpdateCheck {
       GitRepositoryConfig repositoryConfig) {
     DiskCacheStore store() {
       return fetcher.store();
+    }
+
+    /// This may search for a Python, so ask it last.
+    boolean canBuild() {
+      return !builders.get().isEmpty();
     }
 
     ReleaseRepositoryFinder claimReader() {
@@ -133,9 +137,9 @@ public final class UpdateCheck {
     try {
       return compare(update, comparisons);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      // One broken file must not end the review of the other updates.
+      // One broken file must not end the check of the other updates.
       Problem problem = VerificationErrorClassification.toReleaseProblem(update.release(), e);
-      if (!update.isForReview() || problem.isTransient()) {
+      if (problem.isTransient()) {
         throw e;
       }
       return UpdateCheckResult.ofUnread(
@@ -149,174 +153,113 @@ public final class UpdateCheck {
   private UpdateCheckResult compare(
       PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons)
       throws InterruptedException {
-    try (PreviousRelease previous = new PreviousRelease(update, resources);
-        SdistOrWheelWithGitBlobIds wheel =
-            SdistOrWheelWithGitBlobIds.read(update.fileName(), update.wheel(), resources.store())) {
+    try (ReleaseArchives archives = new ReleaseArchives(update.name().name(), resources)) {
+      PreviousRelease previous = new PreviousRelease(update, archives);
+      SdistOrWheelWithGitBlobIds wheel = archives.open(update.fileName(), update.wheel());
       Tripwire tripwire =
           new Tripwire(update.release(), wheel.toInstalledLayout(update.name().release()));
-      Digest source;
-      try {
-        source = resources.fetcher().findOrDownload(update.name().name(), update.source());
-      } catch (AsamanException e) {
-        e.rethrowIfTransient();
-        return createUnreadableResult(update, wheel.files(), tripwire, previous, e.problem());
-      }
-      RepositorySelector.Selection selection =
-          new RepositorySelector(update, previous, resources).select(wheel);
-      SourceAndRepositories key =
-          new SourceAndRepositories(update.source(), selection.candidates());
-      if (!comparisons.containsKey(key)) {
-        comparisons.put(
-            key,
-            CommitComparison.of(
-                resources.repositories(),
-                resources.fetcher(),
-                update.release(),
-                update.source(),
-                selection.candidates()));
-      }
-      Optional<UncommittedFileFinder> finder =
-          Optional.of(wheel)
-              .filter(SdistOrWheelWithGitBlobIds::isWheel)
-              .map(files -> new UncommittedFileFinder(update, files, previous, resources));
-      CommitFindings found =
-          CommitFindings.ofBestCommit(
-              update,
-              selection,
-              Objects.requireNonNull(comparisons.get(key)),
-              previous,
-              commit ->
-                  finder.isPresent()
-                      ? finder.get().find(commit)
-                      : findInUnbuiltSdist(update, wheel.files(), commit, previous));
-      CommitComparison comparison = found.repository().current();
-      List<VerificationFinding> files = found.files();
-      List<VerificationFinding> startupFiles = findStartupFiles(update, wheel.files(), previous);
-      Set<String> reportedPaths =
-          startupFiles.stream().map(VerificationFinding::path).collect(Collectors.toSet());
-      GitRepositoryCheckResult changes =
-          comparison
-              .result()
-              .withProblems(found.problems())
-              .withFindings(startupFiles)
-              .withAddedFindings(findNewBehavior(update, tripwire, source, previous))
-              .withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher()))
-              .withAddedFindings(
-                  files.stream()
-                      .filter(finding -> !reportedPaths.contains(finding.path()))
-                      .toList());
-      Optional<RepositoryProblem> obstacle = found.repository().findObstacle();
-      if (update.quickFindings().isPresent()) {
-        changes =
-            new QuickFindingFilter(update, wheel.files(), previous, finder.orElseThrow())
-                .addTo(changes, /* isCompared= */ obstacle.isEmpty());
-      }
+      RepositoryChanges repository = findCommit(update, wheel, previous, archives, comparisons);
+      ReleaseSource source =
+          new ReleaseSource(
+              update.release(),
+              Optional.of(repository.current()),
+              Optional.of(update.source())
+                  .filter(file ->
+                      !file.isWheel() && !repository.current().has(ProblemReason.UNREADABLE)),
+              Pattern.quote(previous.version().orElse(update.release().version()).toString()),
+              archives);
+      FileTracer tracer =
+          new FileTracer(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT, source);
+      List<FileFacts> facts =
+          new ArrayList<>(
+              new UpdateEvidence(
+                      update,
+                      tracer,
+                      previous,
+                      tripwire.findUnreadableModules(previous::toTripwireBaseline),
+                      !source.hasCommit() || repository.isConfirmed())
+                  .collect());
+      facts.addAll(describeNewBehavior(update, tripwire, tracer, previous));
+      facts.addAll(describeUnreadArchives(update.otherFiles()));
+      List<UpdatedFile> files = facts.stream().map(FileFacts::decide).toList();
+      UpdateFindings findings = new UpdateFindings(update, tracer, previous, files);
+      GitRepositoryCheckResult changes = findings.addTo(repository);
       return new UpdateCheckResult(
           previous.version(),
           changes,
-          obstacle,
-          comparison.differences().stream().anyMatch(ComparisonResult::hasDifferences),
-          finder.isPresent()
-              ? finder.get().findPatterns(files)
-              : new RegeneratedFileFinder(
-                      wheel.files(), new InheritedFiles(update, previous, resources))
-                  .findPatterns(files),
-          update.quickFindings().isPresent(),
-          new UpdateDescriber(update, wheel, tripwire, previous, resources)
-              .describe(changes, comparison));
+          repository.findObstacle(),
+          files,
+          findings.findLostAttestation(),
+          repository.isSourceUnread()
+              || source.differences().stream().anyMatch(ComparisonResult::hasDifferences),
+          /* coversQuickCheck= */ false,
+          new UpdateDescriber(update, tracer, tripwire, previous, files)
+              .describe(changes, repository.current()));
     }
   }
 
-  /// Returns the new differences between an sdist and its commit. Nothing shows which files its
-  /// build reads, so every one counts.
-  private List<VerificationFinding> findInUnbuiltSdist(
-      PackageUpdate update, FileTree sdist, CommitComparison comparison, PreviousRelease previous) {
-    InheritedFiles inherited = new InheritedFiles(update, previous, resources);
-    return SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
-        comparison.differences().stream()
-            .flatMap(differences -> differences.unexplainedFiles().findings().values().stream())
-            .filter(finding ->
-                !update.history().trustsOldSdist()
-                    || (!inherited.hasSourceFile(sdist, finding)
-                        && !inherited.hasVersionFile(sdist, finding.path())))
-            .toList(),
-        sdist);
-  }
-
-  /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
-  /// result keeps the previous release's repository for the next update.
-  private UpdateCheckResult createUnreadableResult(
+  /// Chooses the repository, and finds the commit there that fits the release best.
+  private RepositoryChanges findCommit(
       PackageUpdate update,
-      FileTree wheel,
-      Tripwire tripwire,
+      SdistOrWheelWithGitBlobIds wheel,
       PreviousRelease previous,
-      Problem cause)
+      ReleaseArchives archives,
+      Map<SourceAndRepositories, CommitComparison> comparisons)
       throws InterruptedException {
-    RepositoryProblem problem =
-        new RepositoryProblem(ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause));
-    GitRepositoryCheckResult changes =
-        new GitRepositoryCheckResult(
-            previous
-                .version()
-                .flatMap(_ -> previous.repositories())
-                .flatMap(claims -> claims.remotes().stream().findFirst())
-                .map(remote ->
-                    SourceRevision.of(remote.toString(), RepositoryUrlSource.EARLIER_RELEASE)),
-            List.of(problem),
-            findStartupFiles(update, wheel, previous),
-            List.of(),
-            Optional.of(
-                new GitRepositoryCheckResult.ComparedFile(
-                    update.source().filename(), update.source().sha256().orElse(""))));
-    return new UpdateCheckResult(
-        previous.version(),
-        changes
-            .withAddedFindings(tripwire.findStops(previous::toTripwireBaseline))
-            .withAddedFindings(update.hiddenRequirements().find(update, resources.fetcher())),
-        Optional.of(problem),
-        /* sourceDiffers= */ true,
-        List.of(),
-        /* coversQuickCheck= */ false,
-        UpdateDescription.ofUnread(update.history().replaced().isEmpty()));
+    try {
+      Digest _ = archives.download(update.source());
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return RepositoryChanges.ofUnreadable(update, previous, resources, e.problem());
+    }
+    RepositorySelector.Selection selection =
+        new RepositorySelector(update, previous, resources).select(wheel);
+    SourceAndRepositories key = new SourceAndRepositories(update.source(), selection.candidates());
+    if (!comparisons.containsKey(key)) {
+      comparisons.put(
+          key,
+          CommitComparison.of(
+                  resources.repositories(),
+                  resources.fetcher(),
+                  update.release(),
+                  update.source(),
+                  selection.candidates())
+              .orBranchCommit(previous.toBaseline()));
+    }
+    CommitComparison comparison = Objects.requireNonNull(comparisons.get(key));
+    return new RepositoryChanges(
+        selection, comparison, previous, update.history().getsNote(), comparison.findOutage());
   }
 
-  /// Returns the tripwire's stops, apart from those that the user's own patches cause.
-  private List<VerificationFinding> findNewBehavior(
-      PackageUpdate update, Tripwire tripwire, Digest source, PreviousRelease previous) {
+  /// Describes the tripwire's stops, apart from those that the user's own patches cause. Each needs
+  /// a decision of its own, so it stands beside the other facts on its file.
+  private static List<FileFacts> describeNewBehavior(
+      PackageUpdate update, Tripwire tripwire, FileTracer tracer, PreviousRelease previous) {
     List<VerificationFinding> stops = tripwire.findStops(previous::toTripwireBaseline);
-    if (stops.isEmpty() || update.build().patchedFiles().isEmpty()) {
-      return stops;
+    if (!stops.isEmpty()
+        && !update.build().patchedFiles().isEmpty()
+        && tracer.source.sdist().isPresent()) {
+      stops =
+          tripwire.findStopsWithoutPatches(
+              previous::toTripwireBaseline,
+              tracer.source.sdist().orElseThrow().archive.files(),
+              update.build().patchedFiles());
     }
-    try (SdistOrWheelWithGitBlobIds sdist =
-        SdistOrWheelWithGitBlobIds.read(
-            update.source().filename(),
-            resources.store().verifiedPath(source),
-            resources.store())) {
-      return tripwire.findStopsWithoutPatches(
-          previous::toTripwireBaseline, sdist.files(), update.build().patchedFiles());
-    }
+    return stops.stream()
+        .map(stop ->
+            new FileFacts(
+                update.fileName(),
+                tracer.installed.originalPath(stop.path()),
+                Set.of(Fact.SETS_OFF_TRIPWIRE),
+                Optional.empty(),
+                Optional.of(stop)))
+        .toList();
   }
 
-  /// Returns the new files that run when Python starts. Files are compared by content and not by
-  /// name, because setuptools puts the version into the names of some `.pth` files.
-  private static List<VerificationFinding> findStartupFiles(
-      PackageUpdate update, FileTree wheel, PreviousRelease previous) {
-    return SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
-        RiskyWheelCapabilities.findStartupFiles(wheel).entrySet().stream()
-            .filter(entry ->
-                previous.openWheel().stream()
-                    .noneMatch(old ->
-                        RiskyWheelCapabilities.findStartupFiles(old.files())
-                            .containsValue(entry.getValue())))
-            .filter(entry ->
-                !update
-                    .build()
-                    .patchedFiles()
-                    .containsValue(wheel.fingerprint(entry.getKey()).sha256()))
-            .map(entry ->
-                RiskyPackageUpdateDetector.createFinding(
-                    update.release(), entry.getKey(), entry.getValue()))
-            .toList(),
-        wheel);
+  private static List<FileFacts> describeUnreadArchives(PackageUpdate.OtherFiles files) {
+    return Stream.concat(
+            files.unreadWheels().stream().map(name -> FileFacts.ofArchive(name, Fact.UNREAD_WHEEL)),
+            files.missingHashes().stream().map(hash -> FileFacts.ofArchive(hash, Fact.HAS_NO_FILE)))
+        .toList();
   }
 }

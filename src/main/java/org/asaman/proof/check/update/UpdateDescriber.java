@@ -4,14 +4,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitRefs;
-import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
@@ -31,108 +27,83 @@ import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.UpdateRemark.Kind;
+import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
-import org.jspecify.annotations.Nullable;
 
 /// Works out what an update changes, for its row in a report. It builds nothing.
 ///
-/// @param files the update's wheel, or its sdist if the update has no wheel
+/// @param tracer that of the update's wheel, or of its sdist if the update has no wheel
+/// @param verdicts the verdicts on the update's files
 record UpdateDescriber(
     PackageUpdate update,
-    SdistOrWheelWithGitBlobIds files,
+    FileTracer tracer,
     Tripwire tripwire,
     PreviousRelease previous,
-    UpdateCheck.Resources resources) {
+    List<UpdatedFile> verdicts) {
   private static final int MAX_DIFFS = 50;
 
-  /// Never fails: if an old file cannot be read, the row only says less.
+  /// Never fails. What cannot be read of the old release counts as missing, so that more of the
+  /// update is new.
   ///
   /// @param changes the update's findings, and the commit that it was compared with
   UpdateDescription describe(GitRepositoryCheckResult changes, CommitComparison comparison) {
-    return ExceptionTranslator.tryGet(() -> compare(changes, comparison))
-        .orElse(UpdateDescription.ofUnread(isNewPackage()));
-  }
-
-  private UpdateDescription compare(GitRepositoryCheckResult changes, CommitComparison comparison) {
-    // The closest commit of a generated release is not its source, so a link would mislead.
-    boolean isGenerated = comparison.has(GitRepositoryCheckResult.ProblemReason.GENERATED);
-    FileTree current = files.toInstalledLayout(update.name().release());
-    Optional<SdistOrWheelWithGitBlobIds> old = previous.openWheelWithoutBuild();
+    FileTree current = tracer.installed;
+    FileTree nothing = new FileTreeWithRenamedPaths(current, new TreeMap<>());
+    Optional<SdistOrWheelWithGitBlobIds> old =
+        ExceptionTranslator.tryFind(previous::openWheelWithoutBuild);
     Optional<FileTree> oldFiles = old.map(archive -> archive.toInstalledLayout(previousRelease()));
-    List<UpdateRemark> remarks = new ArrayList<>();
-    Optional<UpdateDescription.Size> size = Optional.empty();
-    if (isNewPackage() || oldFiles.isPresent()) {
-      FileTree baseline =
-          oldFiles.filter(_ -> !isNewPackage()).orElse(select(current, _ -> Optional.empty()));
-      size = Optional.of(measure(baseline, current));
-      remarks.addAll(tripwire.findRemarks(baseline));
-    } else if (previous.openSdist().isPresent() && !update.source().isWheel()) {
-      try (SdistOrWheelWithGitBlobIds sdist = openSource()) {
-        FileTree baseline = selectPackages(previous.openSdist().orElseThrow().files(), current);
-        FileTree sources = selectPackages(sdist.files(), current);
-        size = Optional.of(measure(baseline, sources));
-        remarks.addAll(tripwire.findRemarks(baseline));
-      }
-    }
+    Optional<FileTree> baseline =
+        isNewPackage()
+            ? Optional.of(nothing)
+            : oldFiles.or(
+                () -> ExceptionTranslator.tryFind(() -> previous.findPackagesInSdist(current)));
+    List<UpdateRemark> remarks =
+        new ArrayList<>(
+            ExceptionTranslator.tryGet(() -> tripwire.findRemarks(baseline.orElse(nothing)))
+                .orElseGet(() -> tripwire.findRemarks(nothing)));
     if (!isNewPackage()) {
-      old.filter(_ -> files.isWheel()).ifPresent(wheel -> remarks.addAll(findNewAbilities(wheel)));
-      remarks.addAll(findPublishingChanges());
+      if (tracer.archive.isWheel() && (old.isPresent() || baseline.isEmpty())) {
+        remarks.addAll(
+            ExceptionTranslator.tryGet(() -> findNewAbilities(old))
+                .orElseGet(() -> findNewAbilities(Optional.empty())));
+      }
+      remarks.addAll(ExceptionTranslator.tryGet(this::findPublishingChanges).orElse(List.of()));
     }
+    // The closest commit of a generated release is not its source, so a link would mislead.
     Optional<SourceRevision> source =
-        changes.source().filter(revision -> revision.commit().isPresent() && !isNewPackage());
+        changes
+            .source()
+            .filter(revision ->
+                revision.commit().isPresent()
+                    && !isNewPackage()
+                    && !comparison.has(GitRepositoryCheckResult.ProblemReason.GENERATED));
     Optional<GitRefs> refs =
-        source
-            .filter(_ -> !isGenerated)
-            .flatMap(revision -> findRefs(revision, comparison.candidates()));
+        source.flatMap(revision -> findRefs(revision, comparison.candidates()));
     refs.flatMap(known -> findNewBranch(source.orElseThrow(), known)).ifPresent(remarks::add);
+    // An old sdist lacks what a build adds, so compare it with the new sdist.
+    FileTree measured =
+        oldFiles.isPresent() || isNewPackage()
+            ? current
+            : tracer.source.paths().map(paths -> paths.toInstalledLayout(current)).orElse(current);
     return new UpdateDescription(
         isNewPackage(),
-        size,
+        baseline.flatMap(files -> ExceptionTranslator.tryGet(() -> measure(files, measured))),
         remarks,
         refs.flatMap(this::findPreviousCommit),
-        oldFiles.map(baseline -> computeDiffs(changes, baseline, current)).orElse(Map.of()));
+        oldFiles
+            .flatMap(files -> ExceptionTranslator.tryGet(() -> computeDiffs(files)))
+            .orElse(Map.of()));
   }
 
   private boolean isNewPackage() {
     return update.history().replaced().isEmpty();
   }
 
-  private SdistOrWheelWithGitBlobIds openSource() {
-    return SdistOrWheelWithGitBlobIds.read(
-        update.source().filename(),
-        resources
-            .store()
-            .verifiedPath(
-                resources.fetcher().findOrDownload(update.name().name(), update.source())),
-        resources.store());
-  }
-
   private Release previousRelease() {
     return new Release(update.name().name(), previous.version().orElseThrow());
-  }
-
-  /// Returns the files of an sdist that belong to the wheel's top-level packages and modules. They
-  /// stand in for a wheel that only a build could give.
-  static FileTree selectPackages(FileTree sdist, FileTree wheel) {
-    return select(
-        sdist,
-        path ->
-            Stream.of(path, path.substring(path.indexOf('/') + 1))
-                .filter(copy ->
-                    copy.contains("/")
-                        ? wheel.hasDirectory(ArchiveMemberPaths.topLevelDirectory(copy))
-                        : wheel.hasFile(copy))
-                .findFirst());
-  }
-
-  private static FileTree select(FileTree files, Function<String, Optional<String>> renamer) {
-    NavigableMap<String, String> originalPaths = new TreeMap<>();
-    files
-        .paths()
-        .forEach(path -> renamer.apply(path).ifPresent(name -> originalPaths.put(name, path)));
-    return new FileTreeWithRenamedPaths(files, originalPaths);
   }
 
   private static UpdateDescription.Size measure(FileTree old, FileTree current) {
@@ -159,12 +130,15 @@ record UpdateDescriber(
         : "";
   }
 
-  private List<UpdateRemark> findNewAbilities(SdistOrWheelWithGitBlobIds oldWheel) {
-    return RiskyWheelCapabilities.ofDeclarations(update.name(), (WheelFileTree) files.files())
+  private List<UpdateRemark> findNewAbilities(Optional<SdistOrWheelWithGitBlobIds> oldWheel) {
+    return RiskyWheelCapabilities.ofDeclarations(
+            update.name(), (WheelFileTree) tracer.archive.files())
         .findAddedSince(
-            List.of(
-                RiskyWheelCapabilities.ofDeclarations(
-                    WheelName.parse(oldWheel.fileName()), (WheelFileTree) oldWheel.files())))
+            oldWheel.stream()
+                .map(old ->
+                    RiskyWheelCapabilities.ofDeclarations(
+                        WheelName.parse(old.fileName()), (WheelFileTree) old.files()))
+                .toList())
         .stream()
         .flatMap(entry -> toRemark(entry.getValue().reason(), entry.getKey()).stream())
         .toList();
@@ -179,7 +153,7 @@ record UpdateDescriber(
             remarks.add(
                 new UpdateRemark(Kind.LOST_SDIST, previous.version().orElseThrow().toString()));
           }
-          new RiskyPackageUpdateDetector(resources.fetcher())
+          new RiskyPackageUpdateDetector(tracer.source.resources().fetcher())
               .findAttestationChange(update.source(), old)
               .flatMap(change -> toRemark(change.reason(), ""))
               .ifPresent(remarks::add);
@@ -231,37 +205,35 @@ record UpdateDescriber(
     return repositories.remotes().stream()
         .filter(remote -> remote.toString().equals(source.repositoryUrl()))
         .findFirst()
-        .flatMap(resources.repositories().get()::findRefs);
+        .flatMap(tracer.source.resources().repositories().get()::findRefs);
   }
 
-  /// Compares the files that the commit lacks with their previous versions. A finding about a file
-  /// that the commit has already shows the lines that the upload changed.
-  private static Map<String, List<ArchiveDifference>> computeDiffs(
-      GitRepositoryCheckResult changes, FileTree old, FileTree current) {
+  /// Compares the stopped files that the commit lacks with their previous versions. A finding about
+  /// a file that the commit has already shows the lines that the upload changed.
+  private Map<String, List<ArchiveDifference>> computeDiffs(FileTree old) {
     Map<String, List<ArchiveDifference>> diffs = new HashMap<>();
-    changes.blockingFindings().stream()
-        .filter(finding -> finding.existsInPublished() && !finding.existsInReference())
-        .map(VerificationFinding::path)
-        .limit(MAX_DIFFS)
-        .forEach(path ->
-            // A finding may have the file's path in the sdist, such as `src/demo/a.py`.
-            Stream.iterate(path, Objects::nonNull, UpdateDescriber::dropFirstDirectory)
-                .filter(current::hasFile)
-                .findFirst()
-                .flatMap(copy ->
-                    current
-                        .readBytes(copy)
-                        .flatMap(content ->
-                            old.readBytes(copy)
-                                .map(oldContent ->
-                                    TextLineComparer.compareIgnoringLineEndings(
-                                        path, content, oldContent))))
-                .filter(diff -> !diff.isEmpty())
-                .ifPresent(diff -> diffs.put(path, diff)));
+    for (UpdatedFile file : verdicts) {
+      VerificationFinding finding =
+          file.finding().filter(_ -> file.outcome() == UpdateOutcome.STOPPED).orElse(null);
+      if (finding != null
+          && !finding.existsInReference()
+          && file.archive().equals(update.fileName())
+          && diffs.size() < MAX_DIFFS) {
+        tracer
+            .findInstalledPath(file.path())
+            .flatMap(old::readBytes)
+            .flatMap(oldContent ->
+                tracer
+                    .archive
+                    .files()
+                    .readBytes(file.path())
+                    .map(content ->
+                        TextLineComparer.compareIgnoringLineEndings(
+                            finding.path(), content, oldContent)))
+            .filter(diff -> !diff.isEmpty())
+            .ifPresent(diff -> diffs.put(finding.path(), diff));
+      }
+    }
     return diffs;
-  }
-
-  private static @Nullable String dropFirstDirectory(String path) {
-    return path.contains("/") ? path.substring(path.indexOf('/') + 1) : null;
   }
 }

@@ -13,12 +13,14 @@ import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
 /// Reads the requirements and entry points of a wheel, in a form that stays the same from release
 /// to release.
 final class WheelDeclarations {
-  static final String METADATA = InstalledLayout.DIST_INFO + "METADATA";
-  private static final String ENTRY_POINTS = InstalledLayout.DIST_INFO + "entry_points.txt";
+  private static final Pattern PATH_PATTERN =
+      Pattern.compile(
+          "\\.dist-info/(METADATA|entry_points\\.txt)|PKG-INFO|(src/)?[^/]+\\.egg-info/(PKG-INFO|entry_points\\.txt)");
 
   /// Matches a command that is named after the Python that built the wheel, such as `tool-3.11`.
   /// Only the minor version is outside the group.
@@ -27,13 +29,15 @@ final class WheelDeclarations {
 
   private WheelDeclarations() {}
 
-  /// Returns true if the file at this installed path declares requirements or entry points.
-  static boolean isIn(String path) {
-    return path.equals(METADATA) || path.equals(ENTRY_POINTS);
+  /// Returns true if the file at this path of a wheel or sdist declares requirements or entry
+  /// points.
+  static boolean isIn(SdistOrWheelWithGitBlobIds archive, String path) {
+    return PATH_PATTERN.matcher(path).matches()
+        && path.startsWith(InstalledLayout.DIST_INFO) == archive.isWheel();
   }
 
-  /// Returns what `METADATA` or `entry_points.txt` declares. A requirement's version specifier is
-  /// ignored, because the locked version of the required package gets its own check.
+  /// Returns what such a file declares. A requirement's version specifier is ignored, because the
+  /// locked version of the required package gets its own check.
   ///
   /// @return the text of each declaration, under a key that is stable across releases
   static Map<Object, String> read(FileTree installed, String path) {
@@ -41,7 +45,7 @@ final class WheelDeclarations {
     Map<Object, String> declarations = new LinkedHashMap<>();
     if (content.isEmpty()) {
       declarations.put(installed.fingerprint(path), "a file that is too large to read");
-    } else if (path.equals(METADATA)) {
+    } else if (!path.endsWith("/entry_points.txt")) {
       parseRequirements(content.get())
           .forEach(requirement ->
               declarations.put(

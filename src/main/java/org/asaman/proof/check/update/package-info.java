@@ -1,16 +1,19 @@
-/// Compares a new release of a package with the one that it replaces.
+/// Compares a new release of a package with its commit, and with the release that it replaces.
 ///
-/// [UpdateCheck] decides whether to stop an update. [UncommittedFileFinder] finds the wheel's files
-/// that the commit lacks, [RepositoryChanges] finds new problems with the repository, and
-/// [HiddenRequirementFinder] finds locked packages that only published metadata requires.
+/// To learn why a file got its verdict, start at [VerdictTable]. It decides by a set of [Fact]s,
+/// and each fact says which class finds it. [UpdateCheck] runs these steps for each wheel:
 ///
-/// An uncommitted file passes if it is among the [InheritedFiles], the [GeneratedAssets] or the
-/// [UnloadedFiles]. For machine code, [CompilerInputFinder] has [RevertedSourceBuilder] build the
-/// sdist without it. A published wheel gets no build, so [SdistBuildInputs] estimates what it
-/// compiles. If a file stops every release, [RegeneratedFileFinder] suggests a pattern for it.
+/// 1. [RepositorySelector] chooses the repository, and [CommitComparison] finds the commit there.
+///    [RepositoryChanges] lists the problems with either that the old release did not have.
+/// 2. [UpdateEvidence] collects the facts on each file. [FileTracer] traces a file to its
+///    [ReleaseSource], and [PreviousFiles] compares it with the [PreviousRelease].
+/// 3. [SdistEvidence] adds the files of the wheel's sdist. If asaman has compiled the wheel,
+///    [CompilerInputFinder] has [RevertedSourceBuilder] build it again without them.
+/// 4. [VerdictTable] decides on each file.
+/// 5. [UpdateFindings] lists the stopped files, and what stops the release as a whole, such as a
+///    lost attestation or a package that the [HiddenRequirementFinder] finds.
+/// 6. [UpdateDescriber] works out what the update changes, for its row in a report.
 ///
-/// [UpdateDescriber] works out what an update changes, for its row in a report. For `asaman
-/// review`, [QuickFindingFilter] adds the differences between a wheel and its sdist.
-///
-/// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for review.
+/// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for `asaman
+/// verify --since`.
 package org.asaman.proof.check.update;

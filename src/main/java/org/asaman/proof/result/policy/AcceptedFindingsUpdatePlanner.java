@@ -14,7 +14,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
-import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
@@ -96,7 +95,10 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         new ArrayList<>(VerificationPolicyViolation.findUpdateViolations(wheel));
     Stream.concat(
             wheel.repositoryCheck().stream(),
-            wheel.update().map(UpdateCheckResult::changes).stream())
+            wheel
+                .update()
+                .flatMap(update -> update.findBlockingChanges(VerificationStrictness.STRICT))
+                .stream())
         .map(check -> VerificationPolicyViolation.findRepositoryViolations(check, wheel.artifact()))
         .forEach(violations::addAll);
     for (WheelMatchLevel requiredLevel : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)) {

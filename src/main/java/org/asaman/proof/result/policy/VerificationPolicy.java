@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
@@ -136,20 +135,23 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
                     result, release.orElseThrow(), check, check.isTransientFailure()));
     boolean isRepositoryVerified =
         repositoryDecision.filter(decision -> decision.remainingResult().isVerified()).isPresent();
+    Optional<UpdatePolicy> updatePolicy =
+        release.flatMap(
+            known -> result.update().map(update -> new UpdatePolicy(this, result, known, update)));
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> updateDecision =
+        updatePolicy.flatMap(UpdatePolicy::evaluate);
     // The repository check and the update check share one place in the report, so keep the first of
     // their decisions that fails.
     List<VerificationPolicyDecision<GitRepositoryCheckResult>> decisions =
-        Stream.concat(
-                repositoryDecision.stream(),
-                release.flatMap(known -> evaluateUpdate(result, known)).stream())
-            .toList();
+        Stream.concat(repositoryDecision.stream(), updateDecision.stream()).toList();
     return new WheelVerificationVerdict(
         result,
         evaluateWheelComparison(result, isRepositoryVerified),
         decisions.stream()
             .filter(VerificationPolicyDecision::fails)
             .findFirst()
-            .or(() -> decisions.stream().findFirst()));
+            .or(() -> decisions.stream().findFirst()),
+        updatePolicy.map(policy -> policy.decideFiles(updateDecision)).orElse(List.of()));
   }
 
   /// Decides whether the comparison of the wheel with its sdist passes, taking into account the
@@ -313,36 +315,9 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             || wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE));
   }
 
-  /// Decides whether the user has waived every finding that stops an update. Returns empty if the
-  /// update has no such finding.
-  private Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> evaluateUpdate(
-      WheelVerificationResult wheel, Release release) {
-    // If the user has accepted a file in a published wheel, accept it for the update too.
-    List<AcceptedFinding> acceptedFindings = new ArrayList<>(config.acceptedFindings());
-    config.acceptedFindings().stream()
-        .filter(entry ->
-            entry.check().appliesTo(AcceptedFinding.Check.QUICK)
-                && !(entry.subject() instanceof AcceptedFinding.Cause))
-        .map(entry ->
-            new AcceptedFinding(
-                entry.name(),
-                AcceptedFinding.Check.REPOSITORY,
-                entry.subject(),
-                entry.seenIn(),
-                entry.reason()))
-        .forEach(acceptedFindings::add);
-    VerificationPolicy policy =
-        new VerificationPolicy(requiredLevel, config.withAcceptedFindings(acceptedFindings));
-    return wheel
-        .update()
-        .flatMap(update -> update.findBlockingChanges(strictness()))
-        .map(changes ->
-            policy.evaluateRepositoryCheck(wheel, release, changes, changes.isUnreachable()));
-  }
-
   /// Decides whether the comparison of the sdist with its commit passes, taking into account the
   /// failures that the user has waived.
-  private VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
+  VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
       WheelVerificationResult wheel,
       Release release,
       GitRepositoryCheckResult repositoryResult,
@@ -407,7 +382,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   }
 
   /// Returns true if one of the path patterns in `allowEntry` matches the differing file.
-  private static boolean allowsFinding(
+  static boolean allowsFinding(
       VerificationConfig.AllowEntry allowEntry, VerificationFinding finding) {
     // A file that exists in the commit must be listed exactly, so that a wildcard cannot allow
     // changes to committed files.

@@ -228,22 +228,17 @@ public record VerificationPolicyViolation(
     return new AcceptedFinding(name, check, subject, distributionFilename, reason);
   }
 
-  /// Returns an entry for each pattern, in each check that has a violation which one of the
-  /// patterns matches. So a pattern that only a later release needs gets an entry too.
-  public static List<AcceptedFinding> acceptByPatterns(
+  /// Returns an entry for the pattern in each check that has one of the violations.
+  public static List<AcceptedFinding> acceptByPattern(
       ProjectName name,
-      List<PathGlob> patterns,
+      PathGlob pattern,
       List<VerificationPolicyViolation> violations,
       String reason) {
     return violations.stream()
-        .filter(violation -> patterns.stream().anyMatch(violation::matches))
         .map(VerificationPolicyViolation::check)
         .distinct()
-        .flatMap(check ->
-            patterns.stream()
-                .map(pattern ->
-                    new AcceptedFinding(
-                        name, check, new AcceptedFinding.Paths(pattern), "", reason)))
+        .map(check ->
+            new AcceptedFinding(name, check, new AcceptedFinding.Paths(pattern), "", reason))
         .toList();
   }
 

@@ -39,7 +39,8 @@ public record VerificationRunResult(
           new WheelVerificationVerdict(
               result.withWheelComparison(result.wheelComparison().mapExplanation(mapper)),
               verdict.wheelDecision(),
-              verdict.repositoryDecision()));
+              verdict.repositoryDecision(),
+              verdict.updatedFiles()));
     }
     return new VerificationRunResult(List.copyOf(verdicts), coverage);
   }

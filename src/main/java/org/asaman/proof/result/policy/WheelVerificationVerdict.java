@@ -6,12 +6,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PackageSettingsFile;
-import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -20,10 +18,13 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param wheelDecision the decision on the comparison of the wheel with the sdist
 /// @param repositoryDecision the decision on the comparison of the sdist with the commit; empty if
 ///   not required or not run
+/// @param updatedFiles the verdict on each file of the release, worst first; empty unless it is a
+///   checked update
 public record WheelVerificationVerdict(
     WheelVerificationResult result,
     VerificationPolicyDecision<WheelToSdistComparisonResult> wheelDecision,
-    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision) {
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision,
+    List<UpdatedFile> updatedFiles) {
   public Stream<VerificationPolicyDecision<?>> decisions() {
     return Stream.concat(Stream.of(wheelDecision), repositoryDecision.stream());
   }
@@ -53,20 +54,6 @@ public record WheelVerificationVerdict(
             "reason",
             "WHY");
     return settingsFile.verifyHint("to let it pass unverified", "allow", List.of(entry));
-  }
-
-  /// Returns the entries for `asaman-accepted.toml` that accept the files which the package
-  /// generates for every release. Returns none unless such a file stops this update. The entries
-  /// may leave other violations: see [VerificationPolicyViolation#matches].
-  public List<AcceptedFinding> suggestPatterns(String reason) {
-    List<PathGlob> patterns =
-        result.update().map(UpdateCheckResult::generatedPatterns).orElse(List.of());
-    List<VerificationPolicyViolation> violations =
-        AcceptedFindingsUpdatePlanner.findUnacceptedViolations(List.of(this));
-    return patterns.isEmpty()
-        ? List.of()
-        : VerificationPolicyViolation.acceptByPatterns(
-            ProjectName.of(result.artifact().name()), patterns, violations, reason);
   }
 
   /// Returns each accepted violation of this wheel, paired with the matching entry in the file of

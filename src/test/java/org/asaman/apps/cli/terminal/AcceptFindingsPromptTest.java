@@ -36,8 +36,6 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.junit.jupiter.api.Test;
 
 final class AcceptFindingsPromptTest {
-  private static final List<PathGlob> PATTERNS =
-      List.of(new PathGlob("demo/data/*"), new PathGlob("demo/index.bin"));
   private static final String HASH = "1".repeat(64);
 
   private static VerificationFinding finding(FindingType type, String path, String sourceHash) {
@@ -45,7 +43,7 @@ final class AcceptFindingsPromptTest {
         .withFingerprint(new FindingFingerprint(path, HASH, sourceHash));
   }
 
-  /// Returns the verdict on an update that generates the files in [#PATTERNS] for every release.
+  /// Returns the verdict on an update that these findings stop.
   private static WheelVerificationVerdict evaluate(
       List<AcceptedFinding> accepted, VerificationFinding... findings) {
     GitRepositoryCheckResult changes =
@@ -67,8 +65,9 @@ final class AcceptFindingsPromptTest {
             Optional.of(Version.parse("1.0")),
             changes,
             Optional.empty(),
+            List.of(),
+            Optional.empty(),
             /* sourceDiffers= */ true,
-            PATTERNS,
             /* coversQuickCheck= */ false,
             UpdateDescription.ofUnread(false));
     return VerificationPolicy.of(
@@ -81,7 +80,7 @@ final class AcceptFindingsPromptTest {
   }
 
   @Test
-  void offersThePatternsForGeneratedFiles() {
+  void suggestsNoPatternForAnUpdateButTakesTheUsersOwn() {
     WheelVerificationVerdict verdict =
         evaluate(List.of(), finding(FindingType.NOT_IN_COMMIT, "demo/data/a.dat", ""));
     ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -92,14 +91,17 @@ final class AcceptFindingsPromptTest {
     List<AcceptedFinding> accepted =
         new AcceptFindingsPrompt(
                 new Console(Map.of(), stream, stream),
-                new BufferedReader(new StringReader("p\n\ngenerated\n")))
+                new BufferedReader(new StringReader("p\n\np\ndemo/data/*\ngenerated\n")))
             .promptForPackages(
                 AcceptFindingsPrompt.PackageViolations.fromReport(report).stream().toList(),
                 _ -> {});
 
-    assertThat(output.toString(UTF_8)).contains("Pattern [demo/data/*, demo/index.bin]: ");
-    assertThat(accepted).isEqualTo(verdict.suggestPatterns("generated"));
-    assertThat(evaluate(accepted, finding(FindingType.NOT_IN_COMMIT, "demo/index.bin", "")).fails())
+    assertThat(output.toString(UTF_8)).contains("Pattern: ").doesNotContain("*.dat");
+    assertThat(accepted)
+        .extracting(AcceptedFinding::subject)
+        .containsExactly(new AcceptedFinding.Paths(new PathGlob("demo/data/*")));
+    assertThat(
+            evaluate(accepted, finding(FindingType.NOT_IN_COMMIT, "demo/data/b.bin", "")).fails())
         .isFalse();
     for (VerificationFinding finding :
         List.of(
@@ -108,7 +110,6 @@ final class AcceptFindingsPromptTest {
             finding(FindingType.NOT_IN_COMMIT, "demo/data/a.pth", ""),
             finding(FindingType.CHANGED_SINCE_COMMIT, "demo/data/a.dat", "2".repeat(64)))) {
       assertThat(evaluate(accepted, finding).fails()).isTrue();
-      assertThat(evaluate(List.of(), finding).suggestPatterns("generated")).isEmpty();
     }
   }
 }

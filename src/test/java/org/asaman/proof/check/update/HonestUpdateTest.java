@@ -8,10 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.formats.config.GitRepositoryConfig;
-import org.asaman.formats.config.PathGlob;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +85,7 @@ final class HonestUpdateTest {
     fixed("1.1").commitTo(REAL);
     assertThat(check(demo.release("1.0.post1"), old)).isEqualTo(REAL);
     assertCommit(old, "main");
-    assertThat(check(demo.release("1.0.post2").withMarker(), old)).endsWith(" module.py");
+    assertThat(check(demo.release("1.0.post2").withMarker(), old)).contains(" module.py");
   }
 
   @Test
@@ -162,10 +163,19 @@ final class HonestUpdateTest {
 
   @Test
   void passesVersionFileWithOtherLineEndings() throws Exception {
-    Upload old = demo.release("1.0").commitTo(REAL).withWheelFile("v.py", "f('1.0')\n").upload();
-    assertThat(check(demo.release("1.1").commitTo(REAL).withWheelFile("v.py", "f('1.1')\r\n"), old))
+    Upload old =
+        demo.release("1.0").commitTo(REAL).withWheelFile("v.py", "version('1.0')\n").upload();
+
+    assertThat(
+            check(
+                demo.release("1.1").commitTo(REAL).withWheelFile("v.py", "version('1.1')\r\n"),
+                old))
         .isEqualTo(REAL);
-    assertThat(check(demo.release("1.2").commitTo(REAL).withWheelFile("v.py", "f('1.2')\r"), old))
+    assertThat(result.changes().findings()).isEmpty();
+    assertThat(
+            check(
+                demo.release("1.2").commitTo(REAL).withWheelFile("v.py", "version('1.2')\rexit()"),
+                old))
         .isEqualTo("stopped: v.py");
   }
 
@@ -195,17 +205,17 @@ final class HonestUpdateTest {
   }
 
   @Test
-  void notesUncompiledAndRegeneratedFilesOfPublishedBinary() throws Exception {
+  void stopsOnlyNewCompilerInputsOfPublishedBinaryWhoseSdistIsNotLocked() throws Exception {
     Upload old = compiled("1.0", "1f__mypyc.so").upload();
     Upload update =
         compiled("1.1", "9c__mypyc.so")
             .append("backend/__pycache__/own.cpython-313.pyc", "\0")
             .append("setup.py", "# edited\n");
     assertThat(check(update, old)).isEqualTo(REAL);
-    assertThat(result.changes().findings())
-        .extracting(VerificationFinding::path)
-        .containsExactlyInAnyOrder(
-            "parser.c", "backend/__pycache__/own.cpython-313.pyc", "setup.py");
+    assertThat(result.files())
+        .filteredOn(file -> file.reason() == UpdateReason.MACHINE_CODE_SOURCE)
+        .extracting(UpdatedFile::path)
+        .containsExactly("parser.c");
 
     Upload edited =
         compiled("1.2", "1f__mypyc.so")
@@ -234,17 +244,13 @@ final class HonestUpdateTest {
   }
 
   @Test
-  void findsPatternsOnlyForFilesThatTheOldReleaseGeneratedToo() throws Exception {
+  void stopsOnlyFilesOfAKindThatTheOldReleaseDidNotGenerate() throws Exception {
     Upload old = generated("1.0").upload();
-    assertThat(check(generated("1.1").withWheelFile("demo/data/a.py", MARKER), old))
-        .startsWith("stopped");
-    assertThat(result.generatedPatterns())
-        .extracting(PathGlob::text)
-        .containsExactly("demo/data/*.dat", "demo/index.bin");
 
+    assertThat(check(generated("1.1").withWheelFile("demo/data/a.py", MARKER), old))
+        .isEqualTo("stopped: demo/data/a.py");
     Upload edited =
         demo.release("1.2").commitTo(REAL).withWheelFile("demo/index.bin", "\0").withMarker();
     assertThat(check(edited, old)).isEqualTo("stopped: module.py");
-    assertThat(result.generatedPatterns()).isEmpty();
   }
 }

@@ -263,7 +263,10 @@ final class RepositorySelectorTest {
     Upload first = demo.publish("1.1");
     Upload second = demo.publish("1.2");
     PackageHistory unconfirmed = recorded(first, REAL, RepositoryEvidence.UNCONFIRMED);
-    assertThat(check(first, locked(old))).isEqualTo("unchecked: new-repository");
+    assertThat(check(first, recorded(old, "", RepositoryEvidence.RECORDED)))
+        .isEqualTo("unchecked: new-repository");
+    // Without a record, the next update would take the repository for a confirmed one.
+    assertThat(check(first, locked(old))).isEqualTo("stopped: new-repository");
     assertThat(check(second, unconfirmed)).isEqualTo("unchecked: new-repository");
 
     config = new GitRepositoryConfig(Map.of(ProjectName.of("demo"), REAL), List.of());
@@ -433,12 +436,13 @@ final class RepositorySelectorTest {
   void missingGitLeavesTheWholeReleasePending() throws Exception {
     Upload old = demo.release("1.0").naming("").upload();
     Upload update = demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n").upload();
-    check(update, locked(old));
+    PackageHistory history = recorded(old, "", RepositoryEvidence.RECORDED);
+    check(update, history);
     UpdateCheckResult finished = result;
     assertThat(finished.findBlockingChanges(VerificationStrictness.STRICT)).isEmpty();
 
     hasGit = false;
-    assertThat(check(update, locked(old))).isEqualTo("pending");
+    assertThat(check(update, history)).isEqualTo("pending");
     assertThat(List.of(finished.merge(result), result.merge(finished)))
         .allMatch(merged -> merged.isIncomplete() && merged.sourceDiffers());
   }

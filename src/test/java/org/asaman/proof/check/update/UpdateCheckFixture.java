@@ -69,7 +69,8 @@ final class UpdateCheckFixture {
                           .orElseThrow(),
                       history,
                       UpdateBuild.NONE,
-                      HiddenRequirementFinder.NONE)),
+                      HiddenRequirementFinder.NONE,
+                      PackageUpdate.OtherFiles.NONE)),
               _ -> {})
           .get(upload.release());
     }
@@ -86,7 +87,7 @@ final class UpdateCheckFixture {
                 .collect(Collectors.joining(" ", "stopped: ", "")))
         .or(() ->
             result
-                .unchecked()
+                .obstacle()
                 .map(problem ->
                     result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
         .orElseGet(() -> result.changes().source().orElseThrow().repositoryUrl());

@@ -14,7 +14,7 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class GeneratedAssetsTest {
+final class GeneratedDataTest {
   @TempDir Path directory;
 
   @Test
@@ -30,7 +30,7 @@ final class GeneratedAssetsTest {
             ".data/scripts/a.js",
             ".data/data/bin/a.js")) {
       assertThat(wheel.paths())
-          .filteredOn(path -> GeneratedAssets.isAsset(wheel, path))
+          .filteredOn(path -> GeneratedData.isAsset(wheel, path))
           .containsExactly("a.html", "a.js", "a.pyi");
     }
   }
@@ -54,8 +54,8 @@ final class GeneratedAssetsTest {
                 "demo/b.js",
                 "demo/static/9c/b.js",
                 "images/b.js")) {
-      GeneratedAssets assets =
-          new GeneratedAssets(
+      GeneratedData assets =
+          new GeneratedData(
               old,
               Map.of(
                   "a.js",

@@ -5,24 +5,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.FilenameUtils;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
-import org.asaman.proof.check.commit.ReleaseToCommitComparer;
+import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
+import org.asaman.proof.check.tripwire.ModuleNames;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.result.VerificationFinding;
 
-/// The generated files of a release that Python cannot load, such as JavaScript bundles and type
-/// stubs. They differ in every release, so an update that has new ones of the same [AssetKind] in
-/// the same directory gets only a note.
+/// The data and assets that a release has generated, such as tables, JavaScript bundles and type
+/// stubs. They differ in every release, so an update may have others of the same kind.
+///
+/// These tests guard against careless attacks, which is why such a file never passes.
 ///
 /// @param installed all files of the release
 /// @param kinds the kind of each generated file, which the release's commit lacks, by path
-record GeneratedAssets(FileTree installed, Map<String, Optional<AssetKind>> kinds) {
+record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
@@ -34,30 +35,46 @@ record GeneratedAssets(FileTree installed, Map<String, Optional<AssetKind>> kind
   /// Matches the start of a template tag, whose content a template engine may run as Python code.
   private static final Pattern TEMPLATE_PATTERN = Pattern.compile("\\{[{%]|<%|\\$\\{");
 
-  /// @param differences how the release's wheel differs from its commit
-  static GeneratedAssets of(
-      FileTreeWithRenamedPaths installed, ReleaseToCommitComparer.ComparisonResult differences) {
-    Set<String> addedMembers =
-        differences
-            .allFindings()
-            .filter(finding -> !finding.existsInReference())
-            .map(VerificationFinding::path)
-            .collect(Collectors.toSet());
-    return new GeneratedAssets(
+  static GeneratedData of(FileTree installed, Stream<String> generatedPaths) {
+    return new GeneratedData(
         installed,
-        installed.paths().stream()
-            .filter(path ->
-                addedMembers.contains(installed.originalPath(path)) && isAsset(installed, path))
-            .collect(Collectors.toMap(path -> path, path -> AssetKind.of(installed, path))));
+        generatedPaths.collect(Collectors.toMap(path -> path, path -> findKind(installed, path))));
+  }
+
+  /// Whether a generated file can do no more than the old release's file at that path.
+  static boolean canDoNothingNew(FileTree update, FileTree old, String path) {
+    return FileKind.of(path) == FileKind.MODULE
+        ? ModuleNames.usesOnlyOldNames(update, old, path)
+        : findKind(old, path)
+            .flatMap(oldKind -> findKind(update, path).filter(oldKind::covers))
+            .isPresent();
+  }
+
+  /// Returns empty for a file that is neither an asset nor data, by its name or by its content.
+  private static Optional<AssetKind> findKind(FileTree files, String path) {
+    if (isAsset(files, path)) {
+      return AssetKind.of(files, path);
+    }
+    boolean isData =
+        FileKind.of(path) == FileKind.DATA
+            && !FileKind.mayRunAtPythonStartup(path)
+            && !isScript(path)
+            && !path.startsWith(InstalledLayout.DIST_INFO)
+            && !WEB_FILE_PATTERN.matcher(path).matches()
+            && !SdistBuildInputs.isSourceOrSettings(path)
+            && !GeneratedSourceFileVerifier.isMetadata(path);
+    return isData
+        ? AssetKind.of(files, path)
+            .map(
+                _ -> files.fingerprint(path).isText() ? AssetKind.TEXT_DATA : AssetKind.BINARY_DATA)
+        : Optional.empty();
   }
 
   /// Returns true if the file may be a type stub or a web asset that Python does not run.
   ///
   /// @param path the file's installed path
   static boolean isAsset(FileTree files, String path) {
-    if (FileKind.mayRunAtPythonStartup(path)
-        || path.startsWith(InstalledLayout.SCRIPTS)
-        || InstalledLayout.isInEnvironmentDirectory(path, "bin")) {
+    if (FileKind.mayRunAtPythonStartup(path) || isScript(path)) {
       return false;
     }
     return STUB_PATTERN.matcher(path).matches()
@@ -67,11 +84,17 @@ record GeneratedAssets(FileTree installed, Map<String, Optional<AssetKind>> kind
                     || TEMPLATE_PATTERN.matcher(files.readText(path)).find())));
   }
 
+  private static boolean isScript(String path) {
+    return path.startsWith(InstalledLayout.SCRIPTS)
+        || InstalledLayout.isInEnvironmentDirectory(path, "bin");
+  }
+
   /// Whether the release had generated files with the kind of content of an update's file, in the
-  /// same directory. A new directory, such as one named after a hash, counts as part of its nearest
-  /// ancestor that the release had.
+  /// same directory. Data must have the same extension too. A new directory, such as one named
+  /// after a hash, counts as part of its nearest ancestor that the release had.
   boolean covers(FileTree update, String path) {
-    Optional<AssetKind> kind = AssetKind.of(update, path);
+    Optional<AssetKind> kind = findKind(update, path);
+    boolean isAsset = isAsset(update, path);
     String directory = ArchiveMemberPaths.parentDirectory(path);
     String place =
         ArchiveMemberPaths.ancestorDirectories(path).stream()
@@ -81,6 +104,9 @@ record GeneratedAssets(FileTree installed, Map<String, Optional<AssetKind>> kind
     List<String> similarPaths =
         kinds.entrySet().stream()
             .filter(old -> old.getKey().startsWith(place))
+            .filter(old ->
+                isAsset
+                    || FilenameUtils.isExtension(old.getKey(), FilenameUtils.getExtension(path)))
             .filter(
                 old -> old.getValue().flatMap(oldKind -> kind.filter(oldKind::covers)).isPresent())
             .map(Map.Entry::getKey)

@@ -1,0 +1,107 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.UpdatedFile;
+
+/// Puts the verdicts on an update's files into words. Each method takes them worst first.
+final class UpdatedFilesFormatter {
+  private static final int MAX_GAPS = 2;
+
+  private UpdatedFilesFormatter() {}
+
+  /// Returns the main reasons why an update is unchecked, for its row.
+  static List<String> listGaps(List<UpdatedFile> files) {
+    return WheelsWithSameFindings.groupBy(
+            files.stream().filter(file -> file.outcome() == UpdateOutcome.UNCHECKED),
+            file -> describeGap(file.reason(), 1))
+        .limit(MAX_GAPS)
+        .map(group ->
+            describeGap(
+                group.getFirst().reason(),
+                (int) group.stream().map(UpdatedFile::path).distinct().count()))
+        .toList();
+  }
+
+  private static String describeGap(UpdateReason reason, int fileCount) {
+    return switch (reason) {
+      case MISSING_FILE -> "a hash without a file";
+      case UNCONFIRMED_REPOSITORY -> "unconfirmed repository";
+      case MACHINE_CODE, MACHINE_CODE_SOURCE, UNREAD_WHEEL -> "machine code";
+      case UNREADABLE_MODULE -> ProblemFormatter.pluralize(fileCount, "unreadable module");
+      case GENERATED, NEW_GENERATED, NEVER_LOADED ->
+          ProblemFormatter.pluralize(fileCount, "generated file");
+      case PATTERN -> ProblemFormatter.pluralize(fileCount, "file") + " by your pattern";
+      default -> "no matching commit";
+    };
+  }
+
+  /// Returns the lines for `-v`. They count the files by reason, and name those that did not pass.
+  static List<String> formatLines(List<UpdatedFile> files) {
+    List<String> lines = new ArrayList<>();
+    WheelsWithSameFindings.groupBy(files.stream(), file -> List.of(file.reason(), file.rule()))
+        .forEach(group -> {
+          UpdatedFile first = group.getFirst();
+          lines.add(
+              "%s, %s%s: %s %s"
+                  .formatted(
+                      first.outcome(),
+                      first.reason(),
+                      first.rule().map(" "::concat).orElse(""),
+                      ProblemFormatter.pluralize(group.size(), "file"),
+                      "(" + explain(first.reason()) + ")"));
+          // Without a commit, every file has the same reason.
+          if (first.outcome() != UpdateOutcome.PASSED
+              && first.reason() != UpdateReason.NO_COMMIT
+              && first.reason() != UpdateReason.UNCONFIRMED_REPOSITORY) {
+            group.stream()
+                .map(file -> "  " + DisplayTextSanitizer.escape(formatName(file)))
+                .distinct()
+                .forEach(lines::add);
+          }
+        });
+    return lines;
+  }
+
+  private static String formatName(UpdatedFile file) {
+    return file.path().isEmpty()
+        ? file.archive()
+        : file.archive().endsWith(".whl")
+            ? file.path()
+            : file.path() + " in the source distribution";
+  }
+
+  private static String explain(UpdateReason reason) {
+    return switch (reason) {
+      case TRIPWIRE -> "new code sets off the tripwire";
+      case STARTUP_FILE -> "new or changed, and runs when Python starts";
+      case HIDES_MODULE -> "not from the source, and hides another module";
+      case FIRST_MACHINE_CODE -> "machine code, and the old release had none";
+      case UNREAD_SUBMODULE -> "new or changed, in a submodule that could not be fetched";
+      case UNEXPLAINED -> "neither the source nor the old release explains it";
+      case MISSING_FILE -> "a locked hash for which the index has no file";
+      case UNCONFIRMED_REPOSITORY -> "from a repository that only the uploader vouches for";
+      case NO_COMMIT -> "no commit to compare with";
+      case MACHINE_CODE -> "published machine code, as in the old release";
+      case UNREAD_WHEEL -> "another platform's wheel of a release with machine code";
+      case MACHINE_CODE_SOURCE -> "not from the commit, in the source of unchecked machine code";
+      case UNREADABLE_MODULE -> "the tripwire could not read it or follow it to its end";
+      case GENERATED -> "generated in the old release too, and can do nothing new";
+      case NEW_GENERATED -> "new data or assets among generated files of that kind";
+      case PATTERN -> "covered by your pattern or `allow` entry";
+      case NEVER_LOADED -> "not from the source, but no code loads it";
+      case ACCEPTED -> "you have accepted it";
+      case PATCH -> "the result of your patch";
+      case UNCHANGED -> "the same as in the old release";
+      case NOT_BUILT -> "only in the source distribution, which no installer needs";
+      case NO_EFFECT -> "a build without it gives the same machine code";
+      case BUILT -> "built from the commit";
+      case RULE -> "a rule explains the difference";
+      case COMMIT -> "the same as in the commit";
+    };
+  }
+}

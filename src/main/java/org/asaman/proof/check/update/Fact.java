@@ -1,0 +1,81 @@
+package org.asaman.proof.check.update;
+
+import java.util.Set;
+
+/// Something that the evidence shows about one file of an update. [VerdictTable] decides by these
+/// alone.
+enum Fact {
+  // How the file relates to its source. Each file has exactly one of these, from a `FileTracer`.
+
+  EQUALS_COMMIT,
+  /// A named rule explains how the file differs from its source.
+  MEETS_RULE,
+  /// A build of the commit gives the file, or asaman has compiled it from files with own verdicts.
+  BUILT_FROM_COMMIT,
+  /// The file is in the sdist, and a build without it gives the same machine code.
+  HAS_NO_EFFECT,
+  /// There is no commit, and the file agrees with the sdist, or the release has none.
+  EQUALS_SDIST,
+  /// Nothing in the source explains the file, or its absence.
+  DIFFERS,
+
+  // What any file may be. These come from `UpdateEvidence`.
+
+  SETS_OFF_TRIPWIRE,
+  /// The user's patch gives this file from a committed one.
+  PATCHED,
+  /// The file runs when Python starts, and the old release had none with this content.
+  NEW_STARTUP_FILE,
+  /// The file is a new or changed module that the tripwire could not read or follow to its end.
+  UNREADABLE_MODULE,
+  /// Only the uploader vouches for the repository.
+  UNCONFIRMED_REPOSITORY,
+
+  // What a file that differs may be. These come from `UpdateEvidence` and `SdistEvidence`.
+
+  /// Python may import the file in place of another module of the wheel.
+  HIDES_MODULE,
+  /// The file is a published binary that the commit lacks.
+  MACHINE_CODE,
+  /// The file may come from a submodule that asaman could not fetch.
+  IN_UNREAD_SUBMODULE,
+  /// No code of the package loads the file, as with a manual page.
+  NEVER_LOADED,
+  /// The file is in the sdist, the commit lacks it, and a compiler seems to read it.
+  ADDED_COMPILER_INPUT,
+  /// The file is in the sdist, and is neither part of a package nor a build script or compiler
+  /// input.
+  OTHER_SOURCE,
+  /// Every platform has a wheel, so no installer needs the sdist.
+  SDIST_IS_SPARE,
+  /// The file is in the sdist of a wheel whose machine code is unchecked.
+  BESIDE_MACHINE_CODE,
+
+  // How a file that differs relates to the old release. These come from `PreviousFiles`.
+
+  /// The old release had the same file, apart from its own version and commit ID.
+  EQUALS_OLD,
+  /// The commit has added, changed or deleted the file's source since the old release.
+  SOURCE_CHANGED,
+  /// The old release had a published binary that its commit lacks.
+  HAD_MACHINE_CODE,
+  /// The old release's file differed from its commit too, and nothing explained that.
+  WAS_GENERATED,
+  /// The file is data of the same kind as before, or a module that uses no new name.
+  CAN_DO_NOTHING_NEW,
+  /// The file is new data or a new asset, where the old release had generated files of its kind.
+  LIKE_GENERATED_FILES,
+
+  // What a whole archive may be, if asaman has not read it. These come from `UpdateCheck`.
+
+  /// The lock has a hash for which the index has no file.
+  HAS_NO_FILE,
+  /// The wheel is for another platform, and the release has machine code.
+  UNREAD_WHEEL;
+
+  void addIf(boolean isTrue, Set<Fact> facts) {
+    if (isTrue) {
+      facts.add(this);
+    }
+  }
+}

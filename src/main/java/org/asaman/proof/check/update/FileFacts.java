@@ -1,0 +1,36 @@
+package org.asaman.proof.check.update;
+
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.UpdatedFile;
+import org.asaman.proof.result.VerificationFinding;
+
+/// The evidence on one file of an update. The components are those of an [UpdatedFile].
+record FileFacts(
+    String archive,
+    String path,
+    Set<Fact> facts,
+    Optional<String> rule,
+    Optional<VerificationFinding> finding) {
+
+  static FileFacts ofArchive(String archive, Fact fact) {
+    return new FileFacts(archive, "", Set.of(fact), Optional.empty(), Optional.empty());
+  }
+
+  UpdateReason reason() {
+    return VerdictTable.decide(facts);
+  }
+
+  /// Returns the file's verdict. The finding of a file that passes is of no further interest.
+  UpdatedFile decide() {
+    UpdateReason reason = reason();
+    return new UpdatedFile(
+        archive,
+        path,
+        reason,
+        rule.filter(_ -> reason == UpdateReason.RULE),
+        finding.filter(_ -> reason.outcome() != UpdateOutcome.PASSED));
+  }
+}

@@ -1,0 +1,268 @@
+package org.asaman.proof.check.update;
+
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.quick.WheelToSdistComparer;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Traces each file of a wheel or sdist to its source. That is the commit or, without one, the
+/// sdist. An update and the release before it get the same treatment.
+///
+/// Paths are those in the archive. Only [#buildSource] runs a build.
+final class FileTracer {
+  private static final String METADATA_RULE_NAME = "never-loaded";
+
+  /// The findings that are only about a file's content, and not about its mode or destination.
+  private static final Set<FindingType> CONTENT_TYPES =
+      EnumSet.of(
+          FindingType.ADDED_FILE,
+          FindingType.CHANGED_FILE,
+          FindingType.UNEXPECTED_MACHINE_CODE,
+          FindingType.NOT_IN_COMMIT,
+          FindingType.CHANGED_SINCE_COMMIT,
+          FindingType.MISPLACED_FILE,
+          FindingType.GENERATED_FILE,
+          FindingType.NOT_CHECKED);
+
+  final SdistOrWheelWithGitBlobIds archive;
+  final FileTreeWithRenamedPaths installed;
+  final ReleaseSource source;
+  final boolean isBuilt;
+  private final Map<String, String> installedPaths;
+  private final Supplier<Differences> differences = Lazy.ofInterruptible(this::compare);
+  private final Set<String> reproducedPaths = new HashSet<>();
+
+  /// Where a file comes from.
+  ///
+  /// @param finding present for [Fact#DIFFERS]
+  record Trace(Fact fact, Optional<String> rule, Optional<VerificationFinding> finding) {
+    Trace(Fact fact) {
+      this(fact, Optional.empty(), Optional.empty());
+    }
+
+    static Trace ofRule(String name) {
+      return new Trace(Fact.MEETS_RULE, Optional.of(name), Optional.empty());
+    }
+  }
+
+  /// The result of a comparison that runs no build, by path.
+  ///
+  /// @param rules the name of the rule that explains each of the other files that differ
+  private record Differences(
+      Map<String, VerificationFinding> findings, Map<String, String> rules) {}
+
+  /// @param isBuilt whether asaman has built the archive from the sdist
+  FileTracer(SdistOrWheelWithGitBlobIds archive, boolean isBuilt, ReleaseSource source) {
+    this.archive = archive;
+    this.isBuilt = isBuilt;
+    this.source = source;
+    this.installed = archive.toInstalledLayout(source.release());
+    this.installedPaths =
+        installed.paths().stream().collect(Collectors.toMap(installed::originalPath, path -> path));
+  }
+
+  /// Returns empty for a missing file, and if installers disagree about where a file goes.
+  Optional<String> findInstalledPath(String path) {
+    return Optional.ofNullable(installedPaths.get(path));
+  }
+
+  /// Returns the paths of all files, and of what the archive lacks or has besides files.
+  SortedSet<String> listPaths() {
+    SortedSet<String> paths = new TreeSet<>(archive.files().paths());
+    if (!isBuiltFromCommit()) {
+      paths.addAll(findDifferences().keySet());
+    }
+    return paths;
+  }
+
+  /// Returns the differences that the comparison reports, before [#trace] explains more of them.
+  Map<String, VerificationFinding> findDifferences() {
+    return differences.get().findings();
+  }
+
+  Trace trace(String path) {
+    if (isBuiltFromCommit() || reproducedPaths.contains(path)) {
+      return new Trace(source.hasCommit() ? Fact.BUILT_FROM_COMMIT : Fact.EQUALS_SDIST);
+    }
+    VerificationFinding finding = findDifferences().get(path);
+    if (finding == null) {
+      return !source.hasCommit()
+          ? new Trace(Fact.EQUALS_SDIST)
+          : Optional.ofNullable(differences.get().rules().get(path))
+              .map(Trace::ofRule)
+              .orElse(new Trace(Fact.EQUALS_COMMIT));
+    }
+    if (finding.isNote() && WheelPath.isInDistInfo(path)) {
+      return Trace.ofRule(METADATA_RULE_NAME);
+    }
+    if (source.stamps().explains(archive.files(), finding)) {
+      return Trace.ofRule(VersionStamps.RULE_NAME);
+    }
+    // A copy of an sdist's file has the origin of that file.
+    return findOriginal(path)
+        .filter(_ -> isAboutContent(finding) && !hidesModule(path))
+        .map(original -> source.sdist().orElseThrow().trace(original))
+        .filter(trace -> trace.fact() != Fact.DIFFERS)
+        .orElse(new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding)));
+  }
+
+  /// Build settings that name another project or version have other content too.
+  static boolean isAboutContent(VerificationFinding finding) {
+    return CONTENT_TYPES.contains(finding.type())
+        || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT
+            && StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(finding.path()));
+  }
+
+  /// Returns the sdist's file from which the commit's build settings copy this file of a wheel.
+  Optional<String> findOriginal(String path) {
+    return findInstalledPath(path)
+        .filter(_ -> archive.isWheel() && source.hasCommit())
+        .flatMap(installedPath ->
+            source
+                .paths()
+                .flatMap(paths ->
+                    paths
+                        .find(installedPath)
+                        .filter(paths.sdist()::hasFile)
+                        .filter(original ->
+                            paths
+                                .sdist()
+                                .fingerprint(original)
+                                .equalsIgnoringLineEndings(archive.files().fingerprint(path)))));
+  }
+
+  /// Whether the wheel has another file for the same module, as `a.py` is for `a/__init__.py`, or a
+  /// directory with the module's name.
+  boolean hidesModule(String path) {
+    String ownPath = findInstalledPath(path).filter(_ -> archive.isWheel()).orElse("");
+    return ArchiveMemberPaths.toModulePath(ownPath).stream()
+        .flatMap(module ->
+            Stream.concat(
+                installed.paths().subSet(module + ".", module + "/").stream()
+                    .filter(other -> ArchiveMemberPaths.toModulePath(other).isPresent()),
+                installed.pathsUnder(module + "/").stream()
+                    .filter(other ->
+                        ownPath.startsWith(module + "/")
+                            ? ArchiveMemberPaths.toModulePath(other).equals(Optional.of(module))
+                            : other.endsWith(".py"))))
+        .anyMatch(other -> !other.equals(ownPath));
+  }
+
+  private boolean isBuiltFromCommit() {
+    return isBuilt && source.differences().filter(ComparisonResult::hasDifferences).isEmpty();
+  }
+
+  private Differences compare() throws InterruptedException {
+    if (!source.hasCommit()) {
+      return new Differences(byPath(compareWithSdist()), Map.of());
+    }
+    ComparisonResult result =
+        source.commit().orElseThrow().file().filename().equals(archive.fileName())
+            ? source.differences().orElseThrow()
+            : compareWithCommit(List.of());
+    return new Differences(listFindings(result), result.ruleNames());
+  }
+
+  /// Returns the sdist's findings too for the files that only seem to be unused.
+  private Map<String, VerificationFinding> listFindings(ComparisonResult result) {
+    Map<String, VerificationFinding> findings = byPath(result.allFindings());
+    if (!archive.isWheel()) {
+      findings.putAll(result.unexplainedFiles().findings());
+    }
+    return findings;
+  }
+
+  private Map<String, VerificationFinding> byPath(Stream<VerificationFinding> findings) {
+    return findings
+        // Ordinary build tools change the mode of a file, and add empty directories.
+        .filter(finding -> finding.type() != FindingType.EXECUTABLE_BIT)
+        .filter(finding -> !finding.isNote() || archive.files().hasFile(finding.path()))
+        .collect(
+            Collectors.toMap(
+                VerificationFinding::path, finding -> finding, (first, _) -> first, TreeMap::new));
+  }
+
+  private ComparisonResult compareWithCommit(List<PublishedWheelRebuilder> builders)
+      throws InterruptedException {
+    return source
+        .commit()
+        .orElseThrow()
+        .compare(archive, builders, source.resources().config())
+        .orElseThrow(() ->
+            AsamanException.badFile(archive.fileName(), "could not be compared with the commit"));
+  }
+
+  /// An sdist does not explain a published binary, even if it has a copy.
+  private Stream<VerificationFinding> compareWithSdist() {
+    if (isBuilt || !(archive.files() instanceof WheelFileTree wheel)) {
+      return Stream.empty();
+    }
+    Stream<VerificationFinding> findings =
+        source.sdist().stream()
+            .map(
+                sdist -> StaticallyAnalyzedProject.analyze(sdist.archive.files(), source.release()))
+            .map(project ->
+                WheelToSdistComparer.compare(WheelName.parse(archive.fileName()), wheel, project))
+            .flatMap(result -> result.findings().stream());
+    return Stream.concat(
+        findings,
+        wheel.paths().stream()
+            .filter(wheel::isMachineCode)
+            .map(path ->
+                FindingCollector.attachFingerprint(
+                    FindingCollector.createRemark(
+                        FindingType.NOT_CHECKED, path, "it is machine code"),
+                    wheel,
+                    path,
+                    Optional.empty())));
+  }
+
+  /// Builds the source into an archive of this kind, to explain the files that the build gives.
+  void buildSource() throws InterruptedException {
+    if (source.hasCommit()) {
+      Set<String> remainingPaths =
+          listFindings(compareWithCommit(source.resources().builders().get())).keySet();
+      markReproduced(path -> !remainingPaths.contains(path));
+    } else {
+      FileTree files = archive.files();
+      source
+          .buildWheel()
+          .map(SdistOrWheelWithGitBlobIds::files)
+          .ifPresent(built ->
+              markReproduced(path ->
+                  files.hasFile(path)
+                      && built.hasFile(path)
+                      && files.fingerprint(path).equals(built.fingerprint(path))));
+    }
+  }
+
+  /// Records which of the differing files a build without the differences has given too.
+  void markReproduced(Predicate<String> isReproduced) {
+    findDifferences().keySet().stream().filter(isReproduced).forEach(reproducedPaths::add);
+  }
+}

@@ -1,0 +1,205 @@
+package org.asaman.proof.check.update;
+
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Compares the files that differ from their source with those of the old release: a wheel with the
+/// old wheel, and an sdist with the old sdist.
+final class PreviousFiles {
+  private final FileTracer current;
+  private final PreviousRelease previous;
+  private final Supplier<Optional<FileTracer>> old;
+  private Optional<GeneratedData> generatedData = Optional.empty();
+
+  /// @param old supplies nothing if the old archive is gone, or is no evidence
+  PreviousFiles(FileTracer current, PreviousRelease previous, Supplier<Optional<FileTracer>> old) {
+    this.current = current;
+    this.previous = previous;
+    this.old = new Lazy<>(old);
+  }
+
+  Optional<FileTracer> old() {
+    return old.get();
+  }
+
+  /// Returns the facts on how a differing file relates to the old release.
+  Set<Fact> describe(VerificationFinding finding) {
+    Set<Fact> facts = EnumSet.noneOf(Fact.class);
+    if (equalsOld(finding)) {
+      facts.add(Fact.EQUALS_OLD);
+      if (!hasSourceChanged(finding)) {
+        return facts;
+      }
+      facts.add(Fact.SOURCE_CHANGED);
+    }
+    String path = current.findInstalledPath(finding.path()).orElse(null);
+    if (path == null || old().isEmpty() || !FileTracer.isAboutContent(finding)) {
+      return facts;
+    }
+    if (wasGenerated(path)) {
+      facts.add(Fact.WAS_GENERATED);
+      if (GeneratedData.canDoNothingNew(current.installed, old().orElseThrow().installed, path)) {
+        facts.add(Fact.CAN_DO_NOTHING_NEW);
+        return facts;
+      }
+    }
+    if (!finding.existsInReference() && generatedData().covers(current.installed, path)) {
+      facts.add(Fact.LIKE_GENERATED_FILES);
+    }
+    return facts;
+  }
+
+  boolean isUnchanged(VerificationFinding finding) {
+    return equalsOld(finding) && !hasSourceChanged(finding);
+  }
+
+  private boolean equalsOld(VerificationFinding finding) {
+    if (!current.archive.files().hasFile(finding.path())) {
+      // A package's first release leaves out nothing that anybody had.
+      return previous.version().isEmpty()
+          || old().filter(files -> !files.installed.hasFile(toOldPath(finding))).isPresent();
+    }
+    String path = current.findInstalledPath(finding.path()).orElse("");
+    if (WheelDeclarations.isIn(current.archive, path)) {
+      return findNewDeclarations(path).isEmpty();
+    }
+    FileTree before =
+        old().map(files -> files.installed).filter(files -> files.hasFile(path)).orElse(null);
+    FileTree after = current.installed;
+    return before != null
+        && previous.isSettled()
+        && (before.fingerprint(path).equalsIgnoringLineEndings(after.fingerprint(path))
+            || (before.fingerprint(path).isText()
+                && before
+                    .readBytes(path)
+                    .flatMap(content ->
+                        after
+                            .readBytes(path)
+                            .filter(newContent ->
+                                current.source.stamps().explains(content, newContent)))
+                    .isPresent()));
+  }
+
+  /// Returns the installed path of a file, or else the path that stays the same between releases.
+  private String toOldPath(VerificationFinding finding) {
+    return current
+        .findInstalledPath(finding.path())
+        .or(() -> finding.fingerprint().map(FindingFingerprint::path))
+        .orElse(finding.path());
+  }
+
+  /// Returns the requirements or entry points that the old release lacked.
+  List<String> findNewDeclarations(String path) {
+    Map<Object, String> declarations =
+        new LinkedHashMap<>(WheelDeclarations.read(current.installed, path));
+    old()
+        .ifPresent(files ->
+            declarations
+                .keySet()
+                .removeAll(WheelDeclarations.read(files.installed, path).keySet()));
+    return List.copyOf(declarations.values());
+  }
+
+  /// Whether the old release's file may be out of date, so that keeping it could undo a fix.
+  private boolean hasSourceChanged(VerificationFinding finding) {
+    String path = toOldPath(finding);
+    if (WheelDeclarations.isIn(current.archive, path)
+        ? finding.type() == FindingType.NOT_CHECKED
+        : !finding.existsInPublished()) {
+      // The source does not say what a build script declares, nor why a file is left out.
+      return false;
+    }
+    FileTracer before = old().orElse(null);
+    if (before == null) {
+      return previous.version().isPresent();
+    }
+    if (current.archive.isWheel()
+        && current.installed.hasFile(path)
+        && current.installed.isMachineCode(path)
+        && haveCompilerInputsChanged(before.source)) {
+      return true;
+    }
+    if (current.source.hasCommit() && !before.source.hasCommit()) {
+      // An uploader can hide the old commit by deleting the old release.
+      return finding.existsInReference() || !previous.hasSource();
+    }
+    VerificationFinding oldFinding =
+        before
+            .findDifferences()
+            .get(before.installed.originalPaths().getOrDefault(path, finding.path()));
+    // A finding without a file is the same if its reason is, as for the settings of another
+    // project.
+    Function<FindingFingerprint, String> key =
+        current.archive.files().hasFile(finding.path())
+            ? FindingFingerprint::source
+            : FindingFingerprint::sha256;
+    return oldFinding == null
+        || oldFinding.type() != finding.type()
+        || !oldFinding.fingerprint().map(key).equals(finding.fingerprint().map(key));
+  }
+
+  private boolean haveCompilerInputsChanged(ReleaseSource before) {
+    Function<ReleaseSource, Optional<List<?>>> inputs =
+        source ->
+            source
+                .sdist()
+                .map(sdist ->
+                    sdist.installed.paths().stream()
+                        .filter(SdistBuildInputs::isSourceOrSettings)
+                        .map(sdist.installed::fingerprint)
+                        .toList());
+    return inputs.apply(before).isEmpty()
+        || !inputs.apply(before).equals(inputs.apply(current.source));
+  }
+
+  /// Of a wheel that asaman has built, only a copy of an sdist's file counts. The build wrote the
+  /// others, so they were not in doubt.
+  private boolean wasGenerated(String path) {
+    FileTracer before = old().orElseThrow();
+    String member = before.installed.originalPaths().get(path);
+    return member != null
+        && before.trace(member).finding().filter(FileTracer::isAboutContent).isPresent()
+        && (!before.isBuilt || before.findOriginal(member).isPresent());
+  }
+
+  private GeneratedData generatedData() {
+    if (generatedData.isEmpty()) {
+      FileTracer before = old().orElseThrow();
+      generatedData =
+          Optional.of(
+              GeneratedData.of(
+                  before.installed,
+                  before.findDifferences().values().stream()
+                      .filter(finding -> !finding.existsInReference())
+                      .flatMap(finding -> before.findInstalledPath(finding.path()).stream())
+                      .filter(this::wasGenerated)));
+    }
+    return generatedData.orElseThrow();
+  }
+
+  /// Builds the old release's source. A file that this explains does not count as generated.
+  void buildOldSource() throws InterruptedException {
+    FileTracer before = old().orElseThrow();
+    if (before.archive.isWheel()
+        && before.source.sdist().isPresent()
+        && before.source.hasCommit()) {
+      before.source.sdist().orElseThrow().buildSource();
+    }
+    if (!before.isBuilt
+        && before.installed.paths().stream().noneMatch(before.installed::isMachineCode)) {
+      before.buildSource();
+    }
+    generatedData = Optional.empty();
+  }
+}

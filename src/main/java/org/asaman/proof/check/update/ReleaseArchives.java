@@ -1,0 +1,72 @@
+package org.asaman.proof.check.update;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.WheelAndSdistBuilder;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+
+/// Opens the wheels and sdists of one package, each only once, and closes them together. This class
+/// is not thread-safe.
+final class ReleaseArchives implements AutoCloseable {
+  private final ProjectName name;
+  private final UpdateCheck.Resources resources;
+  private final Map<List<Object>, SdistOrWheelWithGitBlobIds> openFiles = new HashMap<>();
+
+  ReleaseArchives(ProjectName name, UpdateCheck.Resources resources) {
+    this.name = name;
+    this.resources = resources;
+  }
+
+  UpdateCheck.Resources resources() {
+    return resources;
+  }
+
+  Digest download(DistributionFile file) {
+    return resources.fetcher().findOrDownload(name, file);
+  }
+
+  SdistOrWheelWithGitBlobIds open(DistributionFile file) {
+    return open(file.filename(), resources.store().verifiedPath(download(file)));
+  }
+
+  SdistOrWheelWithGitBlobIds open(String fileName, Path file) {
+    return openFiles.computeIfAbsent(
+        List.of(fileName, file),
+        _ -> SdistOrWheelWithGitBlobIds.read(fileName, file, resources.store()));
+  }
+
+  /// Builds a wheel. Returns empty if the build fails, or this run builds nothing.
+  Optional<SdistOrWheelWithGitBlobIds> build(Release release, DistributionFile sdist)
+      throws InterruptedException {
+    if (!resources.canBuild()) {
+      return Optional.empty();
+    }
+    try {
+      PublishedWheelRebuilder.RebuiltWheel wheel =
+          WheelAndSdistBuilder.buildWheelOf(
+              release,
+              sdist,
+              download(sdist),
+              resources.builders().get().getFirst(),
+              resources.config());
+      return Optional.of(open(wheel.fileName(), resources.store().verifiedPath(wheel.digest())));
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    openFiles.values().forEach(SdistOrWheelWithGitBlobIds::close);
+  }
+}

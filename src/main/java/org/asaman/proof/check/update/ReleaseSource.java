@@ -1,0 +1,97 @@
+package org.asaman.proof.check.update;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+
+/// What the files of one release are traced to: its commit and its sdist. The sdist is opened only
+/// on demand.
+final class ReleaseSource {
+  private final Release release;
+  private final Optional<CommitComparison> commit;
+  private final Optional<DistributionFile> sdistFile;
+  private final VersionStamps stamps;
+  private final ReleaseArchives archives;
+  private final Supplier<Optional<FileTracer>> sdist = new Lazy<>(this::openSdist);
+  private final Supplier<Optional<SourcePaths>> paths = new Lazy<>(this::findPaths);
+
+  /// @param comparison that of the sdist or, if the release has none, of a wheel
+  /// @param replacedVersions see [VersionStamps]. The commit's own version counts too
+  ReleaseSource(
+      Release release,
+      Optional<CommitComparison> comparison,
+      Optional<DistributionFile> sdistFile,
+      String replacedVersions,
+      ReleaseArchives archives) {
+    this.release = release;
+    this.commit = comparison.filter(found -> found.differences().isPresent());
+    this.sdistFile = sdistFile;
+    this.stamps =
+        new VersionStamps(
+            release,
+            commit.flatMap(CommitComparison::commitId),
+            replacedVersions
+                + differences()
+                    .flatMap(ComparisonResult::declaredVersion)
+                    .map(version -> "|" + Pattern.quote(version))
+                    .orElse(""));
+    this.archives = archives;
+  }
+
+  Release release() {
+    return release;
+  }
+
+  Optional<CommitComparison> commit() {
+    return commit;
+  }
+
+  boolean hasCommit() {
+    return commit.isPresent();
+  }
+
+  /// Returns how the sdist differs from the commit, without a build.
+  Optional<ComparisonResult> differences() {
+    return commit.flatMap(CommitComparison::differences);
+  }
+
+  VersionStamps stamps() {
+    return stamps;
+  }
+
+  UpdateCheck.Resources resources() {
+    return archives.resources();
+  }
+
+  Optional<FileTracer> sdist() {
+    return sdist.get();
+  }
+
+  private Optional<FileTracer> openSdist() {
+    return sdistFile.map(file -> new FileTracer(archives.open(file), /* isBuilt= */ false, this));
+  }
+
+  /// Returns empty if the release has no sdist. Prefers the commit's build settings to the sdist's.
+  Optional<SourcePaths> paths() {
+    return paths.get();
+  }
+
+  private Optional<SourcePaths> findPaths() {
+    return sdist()
+        .map(tracer -> tracer.archive.files())
+        .map(files ->
+            hasCommit()
+                ? new SourcePaths(files, differences().map(ComparisonResult::layout))
+                : SourcePaths.of(files, release));
+  }
+
+  /// Builds the sdist. Returns empty if there is none, or it does not build.
+  Optional<SdistOrWheelWithGitBlobIds> buildWheel() throws InterruptedException {
+    return sdistFile.isEmpty() ? Optional.empty() : archives.build(release, sdistFile.get());
+  }
+}

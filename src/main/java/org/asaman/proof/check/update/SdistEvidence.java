@@ -1,0 +1,289 @@
+package org.asaman.proof.check.update;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.comparison.ComparisonBuild;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.commit.UnexplainedFiles;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.SdistUse;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Collects the facts on those files of a wheel's sdist that differ from the commit. They matter if
+/// they may have changed the wheel's machine code, or if the lock lets an installer build the
+/// sdist.
+final class SdistEvidence {
+  private final PackageUpdate update;
+  private final FileTracer wheel;
+  private final PreviousRelease previous;
+
+  /// Empty if the update is no wheel, or lacks an sdist or a commit.
+  private final Optional<ComparisonResult> differences;
+
+  private final Supplier<PreviousFiles> previousFiles = new Lazy<>(this::compareWithOldSdist);
+  private final Supplier<CompilerInputFinder> compilerInputs = new Lazy<>(this::createInputFinder);
+  private final Supplier<Boolean> hasMachineCode;
+  private final Supplier<Set<String>> submoduleHashes = new Lazy<>(this::hashUnreadSubmodules);
+
+  SdistEvidence(PackageUpdate update, FileTracer wheel, PreviousRelease previous) {
+    this.update = update;
+    this.wheel = wheel;
+    this.previous = previous;
+    this.differences =
+        wheel
+            .source
+            .differences()
+            .filter(_ -> wheel.archive.isWheel() && !update.source().isWheel());
+    this.hasMachineCode =
+        new Lazy<>(() -> wheel.installed.paths().stream().anyMatch(wheel.installed::isMachineCode));
+  }
+
+  private FileTracer sdist() {
+    return wheel.source.sdist().orElseThrow();
+  }
+
+  private PreviousFiles compareWithOldSdist() {
+    return new PreviousFiles(
+        sdist(),
+        previous,
+        () -> previous.source(/* usesCommit= */ true).flatMap(ReleaseSource::sdist));
+  }
+
+  private CompilerInputFinder createInputFinder() {
+    return new CompilerInputFinder(wheel, previous, previousFiles.get());
+  }
+
+  boolean hasMachineCode() {
+    return hasMachineCode.get();
+  }
+
+  /// Whether the sdist has a difference that is not just a file which seems to be unused.
+  boolean hasReportedDifferences() {
+    return differences.stream()
+        .flatMap(result ->
+            Stream.concat(
+                result.allFindings(),
+                result
+                    .uncommittedFileDetector()
+                    .findUncommittedFiles((WheelFileTree) wheel.archive.files())
+                    .stream()))
+        .anyMatch(
+            finding -> !finding.isNote() && sdist().trace(finding.path()).fact() == Fact.DIFFERS);
+  }
+
+  /// Whether some file of the sdist would stop the update, or need a build to pass.
+  boolean isInDoubt(List<FileFacts> wheelFiles) {
+    return wheel.isBuilt
+        ? !findCandidates().isEmpty()
+        : describe(wheelFiles).stream()
+            .anyMatch(file -> file.reason().outcome() == UpdateOutcome.STOPPED);
+  }
+
+  /// Returns the differences that neither a rule nor a build of the commit explains.
+  private List<VerificationFinding> listUnexplained() {
+    return differences.filter(ComparisonResult::hasDifferences).stream()
+        .flatMap(_ -> sdist().findDifferences().keySet().stream())
+        .flatMap(path -> sdist().trace(path).finding().stream())
+        .toList();
+  }
+
+  /// Describes the sdist of a published wheel. Nothing shows what its build has read, so the name
+  /// of a file must tell.
+  ///
+  /// @param wheelFiles the wheel's files. Each stands for its original in the sdist too
+  List<FileFacts> describe(List<FileFacts> wheelFiles) {
+    SdistUse use = update.otherFiles().sdistUse();
+    List<VerificationFinding> findings =
+        use == SdistUse.NONE && !hasMachineCode() ? List.of() : listUnexplained();
+    if (findings.isEmpty()) {
+      return List.of();
+    }
+    Set<String> originals =
+        wheelFiles.stream()
+            .flatMap(file -> wheel.findOriginal(file.path()).stream())
+            .collect(Collectors.toSet());
+    Set<String> reportedPaths =
+        differences
+            .orElseThrow()
+            .allFindings()
+            .filter(finding -> !finding.isNote() && finding.existsInPublished())
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
+    UnexplainedFiles unexplained = differences.orElseThrow().unexplainedFiles();
+    Set<String> inputs =
+        hasMachineCode()
+            ? compilerInputs.get().findLikelyInputs(reportedPaths, unexplained)
+            : Set.of();
+    boolean isBesideMachineCode =
+        wheelFiles.stream().anyMatch(file -> file.reason() == UpdateReason.MACHINE_CODE);
+    List<FileFacts> files = new ArrayList<>();
+    for (VerificationFinding finding : findings) {
+      String path = finding.path();
+      boolean isInput = inputs.contains(path);
+      if (isInput
+          || (use != SdistUse.NONE
+              && !(originals.contains(path) && FileTracer.isAboutContent(finding)))) {
+        Set<Fact> facts = EnumSet.of(Fact.DIFFERS);
+        Fact.SDIST_IS_SPARE.addIf(use == SdistUse.SPARE, facts);
+        Fact.BESIDE_MACHINE_CODE.addIf(isBesideMachineCode, facts);
+        Fact.OTHER_SOURCE.addIf(!isInput && !mayRunOrBeInstalled(path, reportedPaths), facts);
+        Fact.ADDED_COMPILER_INPUT.addIf(
+            isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path),
+            facts);
+        Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
+        // If the old release compiled nothing, its sdist's compiler inputs were never in question.
+        if (VerdictTable.decide(facts).outcome() == UpdateOutcome.STOPPED
+            && (!isInput || compilerInputs.get().wasCompiled())) {
+          facts.addAll(previousFiles.get().describe(finding));
+        }
+        files.add(toFile(finding, facts));
+      }
+    }
+    return files;
+  }
+
+  /// Whether the file is part of a package, or is code or settings that a build may use.
+  private boolean mayRunOrBeInstalled(String path, Set<String> reportedPaths) {
+    FileTree files = sdist().installed;
+    return files.hasFile(path)
+        && (reportedPaths.contains(path)
+            || differences.orElseThrow().unexplainedFiles().isInUnreadSubmodule(path))
+        && (wheel.source.paths().orElseThrow().isInPackage(path)
+            || StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(path)
+            || (!AuxiliaryFiles.isOutsideWheels(path)
+                && (FileKind.of(path) != FileKind.DATA
+                    || SdistBuildInputs.isSourceOrSettings(path))));
+  }
+
+  private FileFacts toFile(VerificationFinding finding, Set<Fact> facts) {
+    return new FileFacts(
+        update.source().filename(), finding.path(), facts, Optional.empty(), Optional.of(finding));
+  }
+
+  private List<VerificationFinding> findCandidates() {
+    return differences.isEmpty() || !hasMachineCode()
+        ? List.of()
+        : compilerInputs
+            .get()
+            .findCandidates(listUnexplained(), differences.get().unexplainedFiles());
+  }
+
+  /// Describes the sdist from which asaman has compiled the wheel. Only a build without a
+  /// difference shows that the compiler has not read it.
+  List<FileFacts> describeByBuilding() throws InterruptedException {
+    List<VerificationFinding> candidates = findCandidates();
+    if (candidates.isEmpty()) {
+      return List.of();
+    }
+    Set<VerificationFinding> inputs =
+        Set.copyOf(
+            compilerInputs
+                .get()
+                .findByBuilding(
+                    candidates, differences.orElseThrow().unexplainedFiles(), createBuilder()));
+    return candidates.stream()
+        .map(finding ->
+            toFile(
+                finding,
+                inputs.contains(finding)
+                    ? EnumSet.of(Fact.DIFFERS)
+                    : previousFiles.get().isUnchanged(finding)
+                        ? EnumSet.of(Fact.DIFFERS, Fact.EQUALS_OLD)
+                        : EnumSet.of(Fact.HAS_NO_EFFECT)))
+        .toList();
+  }
+
+  /// If all of the sdist's differences seem to be unused, the committed build script has probably
+  /// written the wheel's other files. A build without the differences shows which.
+  ///
+  /// @return whether such a build has run
+  boolean buildWithoutUnusedFiles() throws InterruptedException {
+    if (!wheel.isBuilt || differences.isEmpty() || hasReportedDifferences()) {
+      return false;
+    }
+    Set<String> paths =
+        listUnexplained().stream()
+            .filter(VerificationFinding::existsInPublished)
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
+    if (createBuilder()
+            .buildWithout(paths, differences.get().unexplainedFiles(), Map.of())
+            .orElse(null)
+        instanceof ComparisonBuild.Built built) {
+      wheel.markReproduced(Predicate.not(RevertedSourceBuilder.changedPaths(built)::contains));
+      return true;
+    }
+    return false;
+  }
+
+  private RevertedSourceBuilder createBuilder() {
+    return new RevertedSourceBuilder(
+        update.build(), wheel.source.commit().orElseThrow(), wheel.source.resources());
+  }
+
+  /// Whether a file of the update is in such a submodule, or is a copy of one of its files.
+  boolean mayBeFromUnreadSubmodule(String path) {
+    return wheel
+        .source
+        .differences()
+        .map(ComparisonResult::unexplainedFiles)
+        .filter(files -> !files.unreadSubmodules().isEmpty() && wheel.archive.files().hasFile(path))
+        .filter(files ->
+            files.mayBeFromUnreadSubmodule(wheel.findInstalledPath(path).orElse(path))
+                || submoduleHashes
+                    .get()
+                    .contains(wheel.archive.files().fingerprint(path).normalizedSha256()))
+        .isPresent();
+  }
+
+  private Set<String> hashUnreadSubmodules() {
+    return differences.stream()
+        .flatMap(result ->
+            sdist().installed.paths().stream()
+                .filter(result.unexplainedFiles()::isInUnreadSubmodule))
+        .map(path -> sdist().installed.fingerprint(path).normalizedSha256())
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the finding on the sdist's file of which a wheel's file is a copy, patched or not.
+  Optional<VerificationFinding> findFindingOfOriginal(String path) {
+    if (differences.filter(ComparisonResult::hasDifferences).isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, VerificationFinding> findings = sdist().findDifferences();
+    return wheel
+        .findInstalledPath(path)
+        .flatMap(
+            installed -> wheel.source.paths().orElseThrow().findAmong(findings.keySet(), installed))
+        .filter(original ->
+            sdist().installed.hasFile(original)
+                && !differences.get().unexplainedFiles().isInUnreadSubmodule(original))
+        .filter(original ->
+            differences
+                .get()
+                .allFindings()
+                .noneMatch(finding -> finding.isNote() && finding.path().equals(original)))
+        .filter(original -> {
+          FileContentFingerprint copy = wheel.archive.files().fingerprint(path);
+          return copy.equalsIgnoringLineEndings(sdist().installed.fingerprint(original))
+              || copy.sha256().equals(update.build().patchedFiles().get(original));
+        })
+        .map(findings::get);
+  }
+}

@@ -1,0 +1,214 @@
+package org.asaman.proof.check.update;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
+
+/// Collects the facts on each file of an update's wheel, or of the sdist that an installer would
+/// build. [SdistEvidence] adds the files of a wheel's sdist.
+///
+/// It downloads the old release only for a file that differs from its source. If the run may build,
+/// it builds only while some file is in doubt.
+final class UpdateEvidence {
+  private final PackageUpdate update;
+  private final PreviousRelease previous;
+  private final ReleaseSource source;
+  private final FileTracer tracer;
+  private final PreviousFiles previousFiles;
+  private final UnloadedFiles unloadedFiles;
+  private final SdistEvidence sdist;
+  private final Set<String> unreadableModules;
+  private final boolean isRepositoryConfirmed;
+  private final Map<String, VerificationFinding> startupFiles;
+
+  /// @param unreadableModules the installed paths of the changed modules that the tripwire could
+  ///   not read
+  UpdateEvidence(
+      PackageUpdate update,
+      FileTracer tracer,
+      PreviousRelease previous,
+      Set<String> unreadableModules,
+      boolean isRepositoryConfirmed) {
+    this.update = update;
+    this.previous = previous;
+    this.source = tracer.source;
+    this.tracer = tracer;
+    this.previousFiles =
+        new PreviousFiles(tracer, previous, () -> previous.trace(source.hasCommit()));
+    this.unloadedFiles = new UnloadedFiles(tracer.installed);
+    this.sdist = new SdistEvidence(update, tracer, previous);
+    this.unreadableModules = unreadableModules;
+    this.isRepositoryConfirmed = isRepositoryConfirmed;
+    this.startupFiles = findNewStartupFiles();
+  }
+
+  /// Runs the builds that may explain a file, cheapest first: of an sdist from the commit, of the
+  /// sdist without its differences, and of a wheel from the commit.
+  List<FileFacts> collect() throws InterruptedException {
+    List<FileFacts> files = describeFiles();
+    if (sdist.hasReportedDifferences()
+        && (isInDoubt(files) || sdist.isInDoubt(files))
+        && source.resources().canBuild()) {
+      source.sdist().orElseThrow().buildSource();
+      files = describeFiles();
+    }
+    List<FileFacts> sources = tracer.isBuilt ? sdist.describeByBuilding() : sdist.describe(files);
+    if (isInDoubt(files) && sdist.buildWithoutUnusedFiles()) {
+      files = describeFiles();
+    }
+    // Do not compile a published wheel's source: users choose `only-binary` to avoid compiling.
+    if (isInDoubt(files)
+        && !isInDoubt(sources)
+        && tracer.archive.isWheel()
+        && (tracer.isBuilt || !sdist.hasMachineCode())
+        && source.resources().canBuild()) {
+      tracer.buildSource();
+      files = describeFiles();
+    }
+    // If a build explains the old release's file, the update must not get away with less.
+    if (files.stream().anyMatch(this::isGeneratedCodeOrData) && source.resources().canBuild()) {
+      previousFiles.buildOldSource();
+      files = describeFiles();
+    }
+    return Stream.concat(files.stream(), sources.stream()).toList();
+  }
+
+  private boolean isInDoubt(List<FileFacts> files) {
+    return files.stream()
+        .anyMatch(file ->
+            isGeneratedCodeOrData(file)
+                || (file.facts().contains(Fact.DIFFERS)
+                    && file.reason().outcome() == UpdateOutcome.STOPPED));
+  }
+
+  /// Leaves out assets, because a build that runs npm takes minutes to fail without a network.
+  private boolean isGeneratedCodeOrData(FileFacts file) {
+    return file.reason().isGenerated()
+        && !GeneratedData.isAsset(tracer.archive.files(), file.path());
+  }
+
+  private List<FileFacts> describeFiles() {
+    return tracer.listPaths().stream().map(this::describe).toList();
+  }
+
+  private FileFacts describe(String path) {
+    FileTracer.Trace trace = tracer.trace(path);
+    if (trace.fact() == Fact.DIFFERS && tracer.isBuilt && isMachineCode(path)) {
+      // No commit has the compiler's output. Its inputs get verdicts of their own.
+      trace = new FileTracer.Trace(Fact.BUILT_FROM_COMMIT);
+    }
+    Set<Fact> facts = EnumSet.of(trace.fact());
+    Fact.UNCONFIRMED_REPOSITORY.addIf(!isRepositoryConfirmed, facts);
+    Fact.UNREADABLE_MODULE.addIf(
+        tracer.findInstalledPath(path).filter(unreadableModules::contains).isPresent(), facts);
+    Fact.NEW_STARTUP_FILE.addIf(startupFiles.containsKey(path), facts);
+    Fact.PATCHED.addIf(isPatched(path), facts);
+    trace.finding().ifPresent(finding -> describeDifference(finding, facts));
+    return new FileFacts(
+        tracer.archive.fileName(),
+        path,
+        facts,
+        trace.rule(),
+        Optional.ofNullable(startupFiles.get(path))
+            .or(() -> tracer.trace(path).finding().map(finding -> toReported(finding, facts))));
+  }
+
+  private void describeDifference(VerificationFinding finding, Set<Fact> facts) {
+    String path = finding.path();
+    boolean isBinary =
+        tracer.archive.isWheel() && isMachineCode(path) && !finding.existsInReference();
+    facts.addAll(previousFiles.describe(finding));
+    Fact.MACHINE_CODE.addIf(isBinary && FileTracer.isAboutContent(finding), facts);
+    Fact.HAD_MACHINE_CODE.addIf(isBinary && previous.hadMachineCode(source.hasCommit()), facts);
+    // mypyc and Cython compile a module into an extension of the same name.
+    Fact.HIDES_MODULE.addIf(
+        tracer.hidesModule(path) && !(isBinary && isKnownExtension(finding)), facts);
+    Fact.IN_UNREAD_SUBMODULE.addIf(sdist.mayBeFromUnreadSubmodule(path), facts);
+    Fact.NEVER_LOADED.addIf(isNeverLoaded(finding), facts);
+  }
+
+  private boolean isMachineCode(String path) {
+    return tracer.archive.files().hasFile(path) && tracer.archive.files().isMachineCode(path);
+  }
+
+  /// Whether the build settings declare the binary, or the old wheel had one for that module.
+  private boolean isKnownExtension(VerificationFinding finding) {
+    Optional<String> module =
+        tracer.findInstalledPath(finding.path()).flatMap(ArchiveMemberPaths::toModulePath);
+    return finding.type() == FindingType.NOT_CHECKED
+        || previous.installedFiles().stream()
+            .anyMatch(old ->
+                old.paths().subSet(module.orElseThrow(), module.orElseThrow() + "0").stream()
+                    .anyMatch(path ->
+                        ArchiveMemberPaths.toModulePath(path).equals(module)
+                            && old.isMachineCode(path)));
+  }
+
+  private boolean isNeverLoaded(VerificationFinding finding) {
+    return finding.isNote()
+        ? !AssetKind.of(tracer.archive.files(), finding.path())
+            .equals(Optional.of(AssetKind.STUB_WITH_CODE))
+        : finding.type() != FindingType.SHARED_DESTINATION
+            && tracer.findInstalledPath(finding.path()).filter(unloadedFiles::contains).isPresent();
+  }
+
+  /// Whether the user's patch gives this file, from a file that the sdist has as it is committed.
+  private boolean isPatched(String path) {
+    Map<String, String> patchedFiles = update.build().patchedFiles();
+    return !patchedFiles.isEmpty()
+        && tracer
+            .findInstalledPath(path)
+            .flatMap(installed ->
+                source.paths().orElseThrow().findAmong(patchedFiles.keySet(), installed))
+            .filter(original ->
+                tracer.archive.files().fingerprint(path).sha256().equals(patchedFiles.get(original))
+                    && !source.sdist().orElseThrow().findDifferences().containsKey(original))
+            .isPresent();
+  }
+
+  /// Files are compared by content and not by name, because setuptools puts the version into the
+  /// names of some `.pth` files.
+  private Map<String, VerificationFinding> findNewStartupFiles() {
+    Map<String, VerificationFinding> findings = new HashMap<>();
+    RiskyWheelCapabilities.findStartupFiles(tracer.archive.files())
+        .forEach((path, ability) -> {
+          if (previous.openWheel().stream()
+              .noneMatch(old ->
+                  RiskyWheelCapabilities.findStartupFiles(old.files()).containsValue(ability))) {
+            findings.put(
+                path, RiskyPackageUpdateDetector.createFinding(update.release(), path, ability));
+          }
+        });
+    return findings;
+  }
+
+  /// Returns the finding in the form that a report shows, and that the user's decisions refer to.
+  private VerificationFinding toReported(VerificationFinding finding, Set<Fact> facts) {
+    String path = tracer.findInstalledPath(finding.path()).orElse("");
+    if (finding.type() == FindingType.NOT_CHECKED && facts.contains(Fact.MACHINE_CODE)) {
+      return finding.withMessageDetail(
+          new VerificationFindingDetail.Remark("it is the package's first machine code"));
+    }
+    if (finding.type() == FindingType.NOT_CHECKED && WheelDeclarations.isIn(tracer.archive, path)) {
+      // If a build script computes them, the comparison says only that the declarations differ.
+      return finding
+          .withType(FindingType.NOT_DECLARED_IN_COMMIT)
+          .withMessageDetail(
+              new VerificationFindingDetail.ChangedDeclaration(
+                  FindingCollector.sanitizeDetail(
+                      String.join(", ", previousFiles.findNewDeclarations(path)))));
+    }
+    // A copy has the finding of the sdist's file, so that a decision for `--repository` applies.
+    return sdist.findFindingOfOriginal(finding.path()).orElse(finding.escalateNote());
+  }
+}

@@ -1,0 +1,129 @@
+package org.asaman.proof.check.update;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.problem.ReasonCode;
+import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.UpdatedFile;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Lists what the user must decide on before an update passes: its stopped files, and each way in
+/// which we know less about the release as a whole than about the old one.
+///
+/// @param files the verdicts on the update's files
+record UpdateFindings(
+    PackageUpdate update, FileTracer tracer, PreviousRelease previous, List<UpdatedFile> files) {
+  GitRepositoryCheckResult addTo(RepositoryChanges repository) throws InterruptedException {
+    boolean hasUncommittedFiles =
+        files.stream()
+            .anyMatch(file ->
+                file.outcome() == UpdateOutcome.STOPPED
+                    && file.finding().orElseThrow().type() != FindingType.NEW_IN_UPDATE);
+    return repository
+        .current()
+        .result()
+        .withProblems(repository.findNewProblems(hasUncommittedFiles))
+        .withFindings(listFileFindings())
+        .withAddedFindings(
+            Stream.of(
+                    findLostSdist().stream(),
+                    findUnreadFiles(),
+                    findLostAttestation().filter(_ -> hasUncheckedFile()).stream())
+                .flatMap(findings -> findings)
+                .toList())
+        .withAddedFindings(
+            update
+                .hiddenRequirements()
+                .find(update.release(), tracer.source.resources().fetcher()));
+  }
+
+  /// Returns the worst finding for each file, which may be both installed and compiled.
+  private List<VerificationFinding> listFileFindings() {
+    Set<List<Object>> seenFiles = new HashSet<>();
+    List<VerificationFinding> inWheel = new ArrayList<>();
+    List<VerificationFinding> inSdist = new ArrayList<>();
+    files.stream()
+        .filter(file -> file.outcome() == UpdateOutcome.STOPPED || file.reason().getsNote())
+        .sorted(Comparator.comparing(UpdatedFile::outcome))
+        .forEach(file -> {
+          VerificationFinding finding = file.finding().orElseThrow();
+          if (seenFiles.add(List.of(finding.path(), finding.fingerprint()))) {
+            boolean isInWheel =
+                file.archive().equals(update.fileName())
+                    && (finding.path().equals(file.path()) || finding.newBehavior().isPresent());
+            (isInWheel ? inWheel : inSdist)
+                .add(file.outcome() == UpdateOutcome.STOPPED ? finding : finding.asNote());
+          }
+        });
+    return Stream.concat(
+            attachExcerpts(inWheel, () -> tracer),
+            attachExcerpts(inSdist, () -> tracer.source.sdist().orElseThrow()))
+        .toList();
+  }
+
+  /// A stop of the tripwire quotes its own line.
+  private static Stream<VerificationFinding> attachExcerpts(
+      List<VerificationFinding> findings, Supplier<FileTracer> archive) {
+    List<VerificationFinding> others =
+        findings.stream().filter(finding -> finding.newBehavior().isEmpty()).toList();
+    return Stream.concat(
+        findings.stream().filter(finding -> finding.newBehavior().isPresent()),
+        others.isEmpty()
+            ? Stream.empty()
+            : SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
+                others, archive.get().archive.files())
+                .stream());
+  }
+
+  /// Without a commit, the sdist is all that a wheel can be compared with. So an uploader must not
+  /// gain by leaving it out.
+  private Optional<VerificationFinding> findLostSdist() {
+    return previous
+        .version()
+        .filter(_ ->
+            !tracer.source.hasCommit()
+                && update.source().isWheel()
+                && previous.findSource().filter(DistributionFile::isWheel).isEmpty())
+        .map(version -> createFinding(RiskyPackageUpdateDetector.describeLostSdist(version)));
+  }
+
+  /// An unread file can be anything. That is no loss only if the machine code can be anything too.
+  private Stream<VerificationFinding> findUnreadFiles() {
+    boolean hasMachineCode = files.stream().anyMatch(file -> file.reason().isMachineCode());
+    return files.stream()
+        .filter(file -> !hasMachineCode && file.path().isEmpty())
+        .map(file ->
+            createFinding(
+                new RiskyWheelCapabilities.Ability(
+                    ReasonCode.UNREAD_FILE.with(file.archive()),
+                    file.reason() == UpdateReason.MISSING_FILE
+                        ? "has a locked hash for which the index has no file: " + file.archive()
+                        : "has a locked wheel that could not be read: " + file.archive())));
+  }
+
+  /// Returns empty if every file has passed, as the attestation then adds nothing.
+  Optional<VerificationFinding> findLostAttestation() {
+    return files.stream().allMatch(file -> file.outcome() == UpdateOutcome.PASSED)
+        ? Optional.empty()
+        : previous.findLostAttestation();
+  }
+
+  private boolean hasUncheckedFile() {
+    return files.stream().anyMatch(file -> file.outcome() == UpdateOutcome.UNCHECKED);
+  }
+
+  private VerificationFinding createFinding(RiskyWheelCapabilities.Ability ability) {
+    return RiskyPackageUpdateDetector.createFinding(update.release(), "", ability);
+  }
+}

@@ -1,0 +1,106 @@
+package org.asaman.proof.check.update;
+
+import static org.asaman.proof.check.update.Fact.ADDED_COMPILER_INPUT;
+import static org.asaman.proof.check.update.Fact.BESIDE_MACHINE_CODE;
+import static org.asaman.proof.check.update.Fact.BUILT_FROM_COMMIT;
+import static org.asaman.proof.check.update.Fact.CAN_DO_NOTHING_NEW;
+import static org.asaman.proof.check.update.Fact.DIFFERS;
+import static org.asaman.proof.check.update.Fact.EQUALS_COMMIT;
+import static org.asaman.proof.check.update.Fact.EQUALS_OLD;
+import static org.asaman.proof.check.update.Fact.EQUALS_SDIST;
+import static org.asaman.proof.check.update.Fact.HAD_MACHINE_CODE;
+import static org.asaman.proof.check.update.Fact.HAS_NO_EFFECT;
+import static org.asaman.proof.check.update.Fact.HAS_NO_FILE;
+import static org.asaman.proof.check.update.Fact.HIDES_MODULE;
+import static org.asaman.proof.check.update.Fact.IN_UNREAD_SUBMODULE;
+import static org.asaman.proof.check.update.Fact.LIKE_GENERATED_FILES;
+import static org.asaman.proof.check.update.Fact.MACHINE_CODE;
+import static org.asaman.proof.check.update.Fact.MEETS_RULE;
+import static org.asaman.proof.check.update.Fact.NEVER_LOADED;
+import static org.asaman.proof.check.update.Fact.NEW_STARTUP_FILE;
+import static org.asaman.proof.check.update.Fact.OTHER_SOURCE;
+import static org.asaman.proof.check.update.Fact.PATCHED;
+import static org.asaman.proof.check.update.Fact.SDIST_IS_SPARE;
+import static org.asaman.proof.check.update.Fact.SETS_OFF_TRIPWIRE;
+import static org.asaman.proof.check.update.Fact.SOURCE_CHANGED;
+import static org.asaman.proof.check.update.Fact.UNCONFIRMED_REPOSITORY;
+import static org.asaman.proof.check.update.Fact.UNREADABLE_MODULE;
+import static org.asaman.proof.check.update.Fact.UNREAD_WHEEL;
+import static org.asaman.proof.check.update.Fact.WAS_GENERATED;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.asaman.proof.result.UpdateReason;
+
+/// Gives each file of an update its verdict. The first row that fits decides, and the last row
+/// stops every other file. docs/concepts/updates.md has the same table for users.
+///
+/// The policy then applies the user's decisions. A file passes if the user has accepted its very
+/// bytes, and is unchecked if a pattern covers it.
+final class VerdictTable {
+  static final List<Row> ROWS =
+      List.of(
+          // An attacker who can push has these files in the commit too.
+          row(UpdateReason.TRIPWIRE, SETS_OFF_TRIPWIRE),
+          row(UpdateReason.PATCH, PATCHED),
+          row(UpdateReason.STARTUP_FILE, NEW_STARTUP_FILE),
+
+          // The source explains the file.
+          row(UpdateReason.NO_COMMIT, EQUALS_SDIST),
+          row(UpdateReason.UNCONFIRMED_REPOSITORY, UNCONFIRMED_REPOSITORY).unless(DIFFERS),
+          row(UpdateReason.UNREADABLE_MODULE, UNREADABLE_MODULE).unless(DIFFERS),
+          row(UpdateReason.COMMIT, EQUALS_COMMIT),
+          row(UpdateReason.RULE, MEETS_RULE),
+          row(UpdateReason.BUILT, BUILT_FROM_COMMIT),
+          row(UpdateReason.NO_EFFECT, HAS_NO_EFFECT),
+
+          // The file differs from its source, but nothing new gets installed.
+          row(UpdateReason.NOT_BUILT, OTHER_SOURCE, SDIST_IS_SPARE),
+          row(UpdateReason.HIDES_MODULE, HIDES_MODULE),
+          row(UpdateReason.UNCHANGED, EQUALS_OLD).unless(SOURCE_CHANGED),
+
+          // Only a build could check machine code.
+          row(UpdateReason.MACHINE_CODE, MACHINE_CODE, HAD_MACHINE_CODE),
+          row(UpdateReason.FIRST_MACHINE_CODE, MACHINE_CODE),
+          row(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, OTHER_SOURCE),
+
+          // A submodule is written by hand, although the commit lacks its files.
+          row(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
+
+          // We know as little about the file as we did in the old release.
+          row(
+              UpdateReason.MACHINE_CODE_SOURCE,
+              BESIDE_MACHINE_CODE,
+              ADDED_COMPILER_INPUT,
+              WAS_GENERATED),
+          row(UpdateReason.NEVER_LOADED, NEVER_LOADED),
+          row(UpdateReason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW),
+          row(UpdateReason.NEW_GENERATED, LIKE_GENERATED_FILES),
+
+          // asaman has not read the archive.
+          row(UpdateReason.MISSING_FILE, HAS_NO_FILE),
+          row(UpdateReason.UNREAD_WHEEL, UNREAD_WHEEL),
+          row(UpdateReason.UNEXPLAINED));
+
+  private VerdictTable() {}
+
+  /// A row fits a file that has all `required` facts, and none of the `excluded` ones.
+  record Row(UpdateReason reason, Set<Fact> required, Set<Fact> excluded) {
+    Row unless(Fact fact) {
+      return new Row(reason, required, Set.of(fact));
+    }
+
+    boolean fits(Set<Fact> facts) {
+      return facts.containsAll(required) && Collections.disjoint(facts, excluded);
+    }
+  }
+
+  private static Row row(UpdateReason reason, Fact... required) {
+    return new Row(reason, Set.of(required), Set.of());
+  }
+
+  static UpdateReason decide(Set<Fact> facts) {
+    return ROWS.stream().filter(row -> row.fits(facts)).findFirst().orElseThrow().reason();
+  }
+}

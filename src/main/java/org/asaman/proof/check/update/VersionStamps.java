@@ -1,0 +1,100 @@
+package org.asaman.proof.check.update;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Recognizes the changes with which a release job writes the release's version or commit ID into a
+/// file. A change counts only where the line says that it states one, so `LIMIT = 1.0` cannot
+/// become `LIMIT = 9.0` in release 9.0.
+///
+/// @param commit the ID of the release's commit
+/// @param replacedVersions a regular expression for the versions that the release's may replace
+record VersionStamps(Release release, Optional<String> commit, String replacedVersions) {
+  static final String RULE_NAME = "own-version";
+  static final String ANY_VERSION = "\\d[\\w.+!-]{0,40}";
+
+  private static final int MAX_LINE_CHARS = 500;
+  private static final String DEVELOPMENT_VERSION = "\\d[\\d.]{1,20}-?dev\\d{0,9}";
+  private static final String VERSION_NAME =
+      "v|ver|release|tag|((full|short|git|pkg|package|release|build)_?)?version(_str(ing)?)?";
+  private static final String COMMIT_NAME =
+      "((full|short|git|build|vcs)[_-]?)?(commit|revision|rev|sha|hash)(_?(id|hash|sha))?";
+
+  /// Whether the file is the one in its source, with stamps added.
+  boolean explains(FileTree files, VerificationFinding finding) {
+    if (!finding.isModifiedFile() || !files.fingerprint(finding.path()).isText()) {
+      return false;
+    }
+    // The finding shows only some lines, so undo those, and compare the hash of the whole file.
+    String text = "\n" + files.readText(finding.path()) + "\n";
+    for (ArchiveDifference line : finding.differences()) {
+      if (!isStamped(line.right(), line.left())) {
+        return false;
+      }
+      text = text.replace("\n" + line.left() + "\n", "\n" + line.right() + "\n");
+    }
+    return finding
+        .fingerprint()
+        .map(FindingFingerprint::source)
+        .equals(Optional.of(Digest.ofUtf8(text.substring(1, text.length() - 1)).hash()));
+  }
+
+  /// Whether two releases' versions of a text differ only in their stamps.
+  boolean explains(byte[] oldContent, byte[] newContent) {
+    String[] before = FileContentClassifier.decodeLatin1WithLf(oldContent).split("\n", -1);
+    String[] after = FileContentClassifier.decodeLatin1WithLf(newContent).split("\n", -1);
+    boolean hasOnlyVersion = String.join("", after).strip().equals(release.version().toString());
+    return hasOnlyVersion
+        ? String.join("", before).strip().matches(replacedVersions)
+        : before.length == after.length
+            && IntStream.range(0, after.length)
+                .allMatch(i -> before[i].equals(after[i]) || isStamped(before[i], after[i]));
+  }
+
+  private boolean isStamped(String before, String after) {
+    if (before.length() + after.length() > 2 * MAX_LINE_CHARS) {
+      return false;
+    }
+    String ownName = release.name().value().replace("-", "[-_.]");
+    Matcher stamps =
+        Pattern.compile(
+                "(?<![\\d.])(?<version>%s)(?!\\.?\\d)|[0-9a-f]{7,64}"
+                    .formatted(Pattern.quote(release.version().toString())))
+            .matcher(after);
+    // Turn the new line into a pattern for the old one.
+    StringBuilder pattern = new StringBuilder();
+    int end = 0;
+    while (stamps.find()) {
+      String head = after.substring(0, stamps.start());
+      String replaced = Pattern.quote(stamps.group());
+      if (stamps.group("version") != null) {
+        replaced += "|" + DEVELOPMENT_VERSION;
+        if (endsWithName(head, VERSION_NAME + "|" + ownName + "(_version)?", "v?")) {
+          replaced += "|" + replacedVersions;
+        }
+      } else if (commit.orElse("").startsWith(stamps.group())
+          && endsWithName(head, COMMIT_NAME + "|" + VERSION_NAME, "(v?\\d[\\w.+-]*[.+-]g?)?")) {
+        replaced += "|\\w{0,64}+";
+      }
+      pattern.append(Pattern.quote(after.substring(end, stamps.start())));
+      pattern.append("(?:").append(replaced).append(')');
+      end = stamps.end();
+    }
+    return before.matches(pattern + Pattern.quote(after.substring(end)));
+  }
+
+  /// Whether the start of a line gives one of the names to what follows, as `__version__: str = "`
+  /// does.
+  private static boolean endsWithName(String head, String names, String valuePrefix) {
+    return head.matches("(?i)(.*\\W)?_*(%s)_*(: ?\\w+)?\\W+%s".formatted(names, valuePrefix));
+  }
+}

@@ -1,0 +1,125 @@
+package org.asaman.proof.result.policy;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.UpdatedFile;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// The part of the [VerificationPolicy] that applies the user's decisions to a checked update.
+final class UpdatePolicy {
+  private final VerificationPolicy policy;
+  private final WheelVerificationResult wheel;
+  private final Release release;
+  private final UpdateCheckResult update;
+
+  UpdatePolicy(
+      VerificationPolicy policy,
+      WheelVerificationResult wheel,
+      Release release,
+      UpdateCheckResult update) {
+    // If the user has accepted a file in a published wheel, accept it for the update too.
+    List<AcceptedFinding> entries = new ArrayList<>(policy.config().acceptedFindings());
+    policy.config().acceptedFindings().stream()
+        .filter(entry ->
+            entry.check().appliesTo(AcceptedFinding.Check.QUICK)
+                && !(entry.subject() instanceof AcceptedFinding.Cause))
+        .map(entry ->
+            new AcceptedFinding(
+                entry.name(),
+                AcceptedFinding.Check.REPOSITORY,
+                entry.subject(),
+                entry.seenIn(),
+                entry.reason()))
+        .forEach(entries::add);
+    this.policy =
+        new VerificationPolicy(
+            policy.requiredLevel(), policy.config().withAcceptedFindings(entries));
+    this.wheel = wheel;
+    this.release = release;
+    this.update = update;
+  }
+
+  /// Decides whether the user has waived every finding that stops the update. Returns empty if the
+  /// update has no such finding.
+  Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> evaluate() {
+    // A pattern leaves its files unchecked, which a release must not gain by losing its
+    // attestation.
+    List<VerificationFinding> lostAttestation =
+        update.lostAttestation().stream()
+            .filter(finding -> !update.changes().findings().contains(finding))
+            .filter(_ -> applyDecisions().anyMatch(file -> file.reason() == UpdateReason.PATTERN))
+            .toList();
+    return update
+        .findBlockingChanges(policy.strictness())
+        .map(changes ->
+            policy.evaluateRepositoryCheck(
+                wheel,
+                release,
+                changes.withAddedFindings(lostAttestation),
+                changes.isUnreachable()));
+  }
+
+  /// Returns the final verdict on each file, worst first.
+  ///
+  /// @param decision the result of [#evaluate]
+  List<UpdatedFile> decideFiles(
+      Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> decision) {
+    // Only an `allow` entry for the whole release lets an update pass with a stopped file.
+    boolean passes = decision.stream().noneMatch(VerificationPolicyDecision::fails);
+    return UpdatedFile.keepWorst(
+        applyDecisions()
+            .map(file ->
+                passes && file.outcome() == UpdateOutcome.STOPPED
+                    ? file.withReason(UpdateReason.PATTERN)
+                    : file));
+  }
+
+  private Stream<UpdatedFile> applyDecisions() {
+    GitRepositoryCheckResult findings =
+        update
+            .changes()
+            .withProblems(List.of())
+            .withFindings(
+                update.files().stream().flatMap(file -> file.finding().stream()).toList());
+    Map<VerificationFinding, AcceptedFinding> entries = new HashMap<>();
+    WheelPolicyViolations.partition(
+            wheel,
+            VerificationPolicyViolation.findRepositoryViolations(findings, wheel.artifact()),
+            policy.config().acceptedFindings())
+        .acceptedViolations()
+        .forEach((violation, entry) -> entries.put(violation.finding().orElseThrow(), entry));
+    return update.files().stream()
+        .map(file ->
+            file.finding()
+                .flatMap(finding -> findReason(finding, Optional.ofNullable(entries.get(finding))))
+                .map(file::withReason)
+                .orElse(file));
+  }
+
+  private Optional<UpdateReason> findReason(
+      VerificationFinding finding, Optional<AcceptedFinding> entry) {
+    if (entry.isPresent()) {
+      return Optional.of(
+          entry.get().subject() instanceof AcceptedFinding.Paths
+              ? UpdateReason.PATTERN
+              : UpdateReason.ACCEPTED);
+    }
+    return policy.config().allow().stream()
+        .filter(allowed ->
+            allowed.name().equals(release.name())
+                && VerificationPolicy.allowsFinding(allowed, finding))
+        .findAny()
+        .map(_ -> UpdateReason.PATTERN);
+  }
+}

@@ -1,0 +1,170 @@
+package org.asaman.proof.service;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.update.PackageUpdate;
+import org.asaman.proof.check.update.PackageUpdate.OtherFiles;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.UpdateFileSelector;
+import org.asaman.proof.input.UpdateFileSelector.OtherWheels;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Checks all files that a lock lets an installer take for its updates, for `asaman review` and
+/// `asaman verify --since --check-updates`.
+record PublishedUpdateCheck(
+    UpdateFileSelector selector,
+    LockFileChangeDetector changes,
+    WheelToSdistQuickCheck quickCheck,
+    UpdateCheckRunner updateCheck) {
+  private static final int MAX_CONCURRENT_DOWNLOADS = 8;
+
+  /// What is known of one locked release.
+  ///
+  /// @param results the quick check's result for each file that was read, or could not be read
+  /// @param updates the files that the update check gets
+  record CheckedRelease(
+      DependencyToVerify dependency,
+      List<WheelVerificationResult> results,
+      List<PackageUpdate> updates,
+      List<VerificationScope.SkippedItem> skippedFiles) {
+    /// Whether some wheels were left out, although the row does not say "machine code".
+    private boolean needsAllWheels() {
+      return results.stream()
+          .flatMap(result -> result.update().stream())
+          .anyMatch(update ->
+              !update.hasUncheckedMachineCode()
+                  && update.files().stream()
+                      .anyMatch(file -> file.reason() == UpdateReason.UNREAD_WHEEL));
+    }
+  }
+
+  /// Returns the releases, with the update check's result in each of their results.
+  List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
+    List<CheckedRelease> releases = new ArrayList<>(run(dependencies, OtherWheels.SAMPLE));
+    List<DependencyToVerify> incomplete =
+        releases.stream()
+            .filter(CheckedRelease::needsAllWheels)
+            .map(CheckedRelease::dependency)
+            .toList();
+    releases.removeIf(CheckedRelease::needsAllWheels);
+    releases.addAll(run(incomplete, OtherWheels.ALL));
+    return releases;
+  }
+
+  private List<CheckedRelease> run(List<DependencyToVerify> dependencies, OtherWheels otherWheels)
+      throws InterruptedException {
+    List<CheckedRelease> releases =
+        ParallelTasks.map(
+            MAX_CONCURRENT_DOWNLOADS, dependencies, dependency -> screen(dependency, otherWheels));
+    Map<Release, UpdateCheckResult> updates =
+        updateCheck.run(releases.stream().flatMap(release -> release.updates().stream()).toList());
+    return releases.stream()
+        .map(release ->
+            new CheckedRelease(
+                release.dependency(),
+                release.results().stream().map(result -> result.withUpdateFrom(updates)).toList(),
+                release.updates(),
+                release.skippedFiles()))
+        .toList();
+  }
+
+  private CheckedRelease screen(DependencyToVerify dependency, OtherWheels otherWheels)
+      throws InterruptedException {
+    Release release = dependency.release();
+    Optional<DependencyToVerify> replaced = changes.findReplacedDependency(release);
+    try {
+      UpdateFileSelector.Selection files = selector.select(dependency, replaced, otherWheels);
+      ReleaseVerificationPlan plan =
+          ReleaseVerificationPlan.forDependency(dependency, _ -> files.wheels());
+      List<WheelVerificationResult> results = new ArrayList<>(plan.knownResults());
+      results.removeIf(result -> result.hasCause(VerificationResultCause.NO_WHEEL));
+      Map<WheelToVerify, WheelVerificationResult> wheels = quickCheck.check(plan.wheels());
+      results.addAll(wheels.values());
+      if (!files.sdists().isEmpty()) {
+        results.addAll(ReleaseVerificationPlan.forSdistOnly(dependency).knownResults());
+      }
+      return new CheckedRelease(
+          dependency,
+          results.stream()
+              .map(plan::addLocationAndYankReason)
+              .map(result -> markUnread(result, replaced))
+              .toList(),
+          listUpdates(
+              dependency, files, wheel -> Objects.requireNonNull(wheels.get(wheel)).isScreened()),
+          plan.skippedItems());
+    } catch (AsamanException e) {
+      WheelVerificationResult failure =
+          VerificationErrorClassification.classify(e.problem())
+              .toVerificationResult(release, e.problem())
+              .withRequirementLocation(dependency.listedAt());
+      return new CheckedRelease(
+          dependency, List.of(markUnread(failure, replaced)), List.of(), List.of());
+    }
+  }
+
+  /// The first platform wheel also stands for the release's other files, because its machine code
+  /// decides how much they matter.
+  private List<PackageUpdate> listUpdates(
+      DependencyToVerify dependency,
+      UpdateFileSelector.Selection files,
+      Predicate<WheelToVerify> isReadable) {
+    InstallableWheelFinder finder = selector.finder();
+    PublishedUpdateFactory factory =
+        new PublishedUpdateFactory(
+            new PublishedDistributionFetcher(finder.store(), finder.indexClient()),
+            finder::select,
+            finder::isForOtherPlatform);
+    Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency.release());
+    OtherFiles otherFiles =
+        new OtherFiles(
+            files.sdistUse(),
+            Stream.of(VerificationScope.SkipReason.PLATFORM, VerificationScope.SkipReason.VARIANT)
+                .flatMap(reason -> files.wheels().listLeftOut(reason).stream())
+                .toList(),
+            files.wheels().listLeftOut(VerificationScope.SkipReason.HASH));
+    List<PackageUpdate> updates = new ArrayList<>();
+    files.wheels().wheels().stream()
+        .filter(isReadable)
+        .sorted(Comparator.comparing(wheel -> wheel.name().isForAnyPlatform()))
+        .forEachOrdered(wheel ->
+            updates.add(
+                factory.ofWheel(
+                    wheel, replaced, updates.isEmpty() ? otherFiles : OtherFiles.NONE)));
+    for (DistributionFile sdist : files.sdists()) {
+      updates.add(
+          factory.ofSdist(
+              dependency.release(),
+              sdist,
+              replaced,
+              replaced.stream().allMatch(old -> selector.buildsSdist(old, dependency)),
+              updates.isEmpty() ? otherFiles : OtherFiles.NONE));
+    }
+    return updates;
+  }
+
+  /// Gives a result the old version, for the case that the update check reads no file.
+  private static WheelVerificationResult markUnread(
+      WheelVerificationResult result, Optional<DependencyToVerify> replaced) {
+    return result.withUpdate(
+        UpdateCheckResult.ofUnread(replaced.map(old -> old.release().version())));
+  }
+}
