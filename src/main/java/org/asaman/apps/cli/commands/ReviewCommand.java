@@ -80,14 +80,14 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   @Option(
       names = "--all-platforms",
-      description = "Read every wheel of each update, and not only those for this machine.")
+      description = "Read every wheel, even if the release has unchecked machine code.")
   boolean allPlatforms;
 
   @Option(
       names = "--strict",
       description =
-          "Also fail if a code host does not answer, or if a new requirement pins no release"
-              + " of an index.")
+          "Also fail if an update has generated files, a code host does not answer, or a new"
+              + " requirement pins no release of an index.")
   boolean strict;
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
@@ -114,7 +114,7 @@ public final class ReviewCommand extends AbstractCliCommand {
             "--html");
     CommandSpec command = commandLine.getCommandSpec();
     setOptionDescription(
-        command, "--verbose", "Show every finding, and every wheel that was read.");
+        command, "--verbose", "Show every finding, each file's reason, and the wheels read.");
     setOptionDescription(
         command,
         "--python",

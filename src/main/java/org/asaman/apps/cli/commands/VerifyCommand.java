@@ -147,8 +147,8 @@ public class VerifyCommand extends AbstractCliCommand {
   @Option(
       names = "--strict",
       description =
-          "Also fail on notes (minor findings). After a rebuild, the wheel must install"
-              + " exactly what its source builds.")
+          "Also fail on notes (minor findings), and on generated files of an update. After a"
+              + " rebuild, the wheel must install exactly what its source builds.")
   boolean strict;
 
   @Option(

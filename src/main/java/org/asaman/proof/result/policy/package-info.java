@@ -30,7 +30,8 @@
 ///
 /// In `asaman review`, the update check decides in place of the quick check
 /// (`UpdateCheckResult.coversQuickCheck`), and a requirement that pins no release of an index stays
-/// unchecked (`mayStayUnchecked`).
+/// unchecked (`mayStayUnchecked`). In every command, an unchecked update passes, and [UpdatePolicy]
+/// applies the user's decisions to a stopped one.
 ///
 /// The user can waive a failure in two ways:
 ///
@@ -51,6 +52,8 @@
 /// - `VerificationStrictness` says what else counts against a wheel: notes, a weaker proof of
 ///   machine code, or an attestation that was made under older rules.
 /// - With `--strict` and `--since`, the new capabilities of an update must be accepted too.
+/// - With `--strict`, an update's generated files must be accepted, and its code host must answer
+///   (`UpdateCheckResult.findBlockingChanges`).
 /// - With `--strict`, or for a pin that is new after `--since`, a synced project's build lock must
 ///   not pin a yanked build dependency (`rejectsYankedBuildDependency`).
 /// - With `--strict` or `check-updates`, the index must list a synced project's locked files
