@@ -29,9 +29,10 @@ enum AssetKind {
   /// An image or a font.
   MEDIA,
   WEBASSEMBLY,
-  /// Any other text that is no code.
+  // [GeneratedData] gives these three kinds to data that is no asset.
   TEXT_DATA,
   BINARY_DATA,
+  PICKLE,
   /// Content that asaman cannot identify, such as a file compressed with Brotli.
   UNKNOWN;
 
@@ -45,10 +46,10 @@ enum AssetKind {
           "(?s)\\x89PNG|\\xff\\xd8\\xff|GIF8[79]a|\0\0[\1\2]\0|RIFF.{4}WEBP|\0.{3}ftyp|wOF[F2]|OTTO|\0\1\0\0|true\0|.{8}[\0-\2]\0[\1\2]\0.{22}LP");
 
   /// Matches the start of Python bytecode, of a binary pickle, of a text pickle that loads a
-  /// function, and of a script for another interpreter than Node.js.
+  /// function and has arguments for it, and of a script for another interpreter than Node.js.
   private static final Pattern PROGRAM_PATTERN =
       Pattern.compile(
-          "(?s).[\\x0c-\\x1f]\r\n.\0|\\x80[\2-\5]|[(\\]}dlp\\d\n]*+[ci][\\w.]++\n[\\w.]++\n|#!(?![^\n]*node)");
+          "(?s).[\\x0c-\\x1f]\r\n.\0|\\x80[\2-\5]|(?=.*?[()\\x85-\\x87])[(\\]}dlp\\d\n]*+[ci][\\w.]++\n[\\w.]++\n|#!(?![^\n]*node)");
 
   /// Matches the end record of a ZIP archive. Python imports from an archive with any prefix.
   private static final Pattern ZIP_END_PATTERN = Pattern.compile("(?s)PK\5\6.{11}\0");
@@ -159,7 +160,7 @@ enum AssetKind {
           case OTHER_TEXT -> PASSIVE_TEXT.covers(other);
           case PASSIVE_TEXT -> other == MEDIA;
           case STUB_WITH_CODE -> other == STUB;
-          case STUB, MEDIA, WEBASSEMBLY, TEXT_DATA, BINARY_DATA, UNKNOWN -> false;
+          case STUB, MEDIA, WEBASSEMBLY, TEXT_DATA, BINARY_DATA, PICKLE, UNKNOWN -> false;
         };
   }
 }

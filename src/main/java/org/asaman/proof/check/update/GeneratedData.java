@@ -1,5 +1,7 @@
 package org.asaman.proof.check.update;
 
+import org.asaman.formats.python.PickleReader;
+import java.util.Set;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +25,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 ///
 /// @param installed all files of the release
 /// @param kinds the kind of each generated file, which the release's commit lacks, by path
-record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds) {
+/// @param pickleGlobals the classes and functions that the generated pickles load
+record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
@@ -36,9 +39,15 @@ record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds)
   private static final Pattern TEMPLATE_PATTERN = Pattern.compile("\\{[{%]|<%|\\$\\{");
 
   static GeneratedData of(FileTree installed, Stream<String> generatedPaths) {
+    Map<String, Optional<AssetKind>> kinds =
+        generatedPaths.collect(Collectors.toMap(path -> path, path -> findKind(installed, path)));
     return new GeneratedData(
         installed,
-        generatedPaths.collect(Collectors.toMap(path -> path, path -> findKind(installed, path))));
+        kinds,
+        kinds.entrySet().stream()
+            .filter(file -> file.getValue().equals(Optional.of(AssetKind.PICKLE)))
+            .flatMap(file -> listGlobals(installed, file.getKey()).stream())
+            .collect(Collectors.toSet()));
   }
 
   /// Whether a generated file can do no more than the old release's file at that path.
@@ -47,7 +56,12 @@ record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds)
         ? ModuleNames.usesOnlyOldNames(update, old, path)
         : findKind(old, path)
             .flatMap(oldKind -> findKind(update, path).filter(oldKind::covers))
+            .filter(kind -> kind != AssetKind.PICKLE || listGlobals(old, path).containsAll(listGlobals(update, path)))
             .isPresent();
+  }
+
+  private static Set<String> listGlobals(FileTree files, String pickle) {
+    return files.readBytes(pickle).flatMap(PickleReader::listGlobals).orElseThrow();
   }
 
   /// Returns empty for a file that is neither an asset nor data, by its name or by its content.
@@ -63,6 +77,9 @@ record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds)
             && !WEB_FILE_PATTERN.matcher(path).matches()
             && !SdistBuildInputs.isSourceOrSettings(path)
             && !GeneratedSourceFileVerifier.isMetadata(path);
+    if (isData && files.readBytes(path).flatMap(PickleReader::listGlobals).isPresent()) {
+      return Optional.of(AssetKind.PICKLE);
+    }
     return isData
         ? AssetKind.of(files, path)
             .map(
@@ -93,7 +110,8 @@ record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds)
   /// same directory. Data must have the same extension too. A new directory, such as one named
   /// after a hash, counts as part of its nearest ancestor that the release had.
   boolean covers(FileTree update, String path) {
-    Optional<AssetKind> kind = findKind(update, path);
+    Optional<AssetKind> kind =
+        findKind(update, path).filter(found -> found != AssetKind.PICKLE || pickleGlobals.containsAll(listGlobals(update, path)));
     boolean isAsset = isAsset(update, path);
     String directory = ArchiveMemberPaths.parentDirectory(path);
     String place =

@@ -1,5 +1,9 @@
 package org.asaman.proof.check.update;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,7 +69,7 @@ final class GeneratedDataTest {
                   "demo/static/1f/a.js",
                   script,
                   "images/a.png",
-                  Optional.of(AssetKind.MEDIA)));
+                  Optional.of(AssetKind.MEDIA)), Set.of());
       assertThat(update.paths())
           .filteredOn(path -> assets.covers(update, path))
           .containsExactly("b.js", "demo/static/9c/b.js", "mixed/b.js");
@@ -74,13 +78,29 @@ final class GeneratedDataTest {
 
   /// Each file contains its own path.
   private WheelFileTree createWheel(String... paths) throws IOException {
+    return createWheel(Stream.of(paths).collect(Collectors.toMap(path -> path, path -> path)));
+  }
+
+  private WheelFileTree createWheel(Map<String, String> files) throws IOException {
     Path file = Files.createTempFile(directory, "demo", ".whl");
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(file))) {
-      for (String path : paths) {
-        out.putNextEntry(new ZipEntry(path));
-        out.write(path.getBytes(UTF_8));
+      for (Map.Entry<String, String> entry : files.entrySet()) {
+        out.putNextEntry(new ZipEntry(entry.getKey()));
+        out.write(entry.getValue().getBytes(StandardCharsets.ISO_8859_1));
       }
     }
     return new WheelFileTree("demo.whl", file);
+  }
+
+  @Test
+  void coversOnlyPicklesThatLoadNothingNew() throws IOException {
+    String decimal = "\u0080\2cdecimal\nDecimal\n.";
+    try (WheelFileTree old = createWheel(Map.of("d/a.dat", "\u0080\2K\1.", "d/b.dat", decimal));
+        WheelFileTree update =
+            createWheel(Map.of("d/a.dat", decimal, "d/b.dat", "\u0080\2K\2.", "d/c.dat", "\u0080\2cos\nsystem\n."))) {
+      assertThat(old.paths()).filteredOn(path -> GeneratedData.canDoNothingNew(update, old, path)).containsExactly("d/b.dat");
+      GeneratedData data = GeneratedData.of(old, old.paths().stream());
+      assertThat(update.paths()).filteredOn(path -> data.covers(update, path)).containsExactly("d/a.dat", "d/b.dat");
+    }
   }
 }

@@ -1,0 +1,366 @@
+package org.asaman.apps.cli;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.asaman.testing.CliTestRunner;
+import java.nio.file.Files;
+import org.asaman.proof.check.update.HostedPackageFixture;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
+import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+
+/// Tests the reason that `asaman review` gives each file, and so the evidence behind each fact.
+final class UpdateReasonsTest {
+  private static final String LINUX = "py3-none-linux_x86_64";
+  private static final String WINDOWS = "py3-none-win_amd64";
+  private static final String BINARY = "\u007fELF\2\1\1" + "\0".repeat(99);
+  private static final String PRINT = "print(1)\n";
+
+  @TempDir Path directory;
+  private HostedProjectFixture project;
+  private HostedPackageFixture demo;
+
+  /// The row of the last review.
+  private JsonNode row;
+
+  @BeforeEach
+  void setUp() throws Exception {
+    project = new HostedProjectFixture(directory);
+    demo = project.demo;
+    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
+  }
+
+  @AfterEach
+  void tearDown() {
+    project.close();
+  }
+
+  private Upload commit(String version) throws Exception {
+    return demo.release(version).commitTo(REAL);
+  }
+
+  /// Returns a release whose commit has the package `pkg`, with more files as path and text.
+  private Upload commitPackage(String version, String... files) throws Exception {
+    Upload upload = demo.release(version).append("pkg/__init__.py", "").withWheelFile("pkg/__init__.py", "");
+    for (int i = 0; i < files.length; i += 2) {
+      upload.append(files[i], files[i + 1]).withWheelFile(files[i], files[i + 1]);
+    }
+    return upload.commitTo(REAL);
+  }
+
+  private Upload start(Upload old) throws Exception {
+    project.lock(old.upload());
+    project.commit();
+    return old;
+  }
+
+  private void addHash(Path file) throws IOException {
+    project.replace("requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(file) + "\n");
+  }
+
+  private CliTestRunner.Result run(String... options) {
+    return project.run(List.of("review", project.app.toString()), options);
+  }
+
+  /// Reviews the lock, and returns a text such as `demo/a.py generated` for each file that did not
+  /// simply match the commit. The path of an sdist's file starts with `sdist:`.
+  private List<String> review(String result) throws IOException {
+    CliTestRunner.Result output = run("--format", "json");
+    row = new ObjectMapper().readTree(output.out()).path("updates").path(0);
+    assertThat(row.path("result").asText()).as(() -> run("-v").toString()).isEqualTo(result);
+    assertThat(output.exitCode()).isEqualTo(result.equals("stopped") ? 1 : 0);
+    List<String> reasons = new ArrayList<>();
+    for (JsonNode file : row.path("files")) {
+      reasons.add(
+          (file.path("archive").asText().endsWith(".tar.gz") ? "sdist:" : "")
+              + (file.path("path").asText() + " " + file.path("reason").asText()).strip());
+    }
+    return reasons;
+  }
+
+  private List<String> review(Upload update, String result) throws IOException {
+    project.lock(update.upload());
+    return review(result);
+  }
+
+  @Test
+  void givesEveryFileOfAnHonestUpdateAReason() throws Exception {
+    start(commit("1.0"));
+
+    assertThat(review(commit("1.1"), "passed"))
+        .containsExactlyInAnyOrder(
+            "demo.py commit", "module.py commit", "demo-1.1.dist-info/METADATA rule", "demo-1.1.dist-info/RECORD rule", "demo-1.1.dist-info/WHEEL rule");
+    assertExitCode(0, run("-v"), "passed, commit: 2 files", "passed, rule own-record: 1 file");
+  }
+
+  private static Upload generate(Upload upload, String module, String words) {
+    return upload.withWheelFile("pkg/stem.py", "import re\n" + module).withWheelFile("pkg/data/words.txt", words);
+  }
+
+  @Test
+  void leavesGeneratedFilesUncheckedUnlessStrictOrAccepted() throws Exception {
+    start(generate(commitPackage("1.0"), "A = re.compile('a')\n", "ing\n"));
+
+    Upload update =
+        generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n").withWheelFile("pkg/data/more.txt", "s\n");
+    assertThat(review(update, "unchecked"))
+        .contains("pkg/stem.py generated", "pkg/data/words.txt generated", "pkg/data/more.txt new-generated");
+    assertThat(row.path("unchecked").asText()).isEqualTo("generated");
+    assertExitCode(0, run("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
+    assertExitCode(1, run("--strict"), "pkg/stem.py is not in the commit");
+
+    String pattern = "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/**'\n";
+    project.write("asaman-accepted.toml", pattern);
+    assertThat(review("unchecked")).contains("pkg/stem.py pattern");
+    assertExitCode(0, run("--strict"), "3 files by your pattern");
+
+    Files.delete(project.app.resolve("asaman-accepted.toml"));
+    assertExitCode(0, run("--strict", "--accept", "--reason", "read"));
+    assertThat(review("passed")).contains("pkg/stem.py accepted");
+  }
+
+  @Test
+  void stopsGeneratedFileThatCanDoMore() throws Exception {
+    start(
+        generate(commitPackage("1.0"), "", "ing\n")
+            .withWheelFile("pkg/data/b.txt", "a\n")
+            .withWheelFile("pkg/data/c.txt", "a\n")
+            .withWheelFile("pkg/page.html", "<p>{{ a }}</p>")
+            .withWheelFile("pkg/run.sh", "a\n")
+            .withWheelFile("demo-1.0.data/scripts/tool", "a\n")
+            .requiring("helper"));
+
+    Upload update =
+        generate(commitPackage("1.1"), PRINT, "import os\n")
+            .withWheelFile("pkg/data/b.txt", "\0")
+            .withWheelFile("pkg/data/c.txt", "cos\nsystem\n(S'true'\ntR.")
+            .withWheelFile("pkg/data/new.json", "{}")
+            .withWheelFile("pkg/data/new.py", "")
+            .withWheelFile("pkg/new.txt", "a\n")
+            .withWheelFile("pkg/page.html", "<p>{{ b }}</p>")
+            .withWheelFile("pkg/run.sh", "b\n")
+            .withWheelFile("demo-1.1.data/scripts/tool", "b\n")
+            .requiring("marker");
+    assertThat(review(update, "stopped")).filteredOn(file -> file.endsWith(" unexplained")).hasSize(11);
+    assertThat(run("--format", "markdown").out()).contains("[[accepted.demo]]").doesNotContain("paths =");
+  }
+
+  @Test
+  void takesNothingFromAnOldFileThatMatchedItsCommit() throws Exception {
+    start(commitPackage("1.0", "pkg/fixed.py", "A = 1\n", "pkg/gone.py", "A = 1\n", "pkg/a.txt", "1\n").withWheelFile("pkg/made.py", "A = 1\n"));
+    demo.host.git("team/demo", "rm", "-q", "pkg/gone.py");
+
+    Upload update =
+        commitPackage("1.1", "pkg/fixed.py", "A = 2\n", "pkg/a.txt", "1\n")
+            .withWheelFile("pkg/fixed.py", "A = 1\n")
+            .withWheelFile("pkg/gone.py", "A = 1\n")
+            .withWheelFile("pkg/a.txt", "2\n")
+            .withWheelFile("pkg/made.py", "A = 1\n");
+    assertThat(review(update, "stopped"))
+        .contains("pkg/fixed.py unexplained", "pkg/gone.py unexplained", "pkg/a.txt unexplained", "pkg/made.py unchanged");
+  }
+
+  @Test
+  void leavesAnEditedFileUncheckedIfItsSourceHasChanged() throws Exception {
+    start(commitPackage("1.0", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"));
+
+    assertThat(review(commitPackage("1.1", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"), "passed")).contains("pkg/a.py unchanged");
+    assertThat(review(commitPackage("1.2", "pkg/a.py", "A = 2\n").withWheelFile("pkg/a.py", "A = 0\n"), "unchecked")).contains("pkg/a.py generated");
+  }
+
+  @Test
+  void takesNothingFromADeletedRelease() throws Exception {
+    project.write(HostedProjectFixture.SETTINGS, "[verify.repositories]\ndemo = '" + REAL + "'\n");
+    Upload old = start(generate(commitPackage("1.0"), "", "a\n"));
+    demo.delete(old.wheel);
+
+    Upload update = generate(commitPackage("1.1", "pkg/fetch.py", "import socket\n"), "", "b\n");
+    assertThat(review(update, "stopped")).contains("pkg/stem.py unexplained", "pkg/data/words.txt unexplained");
+    assertThat(row.path("news").toString()).contains("first-network-use");
+  }
+
+  @Test
+  void givesNoExcuseToAFileThatHidesAModule() throws Exception {
+    start(commitPackage("1.0").withWheelFile("pkg/core/__init__.py", MARKER));
+
+    Upload update = commitPackage("1.1", "pkg/core.py", "A = 1\n").withWheelFile("pkg/core/__init__.py", MARKER);
+    assertThat(review(update, "stopped")).contains("pkg/core/__init__.py hides-module");
+  }
+
+  @Test
+  void explainsOnlyAStatedVersionOrCommit() throws Exception {
+    String[] files = {"pkg/a.py", "LIMIT = 1.0\n", "pkg/b.py", "revision = ''\n"};
+    Upload old = commitPackage("1.0", files);
+    start(old.withWheelFile("pkg/b.py", "revision = '" + old.commit + "'\n"));
+
+    Upload update = commitPackage("9.0", files).withWheelFile("pkg/a.py", "LIMIT = 9.0\n");
+    assertThat(review(update.withWheelFile("pkg/b.py", "revision = '" + update.commit + "'\n"), "stopped"))
+        .contains("pkg/a.py unexplained", "pkg/b.py rule");
+    // A stamp does not make its file a generated one.
+    assertThat(review(commitPackage("9.1", files).withWheelFile("pkg/b.py", "revision = ''\n" + MARKER), "stopped"))
+        .contains("pkg/b.py unexplained");
+  }
+
+  private Upload compiled(String version, String source) throws Exception {
+    return demo.release(version)
+        .wheelFor(LINUX)
+        .append("fast.c", source)
+        .append("demo.py", "")
+        .commitTo(REAL)
+        .withWheelFile("_fast.so", BINARY + version);
+  }
+
+  @Test
+  void leavesMachineCodeUncheckedEvenIfStrict() throws Exception {
+    start(compiled("1.0", "").append("parser.c", "int a;\n"));
+    project.lock(compiled("1.1", "").append("parser.c", "int b;\n").append("notes.txt", "a\n").upload());
+    addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel().wheel);
+    project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
+
+    assertThat(review("unchecked"))
+        .contains("_fast.so machine-code", "unread-wheel", "missing-file", "sdist:parser.c machine-code-source", "sdist:notes.txt machine-code-source");
+    assertExitCode(0, run(), "a hash without a file, machine code", "read 1 of 2 wheels");
+    assertThat(run("--strict").out()).doesNotContain("_fast.so", "parser.c", "notes.txt");
+  }
+
+  @Test
+  void stopsNewCodeBesideMachineCode() throws Exception {
+    start(compiled("1.0", "").append("fast.c", "int a;\n"));
+
+    Upload update = compiled("1.1", "").append("fast.c", "int b;\n").append("new.c", "").append("backend/own.py", PRINT).withWheelFile("module.so", BINARY);
+    assertThat(review(update, "stopped"))
+        .contains("sdist:fast.c unexplained", "sdist:new.c unexplained", "sdist:backend/own.py unexplained", "module.so hides-module");
+  }
+
+  @Test
+  void passesAnOldBinaryOnlyIfItsSourceIsTheSame() throws Exception {
+    start(compiled("1.0", ""));
+
+    assertThat(review(compiled("1.1", "").withWheelFile("_fast.so", BINARY + "1.0"), "unchecked")).contains("_fast.so unchanged");
+    assertThat(review(compiled("1.2", "int fix;\n").withWheelFile("_fast.so", BINARY + "1.0"), "unchecked")).contains("_fast.so machine-code");
+  }
+
+  @Test
+  void stopsTheFirstMachineCodeThatNoCommitHas() throws Exception {
+    start(commitPackage("1.0", "pkg/tool", BINARY));
+
+    assertThat(review(commitPackage("1.1", "pkg/tool", BINARY).wheelFor(LINUX).withWheelFile("pkg/_fast.so", BINARY + "1"), "stopped"))
+        .contains("pkg/tool commit", "pkg/_fast.so first-machine-code");
+  }
+
+  @Test
+  void stopsAHashWithoutAFileInAPureRelease() throws Exception {
+    start(commit("1.0"));
+    project.lock(commit("1.1").upload());
+    project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
+
+    assertExitCode(1, run(), "has a locked hash for which the index has no file");
+    assertExitCode(0, run("--accept", "--reason", "our mirror lacks it"), "unchecked  demo", "a hash without a file");
+  }
+
+  @Test
+  void readsTheCodeOfAnSdistThatNoInstallerNeeds() throws Exception {
+    start(commitPackage("1.0"));
+
+    assertThat(review(commitPackage("1.1").append("hook.txt", PRINT).append("tests/a.py", PRINT), "passed"))
+        .contains("sdist:hook.txt not-built", "sdist:tests/a.py not-built");
+    assertThat(review(commitPackage("1.2").append("pkg/a.txt", "1").append("backend/own.py", PRINT), "stopped"))
+        .contains("sdist:pkg/a.txt unexplained", "sdist:backend/own.py unexplained");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cp3-none-any", LINUX, "py311.py312.py313.py314.py315-none-any"})
+  void readsAllOfAnSdistThatSomeInstallerNowBuilds(String tag) throws Exception {
+    start(commit("1.0").append("hook.txt", PRINT));
+
+    assertThat(review(commit("1.1").append("hook.txt", PRINT).wheelFor(tag), "stopped")).contains("sdist:hook.txt unexplained");
+  }
+
+  @Test
+  void readsAllOfAnSdistThatOtherPlatformsHaveAlwaysBuilt() throws Exception {
+    start(commit("1.0").append("old.txt", "1").wheelFor(LINUX));
+
+    assertThat(review(commit("1.1").append("old.txt", "1").append("hook.cfg", "1").wheelFor(LINUX), "stopped"))
+        .contains("sdist:old.txt unchanged", "sdist:hook.cfg unexplained");
+  }
+
+  @Test
+  void stopsALostAttestationOnlyIfSomeFileIsUnchecked() throws Exception {
+    start(generate(commitPackage("1.0"), "", "a\n").attestedBy(REAL));
+
+    review(generate(commitPackage("1.1"), "", "a\n"), "passed");
+    review(generate(commitPackage("1.2"), "", "b\n").attestedBy(REAL), "unchecked");
+    addHash(generate(demo.release("1.2").withWheelFile("pkg/__init__.py", ""), "", "b\n").wheelFor("py2-none-any").uploadWheel().wheel);
+    assertExitCode(1, run(), "has no attestation");
+
+    project.write("asaman-accepted.toml", "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.py'\n");
+    project.lock(generate(commitPackage("1.3"), PRINT, "a\n").upload());
+    assertExitCode(1, run(), "has no attestation");
+  }
+
+  @Test
+  void stopsACommitFromBeforeTheOldRelease() throws Exception {
+    Upload flawed = demo.release("0.9").withMarker().commitTo(REAL).upload();
+    demo.host.git("team/demo", "tag", "python-2.7");
+    Upload old = start(commit("1.0"));
+
+    project.lock(demo.release("2.7").withMarker().upload());
+    assertExitCode(1, run(), "the commit is older than that of the old release");
+
+    // The user may go back, but an uploader must not force that.
+    project.lock(flawed);
+    review("passed");
+    old.withIndexField("yanked", true).upload();
+    project.useNewCache();
+    assertExitCode(1, run(), "the commit is older than that of the old release");
+  }
+
+  @Test
+  void leavesAModuleUncheckedThatTheTripwireCannotFollow() throws Exception {
+    String padding = "TABLE = [" + "0,".repeat(600_000) + "]\n";
+    String calls = "def d(): pass\ndef c(): d()\ndef b(): c()\ndef a(): b()\na()\n";
+    start(commitPackage("1.0", "pkg/old.py", "print 1\n"));
+
+    assertThat(review(commitPackage("1.1", "pkg/old.py", "print 1\n", "pkg/new.py", "print 2\n", "pkg/deep.py", padding + calls), "unchecked"))
+        .contains("pkg/old.py commit", "pkg/new.py unreadable-module", "pkg/deep.py unreadable-module");
+  }
+
+  @Test
+  void confirmsNoRepositoryOfAPackagesFirstRelease() throws Exception {
+    project.write("requirements.txt", "");
+    project.commit();
+
+    assertThat(review(commit("1.0"), "unchecked")).contains("module.py unconfirmed-repository");
+    review(commit("1.1"), "passed");
+  }
+
+  @Test
+  void trustsNoRecentFileOfAReleaseWithoutHashes() throws Exception {
+    Upload old = commit("1.0").upload();
+    project.write("requirements.txt", "demo==1.0\n");
+    project.commit();
+    project.write("requirements.txt", "demo==1.1\n");
+    demo.release("1.0").naming(COPY).wheelFor("1-py3-none-any").recent().commitTo(COPY).uploadWheel();
+    demo.release("1.1").naming(COPY).withMarker().recent().commitTo(COPY).upload();
+
+    assertExitCode(1, run(), "1.0 names " + REAL);
+    old.delete();
+    project.useNewCache();
+    assertThat(review("unchecked")).contains("module.py unconfirmed-repository");
+  }
+}
