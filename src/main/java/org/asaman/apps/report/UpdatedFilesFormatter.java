@@ -33,9 +33,9 @@ final class UpdatedFilesFormatter {
       case UNCONFIRMED_REPOSITORY -> "unconfirmed repository";
       case MACHINE_CODE, MACHINE_CODE_SOURCE, UNREAD_WHEEL -> "machine code";
       case UNREADABLE_MODULE -> ProblemFormatter.pluralize(fileCount, "unreadable module");
-      case GENERATED, NEW_GENERATED, NEVER_LOADED ->
-          ProblemFormatter.pluralize(fileCount, "generated file");
-      case PATTERN -> ProblemFormatter.pluralize(fileCount, "file") + " by your pattern";
+      case NEVER_LOADED -> "stubs or documents";
+      case GENERATED, NEW_GENERATED -> ProblemFormatter.pluralize(fileCount, "generated file");
+      case PATTERN -> ProblemFormatter.pluralize(fileCount, "allowed file");
       default -> "no matching commit";
     };
   }
@@ -97,7 +97,7 @@ final class UpdatedFilesFormatter {
       case ACCEPTED -> "you have accepted it";
       case PATCH -> "the result of your patch";
       case UNCHANGED -> "the same as in the old release";
-      case NOT_BUILT -> "only in the source distribution, which no installer needs";
+      case NOT_BUILT -> "differs in the source distribution, which no installer needs";
       case NO_EFFECT -> "a build without it gives the same machine code";
       case BUILT -> "built from the commit";
       case RULE -> "a rule explains the difference";

@@ -1,23 +1,24 @@
 package org.asaman.formats.python;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.nio.BufferUnderflowException;
 
 /// Lists the classes and functions that a pickle loads, without loading it.
 public final class PickleReader {
-  private static final String OPCODES_WITHOUT_ARGUMENT = "(012NRabd}el]ost)u\u0081\u0085\u0086\u0087\u0088\u0089\u008f\u0090\u0091\u0092";
+  private static final String OPCODES_WITHOUT_ARGUMENT =
+      "(012NRabd}el]ost)u\u0081\u0085\u0086\u0087\u0088\u0089\u008f\u0090\u0091\u0092";
   private static final String OPCODES_WITH_LINE = "FILSVgp";
 
   private PickleReader() {}
 
-  /// Returns names such as `collections.OrderedDict`. Returns empty unless the content is one binary
-  /// pickle that states each name outright, as protocols 2 and 3 do.
+  /// Returns names such as `collections.OrderedDict`. Returns empty unless the content is one
+  /// binary pickle that states each name outright, as protocols 2 and 3 do.
   public static Optional<Set<String>> listGlobals(byte[] content) {
     ByteBuffer in = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
     Set<String> names = new HashSet<>();

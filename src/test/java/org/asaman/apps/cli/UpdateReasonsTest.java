@@ -1,28 +1,28 @@
 package org.asaman.apps.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import org.asaman.testing.CliTestRunner;
-import java.nio.file.Files;
-import org.asaman.proof.check.update.HostedPackageFixture;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.asaman.sync.verifiedfile.TestWheelWriter;
-import org.junit.jupiter.params.provider.ValueSource;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
 import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
-
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
+import org.asaman.testing.CliTestRunner;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Tests the reason that `asaman review` gives each file, and so the evidence behind each fact.
 final class UpdateReasonsTest {
@@ -56,7 +56,8 @@ final class UpdateReasonsTest {
 
   /// Returns a release whose commit has the package `pkg`, with more files as path and text.
   private Upload commitPackage(String version, String... files) throws Exception {
-    Upload upload = demo.release(version).append("pkg/__init__.py", "").withWheelFile("pkg/__init__.py", "");
+    Upload upload =
+        demo.release(version).append("pkg/__init__.py", "").withWheelFile("pkg/__init__.py", "");
     for (int i = 0; i < files.length; i += 2) {
       upload.append(files[i], files[i + 1]).withWheelFile(files[i], files[i + 1]);
     }
@@ -81,14 +82,14 @@ final class UpdateReasonsTest {
   /// simply match the commit. The path of an sdist's file starts with `sdist:`.
   private List<String> review(String result) throws IOException {
     CliTestRunner.Result output = run("--format", "json");
-    row = new ObjectMapper().readTree(output.out()).path("updates").path(0);
-    assertThat(row.path("result").asText()).as(() -> run("-v").toString()).isEqualTo(result);
+    row = JsonMapper.shared().readTree(output.out()).path("updates").path(0);
+    assertThat(row.path("result").asString()).as(() -> run("-v").toString()).isEqualTo(result);
     assertThat(output.exitCode()).isEqualTo(result.equals("stopped") ? 1 : 0);
     List<String> reasons = new ArrayList<>();
     for (JsonNode file : row.path("files")) {
       reasons.add(
-          (file.path("archive").asText().endsWith(".tar.gz") ? "sdist:" : "")
-              + (file.path("path").asText() + " " + file.path("reason").asText()).strip());
+          (file.path("archive").asString().endsWith(".tar.gz") ? "sdist:" : "")
+              + (file.path("path").asString() + " " + file.path("reason").asString()).strip());
     }
     return reasons;
   }
@@ -104,12 +105,18 @@ final class UpdateReasonsTest {
 
     assertThat(review(commit("1.1"), "passed"))
         .containsExactlyInAnyOrder(
-            "demo.py commit", "module.py commit", "demo-1.1.dist-info/METADATA rule", "demo-1.1.dist-info/RECORD rule", "demo-1.1.dist-info/WHEEL rule");
-    assertExitCode(0, run("-v"), "passed, commit: 2 files", "passed, rule own-record: 1 file");
+            "demo.py commit",
+            "module.py rule",
+            "demo-1.1.dist-info/METADATA rule",
+            "demo-1.1.dist-info/RECORD rule",
+            "demo-1.1.dist-info/WHEEL rule");
+    assertExitCode(0, run("-v"), "passed, commit: 1 file", "passed, rule own-record: 1 file");
   }
 
   private static Upload generate(Upload upload, String module, String words) {
-    return upload.withWheelFile("pkg/stem.py", "import re\n" + module).withWheelFile("pkg/data/words.txt", words);
+    return upload
+        .withWheelFile("pkg/stem.py", "import re\n" + module)
+        .withWheelFile("pkg/data/words.txt", words);
   }
 
   @Test
@@ -117,17 +124,23 @@ final class UpdateReasonsTest {
     start(generate(commitPackage("1.0"), "A = re.compile('a')\n", "ing\n"));
 
     Upload update =
-        generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n").withWheelFile("pkg/data/more.txt", "s\n");
+        generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n")
+            .withWheelFile("pkg/data/more.txt", "s\n");
     assertThat(review(update, "unchecked"))
-        .contains("pkg/stem.py generated", "pkg/data/words.txt generated", "pkg/data/more.txt new-generated");
-    assertThat(row.path("unchecked").asText()).isEqualTo("generated");
-    assertExitCode(0, run("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
+        .contains(
+            "pkg/stem.py generated",
+            "pkg/data/words.txt generated",
+            "pkg/data/more.txt new-generated");
+    assertThat(row.path("unchecked").asString()).isEqualTo("generated");
+    assertExitCode(
+        0, run("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
     assertExitCode(1, run("--strict"), "pkg/stem.py is not in the commit");
 
-    String pattern = "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/**'\n";
+    String pattern =
+        "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/**'\n";
     project.write("asaman-accepted.toml", pattern);
     assertThat(review("unchecked")).contains("pkg/stem.py pattern");
-    assertExitCode(0, run("--strict"), "3 files by your pattern");
+    assertExitCode(0, run("--strict"), "3 allowed files");
 
     Files.delete(project.app.resolve("asaman-accepted.toml"));
     assertExitCode(0, run("--strict", "--accept", "--reason", "read"));
@@ -156,13 +169,20 @@ final class UpdateReasonsTest {
             .withWheelFile("pkg/run.sh", "b\n")
             .withWheelFile("demo-1.1.data/scripts/tool", "b\n")
             .requiring("marker");
-    assertThat(review(update, "stopped")).filteredOn(file -> file.endsWith(" unexplained")).hasSize(11);
-    assertThat(run("--format", "markdown").out()).contains("[[accepted.demo]]").doesNotContain("paths =");
+    assertThat(review(update, "stopped"))
+        .filteredOn(file -> file.endsWith(" unexplained"))
+        .hasSize(11);
+    assertThat(run("--format", "markdown").out())
+        .contains("[[accepted.demo]]")
+        .doesNotContain("paths =");
   }
 
   @Test
   void takesNothingFromAnOldFileThatMatchedItsCommit() throws Exception {
-    start(commitPackage("1.0", "pkg/fixed.py", "A = 1\n", "pkg/gone.py", "A = 1\n", "pkg/a.txt", "1\n").withWheelFile("pkg/made.py", "A = 1\n"));
+    start(
+        commitPackage(
+                "1.0", "pkg/fixed.py", "A = 1\n", "pkg/gone.py", "A = 1\n", "pkg/a.txt", "1\n")
+            .withWheelFile("pkg/made.py", "A = 1\n"));
     demo.host.git("team/demo", "rm", "-q", "pkg/gone.py");
 
     Upload update =
@@ -172,15 +192,27 @@ final class UpdateReasonsTest {
             .withWheelFile("pkg/a.txt", "2\n")
             .withWheelFile("pkg/made.py", "A = 1\n");
     assertThat(review(update, "stopped"))
-        .contains("pkg/fixed.py unexplained", "pkg/gone.py unexplained", "pkg/a.txt unexplained", "pkg/made.py unchanged");
+        .contains(
+            "pkg/fixed.py unexplained",
+            "pkg/gone.py unexplained",
+            "pkg/a.txt unexplained",
+            "pkg/made.py unchanged");
   }
 
   @Test
   void leavesAnEditedFileUncheckedIfItsSourceHasChanged() throws Exception {
     start(commitPackage("1.0", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"));
 
-    assertThat(review(commitPackage("1.1", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"), "passed")).contains("pkg/a.py unchanged");
-    assertThat(review(commitPackage("1.2", "pkg/a.py", "A = 2\n").withWheelFile("pkg/a.py", "A = 0\n"), "unchecked")).contains("pkg/a.py generated");
+    assertThat(
+            review(
+                commitPackage("1.1", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"),
+                "passed"))
+        .contains("pkg/a.py unchanged");
+    assertThat(
+            review(
+                commitPackage("1.2", "pkg/a.py", "A = 2\n").withWheelFile("pkg/a.py", "A = 0\n"),
+                "unchecked"))
+        .contains("pkg/a.py generated");
   }
 
   @Test
@@ -190,7 +222,8 @@ final class UpdateReasonsTest {
     demo.delete(old.wheel);
 
     Upload update = generate(commitPackage("1.1", "pkg/fetch.py", "import socket\n"), "", "b\n");
-    assertThat(review(update, "stopped")).contains("pkg/stem.py unexplained", "pkg/data/words.txt unexplained");
+    assertThat(review(update, "stopped"))
+        .contains("pkg/stem.py unexplained", "pkg/data/words.txt unexplained");
     assertThat(row.path("news").toString()).contains("first-network-use");
   }
 
@@ -198,7 +231,9 @@ final class UpdateReasonsTest {
   void givesNoExcuseToAFileThatHidesAModule() throws Exception {
     start(commitPackage("1.0").withWheelFile("pkg/core/__init__.py", MARKER));
 
-    Upload update = commitPackage("1.1", "pkg/core.py", "A = 1\n").withWheelFile("pkg/core/__init__.py", MARKER);
+    Upload update =
+        commitPackage("1.1", "pkg/core.py", "A = 1\n")
+            .withWheelFile("pkg/core/__init__.py", MARKER);
     assertThat(review(update, "stopped")).contains("pkg/core/__init__.py hides-module");
   }
 
@@ -209,10 +244,16 @@ final class UpdateReasonsTest {
     start(old.withWheelFile("pkg/b.py", "revision = '" + old.commit + "'\n"));
 
     Upload update = commitPackage("9.0", files).withWheelFile("pkg/a.py", "LIMIT = 9.0\n");
-    assertThat(review(update.withWheelFile("pkg/b.py", "revision = '" + update.commit + "'\n"), "stopped"))
+    assertThat(
+            review(
+                update.withWheelFile("pkg/b.py", "revision = '" + update.commit + "'\n"),
+                "stopped"))
         .contains("pkg/a.py unexplained", "pkg/b.py rule");
     // A stamp does not make its file a generated one.
-    assertThat(review(commitPackage("9.1", files).withWheelFile("pkg/b.py", "revision = ''\n" + MARKER), "stopped"))
+    assertThat(
+            review(
+                commitPackage("9.1", files).withWheelFile("pkg/b.py", "revision = ''\n" + MARKER),
+                "stopped"))
         .contains("pkg/b.py unexplained");
   }
 
@@ -228,12 +269,18 @@ final class UpdateReasonsTest {
   @Test
   void leavesMachineCodeUncheckedEvenIfStrict() throws Exception {
     start(compiled("1.0", "").append("parser.c", "int a;\n"));
-    project.lock(compiled("1.1", "").append("parser.c", "int b;\n").append("notes.txt", "a\n").upload());
+    project.lock(
+        compiled("1.1", "").append("parser.c", "int b;\n").append("notes.txt", "a\n").upload());
     addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel().wheel);
     project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
 
     assertThat(review("unchecked"))
-        .contains("_fast.so machine-code", "unread-wheel", "missing-file", "sdist:parser.c machine-code-source", "sdist:notes.txt machine-code-source");
+        .contains(
+            "_fast.so machine-code",
+            "unread-wheel",
+            "missing-file",
+            "sdist:parser.c machine-code-source",
+            "sdist:notes.txt machine-code-source");
     assertExitCode(0, run(), "a hash without a file, machine code", "read 1 of 2 wheels");
     assertThat(run("--strict").out()).doesNotContain("_fast.so", "parser.c", "notes.txt");
   }
@@ -242,24 +289,43 @@ final class UpdateReasonsTest {
   void stopsNewCodeBesideMachineCode() throws Exception {
     start(compiled("1.0", "").append("fast.c", "int a;\n"));
 
-    Upload update = compiled("1.1", "").append("fast.c", "int b;\n").append("new.c", "").append("backend/own.py", PRINT).withWheelFile("module.so", BINARY);
+    Upload update =
+        compiled("1.1", "")
+            .append("fast.c", "int b;\n")
+            .append("new.c", "")
+            .append("backend/own.py", PRINT)
+            .withWheelFile("module.so", BINARY);
     assertThat(review(update, "stopped"))
-        .contains("sdist:fast.c unexplained", "sdist:new.c unexplained", "sdist:backend/own.py unexplained", "module.so hides-module");
+        .contains(
+            "sdist:fast.c unexplained",
+            "sdist:new.c unexplained",
+            "sdist:backend/own.py unexplained",
+            "module.so hides-module");
   }
 
   @Test
   void passesAnOldBinaryOnlyIfItsSourceIsTheSame() throws Exception {
     start(compiled("1.0", ""));
 
-    assertThat(review(compiled("1.1", "").withWheelFile("_fast.so", BINARY + "1.0"), "unchecked")).contains("_fast.so unchanged");
-    assertThat(review(compiled("1.2", "int fix;\n").withWheelFile("_fast.so", BINARY + "1.0"), "unchecked")).contains("_fast.so machine-code");
+    assertThat(review(compiled("1.1", "").withWheelFile("_fast.so", BINARY + "1.0"), "unchecked"))
+        .contains("_fast.so unchanged");
+    assertThat(
+            review(
+                compiled("1.2", "int fix;\n").withWheelFile("_fast.so", BINARY + "1.0"),
+                "unchecked"))
+        .contains("_fast.so machine-code");
   }
 
   @Test
   void stopsTheFirstMachineCodeThatNoCommitHas() throws Exception {
     start(commitPackage("1.0", "pkg/tool", BINARY));
 
-    assertThat(review(commitPackage("1.1", "pkg/tool", BINARY).wheelFor(LINUX).withWheelFile("pkg/_fast.so", BINARY + "1"), "stopped"))
+    assertThat(
+            review(
+                commitPackage("1.1", "pkg/tool", BINARY)
+                    .wheelFor(LINUX)
+                    .withWheelFile("pkg/_fast.so", BINARY + "1"),
+                "stopped"))
         .contains("pkg/tool commit", "pkg/_fast.so first-machine-code");
   }
 
@@ -270,16 +336,26 @@ final class UpdateReasonsTest {
     project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
 
     assertExitCode(1, run(), "has a locked hash for which the index has no file");
-    assertExitCode(0, run("--accept", "--reason", "our mirror lacks it"), "unchecked  demo", "a hash without a file");
+    assertExitCode(
+        0,
+        run("--accept", "--reason", "our mirror lacks it"),
+        "unchecked  demo",
+        "a hash without a file");
   }
 
   @Test
   void readsTheCodeOfAnSdistThatNoInstallerNeeds() throws Exception {
     start(commitPackage("1.0"));
 
-    assertThat(review(commitPackage("1.1").append("hook.txt", PRINT).append("tests/a.py", PRINT), "passed"))
+    assertThat(
+            review(
+                commitPackage("1.1").append("hook.txt", PRINT).append("tests/a.py", PRINT),
+                "passed"))
         .contains("sdist:hook.txt not-built", "sdist:tests/a.py not-built");
-    assertThat(review(commitPackage("1.2").append("pkg/a.txt", "1").append("backend/own.py", PRINT), "stopped"))
+    assertThat(
+            review(
+                commitPackage("1.2").append("pkg/a.txt", "1").append("backend/own.py", PRINT),
+                "stopped"))
         .contains("sdist:pkg/a.txt unexplained", "sdist:backend/own.py unexplained");
   }
 
@@ -288,14 +364,18 @@ final class UpdateReasonsTest {
   void readsAllOfAnSdistThatSomeInstallerNowBuilds(String tag) throws Exception {
     start(commit("1.0").append("hook.txt", PRINT));
 
-    assertThat(review(commit("1.1").append("hook.txt", PRINT).wheelFor(tag), "stopped")).contains("sdist:hook.txt unexplained");
+    assertThat(review(commit("1.1").append("hook.txt", PRINT).wheelFor(tag), "stopped"))
+        .contains("sdist:hook.txt unexplained");
   }
 
   @Test
   void readsAllOfAnSdistThatOtherPlatformsHaveAlwaysBuilt() throws Exception {
     start(commit("1.0").append("old.txt", "1").wheelFor(LINUX));
 
-    assertThat(review(commit("1.1").append("old.txt", "1").append("hook.cfg", "1").wheelFor(LINUX), "stopped"))
+    assertThat(
+            review(
+                commit("1.1").append("old.txt", "1").append("hook.cfg", "1").wheelFor(LINUX),
+                "stopped"))
         .contains("sdist:old.txt unchanged", "sdist:hook.cfg unexplained");
   }
 
@@ -305,10 +385,16 @@ final class UpdateReasonsTest {
 
     review(generate(commitPackage("1.1"), "", "a\n"), "passed");
     review(generate(commitPackage("1.2"), "", "b\n").attestedBy(REAL), "unchecked");
-    addHash(generate(demo.release("1.2").withWheelFile("pkg/__init__.py", ""), "", "b\n").wheelFor("py2-none-any").uploadWheel().wheel);
+    addHash(
+        generate(demo.release("1.2").withWheelFile("pkg/__init__.py", ""), "", "b\n")
+            .wheelFor("py2-none-any")
+            .uploadWheel()
+            .wheel);
     assertExitCode(1, run(), "has no attestation");
 
-    project.write("asaman-accepted.toml", "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.py'\n");
+    project.write(
+        "asaman-accepted.toml",
+        "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.py'\n");
     project.lock(generate(commitPackage("1.3"), PRINT, "a\n").upload());
     assertExitCode(1, run(), "has no attestation");
   }
@@ -336,8 +422,19 @@ final class UpdateReasonsTest {
     String calls = "def d(): pass\ndef c(): d()\ndef b(): c()\ndef a(): b()\na()\n";
     start(commitPackage("1.0", "pkg/old.py", "print 1\n"));
 
-    assertThat(review(commitPackage("1.1", "pkg/old.py", "print 1\n", "pkg/new.py", "print 2\n", "pkg/deep.py", padding + calls), "unchecked"))
-        .contains("pkg/old.py commit", "pkg/new.py unreadable-module", "pkg/deep.py unreadable-module");
+    assertThat(
+            review(
+                commitPackage(
+                    "1.1",
+                    "pkg/old.py",
+                    "print 1\n",
+                    "pkg/new.py",
+                    "print 2\n",
+                    "pkg/deep.py",
+                    padding + calls),
+                "unchecked"))
+        .contains(
+            "pkg/old.py commit", "pkg/new.py unreadable-module", "pkg/deep.py unreadable-module");
   }
 
   @Test
@@ -355,7 +452,12 @@ final class UpdateReasonsTest {
     project.write("requirements.txt", "demo==1.0\n");
     project.commit();
     project.write("requirements.txt", "demo==1.1\n");
-    demo.release("1.0").naming(COPY).wheelFor("1-py3-none-any").recent().commitTo(COPY).uploadWheel();
+    demo.release("1.0")
+        .naming(COPY)
+        .wheelFor("1-py3-none-any")
+        .recent()
+        .commitTo(COPY)
+        .uploadWheel();
     demo.release("1.1").naming(COPY).withMarker().recent().commitTo(COPY).upload();
 
     assertExitCode(1, run(), "1.0 names " + REAL);

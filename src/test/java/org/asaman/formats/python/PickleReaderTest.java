@@ -1,12 +1,13 @@
 package org.asaman.formats.python;
 
-import java.util.Arrays;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PickleReaderTest {
   private static byte[] dump(int protocol) throws Exception {
@@ -29,7 +30,8 @@ final class PickleReaderTest {
   void listsWhatAPickleLoads(int protocol) throws Exception {
     byte[] pickle = dump(protocol);
 
-    assertThat(PickleReader.listGlobals(pickle)).contains(Set.of("collections.OrderedDict", "decimal.Decimal"));
+    assertThat(PickleReader.listGlobals(pickle))
+        .contains(Set.of("collections.OrderedDict", "decimal.Decimal"));
     assertThat(PickleReader.listGlobals(Arrays.copyOf(pickle, pickle.length + 1))).isEmpty();
     for (int length = 0; length < pickle.length; length++) {
       assertThat(PickleReader.listGlobals(Arrays.copyOf(pickle, length))).isEmpty();

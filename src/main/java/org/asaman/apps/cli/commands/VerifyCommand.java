@@ -123,9 +123,7 @@ public class VerifyCommand extends AbstractCliCommand {
 
   @Option(
       names = "--check-updates",
-      description =
-          "With `--since`, fail if an update installs something that neither its commit nor the"
-              + " previous release has.")
+      description = "With `--since`, also check each update as `asaman review` does.")
   boolean checkUpdates;
 
   @Option(

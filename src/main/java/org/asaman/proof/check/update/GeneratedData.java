@@ -1,17 +1,17 @@
 package org.asaman.proof.check.update;
 
-import org.asaman.formats.python.PickleReader;
-import java.util.Set;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.python.PickleReader;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
@@ -26,7 +26,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// @param installed all files of the release
 /// @param kinds the kind of each generated file, which the release's commit lacks, by path
 /// @param pickleGlobals the classes and functions that the generated pickles load
-record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {
+record GeneratedData(
+    FileTree installed, Map<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
@@ -56,7 +57,9 @@ record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds,
         ? ModuleNames.usesOnlyOldNames(update, old, path)
         : findKind(old, path)
             .flatMap(oldKind -> findKind(update, path).filter(oldKind::covers))
-            .filter(kind -> kind != AssetKind.PICKLE || listGlobals(old, path).containsAll(listGlobals(update, path)))
+            .filter(kind ->
+                kind != AssetKind.PICKLE
+                    || listGlobals(old, path).containsAll(listGlobals(update, path)))
             .isPresent();
   }
 
@@ -111,7 +114,9 @@ record GeneratedData(FileTree installed, Map<String, Optional<AssetKind>> kinds,
   /// after a hash, counts as part of its nearest ancestor that the release had.
   boolean covers(FileTree update, String path) {
     Optional<AssetKind> kind =
-        findKind(update, path).filter(found -> found != AssetKind.PICKLE || pickleGlobals.containsAll(listGlobals(update, path)));
+        findKind(update, path)
+            .filter(found ->
+                found != AssetKind.PICKLE || pickleGlobals.containsAll(listGlobals(update, path)));
     boolean isAsset = isAsset(update, path);
     String directory = ArchiveMemberPaths.parentDirectory(path);
     String place =

@@ -1,17 +1,17 @@
 package org.asaman.proof.check.tripwire;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.asaman.proof.compare.filetree.WheelFileTree;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ModuleNamesTest {
   @TempDir Path directory;
@@ -37,8 +37,10 @@ final class ModuleNamesTest {
           from os import *      | from os import *; system(1)                    | false
           x = 1                 | print 1                                        | false
           """)
-  void findsImportsBuiltinsAndAttributesThatTheOldModuleLacked(String before, String after, boolean hasOnlyOldNames) throws IOException {
-    try (WheelFileTree old = createWheel(before); WheelFileTree update = createWheel(after)) {
+  void findsImportsBuiltinsAndAttributesThatTheOldModuleLacked(
+      String before, String after, boolean hasOnlyOldNames) throws IOException {
+    try (WheelFileTree old = createWheel(before);
+        WheelFileTree update = createWheel(after)) {
       assertThat(ModuleNames.usesOnlyOldNames(update, old, "a.py")).isEqualTo(hasOnlyOldNames);
     }
   }

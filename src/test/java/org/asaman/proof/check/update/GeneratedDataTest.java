@@ -1,17 +1,16 @@
 package org.asaman.proof.check.update;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.proof.compare.filetree.WheelFileTree;
@@ -69,7 +68,8 @@ final class GeneratedDataTest {
                   "demo/static/1f/a.js",
                   script,
                   "images/a.png",
-                  Optional.of(AssetKind.MEDIA)), Set.of());
+                  Optional.of(AssetKind.MEDIA)),
+              Set.of());
       assertThat(update.paths())
           .filteredOn(path -> assets.covers(update, path))
           .containsExactly("b.js", "demo/static/9c/b.js", "mixed/b.js");
@@ -97,10 +97,21 @@ final class GeneratedDataTest {
     String decimal = "\u0080\2cdecimal\nDecimal\n.";
     try (WheelFileTree old = createWheel(Map.of("d/a.dat", "\u0080\2K\1.", "d/b.dat", decimal));
         WheelFileTree update =
-            createWheel(Map.of("d/a.dat", decimal, "d/b.dat", "\u0080\2K\2.", "d/c.dat", "\u0080\2cos\nsystem\n."))) {
-      assertThat(old.paths()).filteredOn(path -> GeneratedData.canDoNothingNew(update, old, path)).containsExactly("d/b.dat");
+            createWheel(
+                Map.of(
+                    "d/a.dat",
+                    decimal,
+                    "d/b.dat",
+                    "\u0080\2K\2.",
+                    "d/c.dat",
+                    "\u0080\2cos\nsystem\n."))) {
+      assertThat(old.paths())
+          .filteredOn(path -> GeneratedData.canDoNothingNew(update, old, path))
+          .containsExactly("d/b.dat");
       GeneratedData data = GeneratedData.of(old, old.paths().stream());
-      assertThat(update.paths()).filteredOn(path -> data.covers(update, path)).containsExactly("d/a.dat", "d/b.dat");
+      assertThat(update.paths())
+          .filteredOn(path -> data.covers(update, path))
+          .containsExactly("d/a.dat", "d/b.dat");
     }
   }
 }

@@ -1,15 +1,17 @@
 package org.asaman.proof.check.update;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.asaman.formats.requirements.Release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
+import org.asaman.formats.requirements.Release;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 final class VersionStampsTest {
   private static final VersionStamps STAMPS =
-      new VersionStamps(Release.parse("my-demo==9.0"), Optional.of("9d1f24b" + "0".repeat(33)), "1\\.0");
+      new VersionStamps(
+          Release.parse("my-demo==9.0"), Optional.of("9d1f24b" + "0".repeat(33)), "1\\.0");
 
   @ParameterizedTest
   @CsvSource(
@@ -37,7 +39,8 @@ final class VersionStampsTest {
           TOKEN = ""                     | TOKEN = "9d1f24b"              | false
           revision = ""                  | revision = "9d1f24c"           | false
           """)
-  void explainsAChangeOnlyWhereTheLineStatesTheVersionOrCommit(String before, String after, boolean isStamp) {
+  void explainsAChangeOnlyWhereTheLineStatesTheVersionOrCommit(
+      String before, String after, boolean isStamp) {
     assertThat(STAMPS.explains(before.getBytes(UTF_8), after.getBytes(UTF_8))).isEqualTo(isStamp);
   }
 }
