@@ -1,7 +1,5 @@
 package org.asaman.formats.python;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -59,11 +57,10 @@ public final class PickleReader {
   }
 
   private static String readLine(ByteBuffer in) {
-    int start = in.position();
-    int length = 0;
-    while (in.get() != '\n') {
-      length++;
+    StringBuilder line = new StringBuilder();
+    for (byte next = in.get(); next != '\n'; next = in.get()) {
+      line.append((char) Byte.toUnsignedInt(next));
     }
-    return new String(in.array(), start, length, ISO_8859_1);
+    return line.toString();
   }
 }
