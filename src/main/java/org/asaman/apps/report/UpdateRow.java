@@ -256,7 +256,7 @@ public record UpdateRow(
         wheels.stream().flatMap(wheel -> wheel.result().publication().yankReason().stream()));
     List<VerificationFinding> notes =
         files().stream()
-            .filter(file -> file.reason().getsNote())
+            .filter(file -> file.reason().isNamedInReport())
             .flatMap(file -> file.finding().stream())
             .distinct()
             .toList();

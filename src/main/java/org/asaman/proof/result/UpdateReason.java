@@ -56,7 +56,7 @@ public enum UpdateReason {
   }
 
   /// Whether a report names such a file in a note. For other unchecked files, the row says enough.
-  public boolean getsNote() {
+  public boolean isNamedInReport() {
     return isGenerated() || this == NEVER_LOADED;
   }
 

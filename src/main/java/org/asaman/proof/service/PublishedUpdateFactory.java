@@ -65,7 +65,7 @@ record PublishedUpdateFactory(
         new PackageHistory(
             replaced.map(old -> toReplaced(old, Optional.empty())),
             Optional.empty(),
-            /* getsNote= */ false,
+            /* isRecorded= */ false,
             trustsOldSdist),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,

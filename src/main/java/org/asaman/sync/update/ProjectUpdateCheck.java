@@ -85,11 +85,11 @@ public record ProjectUpdateCheck(
 
   /// Returns one result for each release. The keys have no local version label.
   ///
-  /// @param getsNote tests whether the verified file gets a note with the release's result
+  /// @param isRecorded tests whether the verified file gets a note with the release's result
   Map<Release, UpdateCheckResult> run(
       Map<Release, List<PlannedWheel>> releases,
       UpdateBaseline baseline,
-      Predicate<Release> getsNote)
+      Predicate<Release> isRecorded)
       throws InterruptedException {
     List<PlannedWheel> wheels = releases.values().stream().flatMap(List::stream).toList();
     if (wheels.isEmpty()) {
@@ -98,7 +98,7 @@ public record ProjectUpdateCheck(
     SyncProject project = plan.project();
     PackageIndexClient index = files.index();
     Function<Release, PackageHistory> histories =
-        release -> baseline.describe(release, getsNote.test(release));
+        release -> baseline.describe(release, isRecorded.test(release));
     HiddenRequirementFinder hiddenRequirements =
         AddedPackages.createFinder(
             this,

@@ -286,14 +286,14 @@ public final class UpdateBaseline {
         .findFirst();
   }
 
-  /// @param getsNote whether the verified file gets a note with the result of the check
-  PackageHistory describe(Release release, boolean getsNote) {
+  /// @param isRecorded whether the verified file gets a note with the result of the check
+  PackageHistory describe(Release release, boolean isRecorded) {
     return new PackageHistory(
         findPrevious(release)
             .map(history::describe)
             .or(() ->
                 LockFileChangeDetector.selectReplaced(pinned.stream(), Replaced::release, release)),
         findPendingRepository(release.name()),
-        getsNote);
+        isRecorded);
   }
 }

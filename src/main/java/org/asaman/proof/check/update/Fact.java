@@ -5,10 +5,11 @@ import java.util.Set;
 /// Something that the evidence shows about one file of an update. [VerdictTable] decides by these
 /// alone.
 enum Fact {
-  // How the file relates to its source. Each file has exactly one of these, from a `FileTracer`.
+  // How the file relates to its source. A file has at most one of these.
 
   EQUALS_COMMIT,
-  /// A named rule explains how the file differs from its source.
+  /// A named rule explains how the file differs from its source. `HarmlessDifferenceRuleRegistry`
+  /// lists the rules of the quick check, and [FileTracer] adds two.
   MEETS_RULE,
   /// A build of the commit gives the file, or asaman has compiled it from files with own verdicts.
   BUILT_FROM_COMMIT,
@@ -19,7 +20,7 @@ enum Fact {
   /// Nothing in the source explains the file, or its absence.
   DIFFERS,
 
-  // What any file may be. These come from `UpdateEvidence`.
+  // What any file may be.
 
   SETS_OFF_TRIPWIRE,
   /// The user's patch gives this file from a committed one.
@@ -31,7 +32,7 @@ enum Fact {
   /// Only the uploader vouches for the repository.
   UNCONFIRMED_REPOSITORY,
 
-  // What a file that differs may be. These come from `UpdateEvidence` and `SdistEvidence`.
+  // What a file that differs may be.
 
   /// Python may import the file in place of another module of the wheel.
   HIDES_MODULE,
@@ -45,19 +46,20 @@ enum Fact {
   ADDED_COMPILER_INPUT,
   /// The file is in the sdist, and is neither part of a package nor a build script or compiler
   /// input.
-  OTHER_SOURCE,
+  UNUSED_SDIST_FILE,
   /// Every platform has a wheel, so no installer needs the sdist.
   SDIST_IS_SPARE,
   /// The file is in the sdist of a wheel whose machine code is unchecked.
   BESIDE_MACHINE_CODE,
 
-  // How a file that differs relates to the old release. These come from `PreviousFiles`.
+  // How a file that differs relates to the old release.
 
-  /// The old release had the same file, apart from its own version and commit ID.
+  /// The old release had the same file, apart from its own version and commit ID, or lacked it too.
+  /// For metadata, the file declares nothing new.
   EQUALS_OLD,
   /// The commit has added, changed or deleted the file's source since the old release.
   SOURCE_CHANGED,
-  /// The old release had a published binary that its commit lacks.
+  /// The old release had a published binary that its commit lacks, or there is no old release.
   HAD_MACHINE_CODE,
   /// The old release's file differed from its commit too, and nothing explained that.
   WAS_GENERATED,
@@ -66,11 +68,11 @@ enum Fact {
   /// The file is new data or a new asset, where the old release had generated files of its kind.
   LIKE_GENERATED_FILES,
 
-  // What a whole archive may be, if asaman has not read it. These come from `UpdateCheck`.
+  // What a whole archive may be, if asaman has not read it.
 
   /// The lock has a hash for which the index has no file.
   HAS_NO_FILE,
-  /// The wheel is for another platform, and the release has machine code.
+  /// The lock allows the wheel, and asaman has left it out.
   UNREAD_WHEEL;
 
   void addIf(boolean isTrue, Set<Fact> facts) {

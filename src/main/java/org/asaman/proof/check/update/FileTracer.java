@@ -35,7 +35,7 @@ import org.asaman.proof.result.VerificationFinding;
 ///
 /// Paths are those in the archive. Only [#buildSource] runs a build.
 final class FileTracer {
-  private static final String METADATA_RULE_NAME = "never-loaded";
+  private static final String METADATA_RULE_NAME = "metadata-document";
 
   /// The findings that are only about a file's content, and not about its mode or destination.
   private static final Set<FindingType> CONTENT_TYPES =
@@ -131,7 +131,8 @@ final class FileTracer {
         .orElse(new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding)));
   }
 
-  /// Build settings that name another project or version have other content too.
+  /// Whether the finding is about the file's bytes. A wrong name or version in a project file
+  /// counts.
   static boolean isAboutContent(VerificationFinding finding) {
     return CONTENT_TYPES.contains(finding.type())
         || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// @param kinds the kind of each generated file, which the release's commit lacks, by path
 /// @param pickleGlobals the classes and functions that the generated pickles load
 record GeneratedData(
-    FileTree installed, Map<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {
+    FileTree installed, SortedMap<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
@@ -40,8 +42,8 @@ record GeneratedData(
   private static final Pattern TEMPLATE_PATTERN = Pattern.compile("\\{[{%]|<%|\\$\\{");
 
   static GeneratedData of(FileTree installed, Stream<String> generatedPaths) {
-    Map<String, Optional<AssetKind>> kinds =
-        generatedPaths.collect(Collectors.toMap(path -> path, path -> findKind(installed, path)));
+    SortedMap<String, Optional<AssetKind>> kinds = new TreeMap<>();
+    generatedPaths.forEach(path -> kinds.put(path, findKind(installed, path)));
     return new GeneratedData(
         installed,
         kinds,
@@ -125,8 +127,7 @@ record GeneratedData(
             .max(Comparator.comparingInt(String::length))
             .orElse("");
     List<String> similarPaths =
-        kinds.entrySet().stream()
-            .filter(old -> old.getKey().startsWith(place))
+        kinds.subMap(place, place + Character.MAX_VALUE).entrySet().stream()
             .filter(old ->
                 isAsset
                     || FilenameUtils.isExtension(old.getKey(), FilenameUtils.getExtension(path)))

@@ -11,18 +11,18 @@ import org.asaman.formats.requirements.Release;
 /// @param replaced empty if the package is new to the project
 /// @param pendingRepository the repository that a new package was to be compared with, when its
 ///   host did not answer
-/// @param getsNote whether the project records this update's repository. If it does not, the next
+/// @param isRecorded whether the project records this update's repository. If it does not, the next
 ///   update can learn the repository only from this release's files
 /// @param trustsOldSdist whether an unbuilt sdist may repeat the replaced sdist's differences from
 ///   its commit. False if the project took a wheel of that release, so that nothing read the sdist
 public record PackageHistory(
     Optional<Replaced> replaced,
     Optional<String> pendingRepository,
-    boolean getsNote,
+    boolean isRecorded,
     boolean trustsOldSdist) {
   public PackageHistory(
-      Optional<Replaced> replaced, Optional<String> pendingRepository, boolean getsNote) {
-    this(replaced, pendingRepository, getsNote, /* trustsOldSdist= */ false);
+      Optional<Replaced> replaced, Optional<String> pendingRepository, boolean isRecorded) {
+    this(replaced, pendingRepository, isRecorded, /* trustsOldSdist= */ false);
   }
 
   /// The release that the project has used so far. Only files with these hashes belong to it. If
@@ -65,6 +65,6 @@ public record PackageHistory(
   }
 
   public static PackageHistory withoutRecord(Optional<Replaced> replaced) {
-    return new PackageHistory(replaced, Optional.empty(), /* getsNote= */ false);
+    return new PackageHistory(replaced, Optional.empty(), /* isRecorded= */ false);
   }
 }

@@ -20,6 +20,7 @@ final class PreviousFiles {
   private final FileTracer current;
   private final PreviousRelease previous;
   private final Supplier<Optional<FileTracer>> old;
+  private final Supplier<Boolean> hasSameCompilerInputs = new Lazy<>(this::compareCompilerInputs);
   private Optional<GeneratedData> generatedData = Optional.empty();
 
   /// @param old supplies nothing if the old archive is gone, or is no evidence
@@ -71,7 +72,7 @@ final class PreviousFiles {
           || old().filter(files -> !files.installed.hasFile(toOldPath(finding))).isPresent();
     }
     String path = current.findInstalledPath(finding.path()).orElse("");
-    if (WheelDeclarations.isIn(current.archive, path)) {
+    if (WheelDeclarations.isDeclarationFile(current.archive, path)) {
       return findNewDeclarations(path).isEmpty();
     }
     FileTree before =
@@ -114,7 +115,7 @@ final class PreviousFiles {
   /// Whether the old release's file may be out of date, so that keeping it could undo a fix.
   private boolean hasSourceChanged(VerificationFinding finding) {
     String path = toOldPath(finding);
-    if (WheelDeclarations.isIn(current.archive, path)
+    if (WheelDeclarations.isDeclarationFile(current.archive, path)
         ? finding.type() == FindingType.NOT_CHECKED
         : !finding.existsInPublished()) {
       // The source does not say what a build script declares, nor why a file is left out.
@@ -127,7 +128,7 @@ final class PreviousFiles {
     if (current.archive.isWheel()
         && current.installed.hasFile(path)
         && current.installed.isMachineCode(path)
-        && haveCompilerInputsChanged(before.source)) {
+        && !hasSameCompilerInputs.get()) {
       return true;
     }
     if (current.source.hasCommit() && !before.source.hasCommit()) {
@@ -149,18 +150,21 @@ final class PreviousFiles {
         || !oldFinding.fingerprint().map(key).equals(finding.fingerprint().map(key));
   }
 
-  private boolean haveCompilerInputsChanged(ReleaseSource before) {
-    Function<ReleaseSource, Optional<List<?>>> inputs =
-        source ->
-            source
+  private boolean compareCompilerInputs() {
+    Function<FileTracer, Optional<List<?>>> inputs =
+        tracer ->
+            tracer
+                .source
                 .sdist()
                 .map(sdist ->
                     sdist.installed.paths().stream()
                         .filter(SdistBuildInputs::isSourceOrSettings)
                         .map(sdist.installed::fingerprint)
                         .toList());
-    return inputs.apply(before).isEmpty()
-        || !inputs.apply(before).equals(inputs.apply(current.source));
+    return old()
+        .flatMap(inputs)
+        .filter(before -> inputs.apply(current).equals(Optional.of(before)))
+        .isPresent();
   }
 
   /// Of a wheel that asaman has built, only a copy of an sdist's file counts. The build wrote the

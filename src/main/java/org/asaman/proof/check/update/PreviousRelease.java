@@ -18,7 +18,6 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -389,10 +388,9 @@ final class PreviousRelease {
             .flatMap(ReleaseSource::sdist)
         : openWheel()
             .map(files ->
-                new FileTracer(
-                    files,
-                    update.origin() == PackageUpdate.WheelOrigin.BUILT,
-                    source(usesCommit).orElseThrow()));
+                source(usesCommit)
+                    .orElseThrow()
+                    .trace(files, update.origin() == PackageUpdate.WheelOrigin.BUILT));
   }
 
   /// Whether a locked wheel had machine code that its commit lacks. If the package has no earlier
@@ -406,8 +404,7 @@ final class PreviousRelease {
                         this::openWheel, this::openPlatformWheel)
                     .flatMap(wheel -> wheel.get().stream())
                     .map(wheel ->
-                        new FileTracer(
-                            wheel, /* isBuilt= */ false, source(usesCommit).orElseThrow()))
+                        source(usesCommit).orElseThrow().trace(wheel, /* isBuilt= */ false))
                     .anyMatch(wheel ->
                         wheel.archive.files().paths().stream()
                             .filter(wheel.archive.files()::isMachineCode)
@@ -424,7 +421,7 @@ final class PreviousRelease {
                 .isPresent())
         .filter(file -> file.hasAnyHash(old.sdistHashes()) || isLocked(file))
         .min(Comparator.comparing(file -> WheelName.parse(file.filename()), mostSimilarFirst()))
-        .flatMap(this::openIfReadable);
+        .flatMap(archives::openIfReadable);
   }
 
   /// Opens the wheel to compare the update with, or the sdist if the update is an sdist.
@@ -437,7 +434,7 @@ final class PreviousRelease {
     return update.origin() != PackageUpdate.WheelOrigin.BUILT
             || replaced.filter(old -> !old.wheels().isEmpty()).isPresent()
         ? openWheel()
-        : findPublishedWheel().flatMap(this::openIfReadable);
+        : findPublishedWheel().flatMap(archives::openIfReadable);
   }
 
   /// Returns the files of the sdist as a build gets them, or no files if it is gone.
@@ -455,7 +452,7 @@ final class PreviousRelease {
 
   private Optional<SdistOrWheelWithGitBlobIds> loadWheel() throws InterruptedException {
     if (update.origin() == PackageUpdate.WheelOrigin.UNBUILT) {
-      return findSdist().flatMap(this::openIfReadable);
+      return findSdist().flatMap(archives::openIfReadable);
     }
     Optional<Path> ownWheel =
         replaced.stream()
@@ -470,16 +467,6 @@ final class PreviousRelease {
         update.origin() == PackageUpdate.WheelOrigin.BUILT && findSdist().isPresent()
             ? archives.build(replaced.get().release(), findSdist().orElseThrow())
             : Optional.empty();
-    return built.or(() -> findPublishedWheel().flatMap(this::openIfReadable));
-  }
-
-  /// A file that cannot be read counts as gone, so it excuses nothing.
-  private Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
-    try {
-      return Optional.of(archives.open(file));
-    } catch (AsamanException e) {
-      e.rethrowIfTransient();
-      return Optional.empty();
-    }
+    return built.or(() -> findPublishedWheel().flatMap(archives::openIfReadable));
   }
 }

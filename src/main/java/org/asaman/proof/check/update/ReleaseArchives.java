@@ -34,8 +34,14 @@ final class ReleaseArchives implements AutoCloseable {
     return resources.fetcher().findOrDownload(name, file);
   }
 
-  SdistOrWheelWithGitBlobIds open(DistributionFile file) {
-    return open(file.filename(), resources.store().verifiedPath(download(file)));
+  /// A file that cannot be read counts as gone, so it excuses nothing.
+  Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
+    try {
+      return Optional.of(open(file.filename(), resources.store().verifiedPath(download(file))));
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return Optional.empty();
+    }
   }
 
   SdistOrWheelWithGitBlobIds open(String fileName, Path file) {

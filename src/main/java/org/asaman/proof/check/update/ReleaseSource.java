@@ -1,5 +1,8 @@
 package org.asaman.proof.check.update;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -19,6 +22,7 @@ final class ReleaseSource {
   private final ReleaseArchives archives;
   private final Supplier<Optional<FileTracer>> sdist = new Lazy<>(this::openSdist);
   private final Supplier<Optional<SourcePaths>> paths = new Lazy<>(this::findPaths);
+  private final Map<List<Object>, FileTracer> tracers = new HashMap<>();
 
   /// @param comparison that of the sdist or, if the release has none, of a wheel
   /// @param replacedVersions see [VersionStamps]. The commit's own version counts too
@@ -73,7 +77,15 @@ final class ReleaseSource {
   }
 
   private Optional<FileTracer> openSdist() {
-    return sdistFile.map(file -> new FileTracer(archives.open(file), /* isBuilt= */ false, this));
+    return sdistFile
+        .flatMap(archives::openIfReadable)
+        .map(archive -> trace(archive, /* isBuilt= */ false));
+  }
+
+  /// Returns the same tracer for each call, so that an archive is compared only once.
+  FileTracer trace(SdistOrWheelWithGitBlobIds archive, boolean isBuilt) {
+    return tracers.computeIfAbsent(
+        List.of(archive, isBuilt), _ -> new FileTracer(archive, isBuilt, this));
   }
 
   /// Returns empty if the release has no sdist. Prefers the commit's build settings to the sdist's.

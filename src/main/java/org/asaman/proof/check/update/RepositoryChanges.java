@@ -19,13 +19,13 @@ import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
 ///
-/// @param getsNote whether the project records an outage, so that a later run tries again
+/// @param isRecorded whether the project records an outage, so that a later run tries again
 /// @param outage the error of the selected repository's host, if it did not answer
 record RepositoryChanges(
     Selection selection,
     CommitComparison current,
     PreviousRelease previous,
-    boolean getsNote,
+    boolean isRecorded,
     Optional<RepositoryProblem> outage) {
   /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
   /// result keeps the previous release's repository for the next update.
@@ -51,7 +51,7 @@ record RepositoryChanges(
             new GitRepositoryCheckResult(
                 source, List.of(problem), List.of(), List.of(), Optional.empty())),
         previous,
-        update.history().getsNote(),
+        update.history().isRecorded(),
         Optional.empty());
   }
 
@@ -59,7 +59,10 @@ record RepositoryChanges(
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
       // A recorded outage postpones the decision, unless the update has chosen the host.
-      return selection.change().filter(_ -> !getsNote || selection.basis() == Basis.UPDATE).stream()
+      return selection
+          .change()
+          .filter(_ -> !isRecorded || selection.basis() == Basis.UPDATE)
+          .stream()
           .toList();
     }
     if (current.differences().isEmpty()) {

@@ -141,7 +141,7 @@ final class RepositorySelector {
       RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     return previous
         .version()
-        .filter(_ -> update.history().replaced().isPresent() && !update.history().getsNote())
+        .filter(_ -> update.history().replaced().isPresent() && !update.history().isRecorded())
         .filter(
             _ -> !declared.repositories().isEmpty() || !declaredByWheel.repositories().isEmpty())
         .map(RepositoryProblem::ofUnconfirmedRepository);
@@ -154,7 +154,7 @@ final class RepositorySelector {
         previous.evidence() == PackageHistory.RepositoryEvidence.NONE
             && previous.hasSource()
             && previous.sourceClaims().isEmpty();
-    return update.history().getsNote() || wasAlreadyDropped
+    return update.history().isRecorded() || wasAlreadyDropped
         ? Optional.empty()
         : expected.remotes().stream()
             .filter(remote -> follow(remote, declared).isEmpty())
@@ -167,7 +167,7 @@ final class RepositorySelector {
       RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     ProjectName name = update.name().name();
     return update.origin() == PackageUpdate.WheelOrigin.PUBLISHED
-        && !update.history().getsNote()
+        && !update.history().isRecorded()
         && namesAny(declared, expected)
         && !namesAny(declaredByWheel, expected)
         && (update.source().provenance().isPresent() || !previous.wheelClaims().isEmpty())

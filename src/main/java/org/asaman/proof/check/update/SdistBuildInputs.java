@@ -9,8 +9,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// Estimates, without a build, which files of an sdist go into its machine code. This serves only
-/// for a published wheel, whose machine code asaman does not check.
+/// Estimates, without a build, which files of an sdist go into its machine code.
 final class SdistBuildInputs {
   /// Matches the files that tell a compiler what to compile.
   private static final Pattern COMPILER_SETTINGS_PATTERN =

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
@@ -40,6 +41,8 @@ final class SdistEvidence {
   private final Supplier<CompilerInputFinder> compilerInputs = new Lazy<>(this::createInputFinder);
   private final Supplier<Boolean> hasMachineCode;
   private final Supplier<Set<String>> submoduleHashes = new Lazy<>(this::hashUnreadSubmodules);
+  private final Supplier<Map<String, Set<String>>> reportedByFileName =
+      new Lazy<>(this::groupReportedByFileName);
 
   SdistEvidence(PackageUpdate update, FileTracer wheel, PreviousRelease previous) {
     this.update = update;
@@ -88,7 +91,7 @@ final class SdistEvidence {
   }
 
   /// Whether some file of the sdist would stop the update, or need a build to pass.
-  boolean isInDoubt(List<FileFacts> wheelFiles) {
+  boolean needsBuild(List<FileFacts> wheelFiles) {
     return wheel.isBuilt
         ? !findCandidates().isEmpty()
         : describe(wheelFiles).stream()
@@ -142,13 +145,13 @@ final class SdistEvidence {
         Set<Fact> facts = EnumSet.of(Fact.DIFFERS);
         Fact.SDIST_IS_SPARE.addIf(use == SdistUse.SPARE, facts);
         Fact.BESIDE_MACHINE_CODE.addIf(isBesideMachineCode, facts);
-        Fact.OTHER_SOURCE.addIf(!isInput && !mayRunOrBeInstalled(path, reportedPaths), facts);
+        Fact.UNUSED_SDIST_FILE.addIf(!isInput && !mayRunOrBeInstalled(path, reportedPaths), facts);
         Fact.ADDED_COMPILER_INPUT.addIf(
             isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path),
             facts);
         Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
         // If the old release compiled nothing, its sdist's compiler inputs were never in question.
-        if (VerdictTable.decide(facts).outcome() == UpdateOutcome.STOPPED
+        if (VerdictTable.decide(facts).outcome() != UpdateOutcome.PASSED
             && (!isInput || compilerInputs.get().wasCompiled())) {
           facts.addAll(previousFiles.get().describe(finding));
         }
@@ -263,27 +266,37 @@ final class SdistEvidence {
 
   /// Returns the finding on the sdist's file of which a wheel's file is a copy, patched or not.
   Optional<VerificationFinding> findFindingOfOriginal(String path) {
-    if (differences.filter(ComparisonResult::hasDifferences).isEmpty()) {
-      return Optional.empty();
-    }
-    Map<String, VerificationFinding> findings = sdist().findDifferences();
     return wheel
         .findInstalledPath(path)
-        .flatMap(
-            installed -> wheel.source.paths().orElseThrow().findAmong(findings.keySet(), installed))
-        .filter(original ->
-            sdist().installed.hasFile(original)
-                && !differences.get().unexplainedFiles().isInUnreadSubmodule(original))
-        .filter(original ->
-            differences
-                .get()
-                .allFindings()
-                .noneMatch(finding -> finding.isNote() && finding.path().equals(original)))
+        .flatMap(installed ->
+            Optional.ofNullable(
+                    reportedByFileName.get().get(ArchiveMemberPaths.fileName(installed)))
+                .flatMap(paths -> wheel.source.paths().orElseThrow().findAmong(paths, installed)))
         .filter(original -> {
           FileContentFingerprint copy = wheel.archive.files().fingerprint(path);
           return copy.equalsIgnoringLineEndings(sdist().installed.fingerprint(original))
               || copy.sha256().equals(update.build().patchedFiles().get(original));
         })
-        .map(findings::get);
+        .map(original -> sdist().findDifferences().get(original));
+  }
+
+  /// Groups the sdist's files that `--repository` reports as differing.
+  private Map<String, Set<String>> groupReportedByFileName() {
+    if (differences.filter(ComparisonResult::hasDifferences).isEmpty()) {
+      return Map.of();
+    }
+    Set<String> notedPaths =
+        differences
+            .get()
+            .allFindings()
+            .filter(VerificationFinding::isNote)
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
+    return sdist().findDifferences().keySet().stream()
+        .filter(path ->
+            sdist().installed.hasFile(path)
+                && !notedPaths.contains(path)
+                && !differences.get().unexplainedFiles().isInUnreadSubmodule(path))
+        .collect(Collectors.groupingBy(ArchiveMemberPaths::fileName, Collectors.toSet()));
   }
 }

@@ -32,8 +32,8 @@ record SourcePaths(FileTree sdist, Optional<PredictedWheelContents> layout) {
   }
 
   /// Like [#find], but a build script may take a file from elsewhere. So if the settings name no
-  /// candidate, this returns one whose path ends in the installed path. That is only a guess, and
-  /// must not excuse a file.
+  /// candidate, this returns one whose path ends in the installed path. That is only a guess, so
+  /// the caller must compare the content too.
   Optional<String> findAmong(Set<String> candidates, String installedPath) {
     String suffix =
         installedPath.startsWith(".") ? ArchiveMemberPaths.fileName(installedPath) : installedPath;

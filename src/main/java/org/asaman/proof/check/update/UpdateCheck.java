@@ -49,8 +49,8 @@ import org.asaman.proof.result.VerificationFinding;
 /// Checks package updates, for `asaman review`, `asaman sync` and `asaman verify --since`.
 ///
 /// It finds each update's commit, has [UpdateEvidence] collect the facts on each file, and has
-/// [VerdictTable] decide. The commands differ only in the evidence that they allow: the builders in
-/// [Resources], and the record in [PackageHistory].
+/// [VerdictTable] decide. Each command states the evidence that it allows: the builders in
+/// [Resources], and the record and the other files in each [PackageUpdate].
 public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
 
@@ -163,13 +163,10 @@ public final class UpdateCheck {
           new ReleaseSource(
               update.release(),
               Optional.of(repository.current()),
-              Optional.of(update.source())
-                  .filter(file ->
-                      !file.isWheel() && !repository.current().has(ProblemReason.UNREADABLE)),
+              Optional.of(update.source()).filter(file -> !file.isWheel()),
               Pattern.quote(previous.version().orElse(update.release().version()).toString()),
               archives);
-      FileTracer tracer =
-          new FileTracer(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT, source);
+      FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);
       List<FileFacts> facts =
           new ArrayList<>(
               new UpdateEvidence(
@@ -228,7 +225,7 @@ public final class UpdateCheck {
     }
     CommitComparison comparison = Objects.requireNonNull(comparisons.get(key));
     return new RepositoryChanges(
-        selection, comparison, previous, update.history().getsNote(), comparison.findOutage());
+        selection, comparison, previous, update.history().isRecorded(), comparison.findOutage());
   }
 
   /// Describes the tripwire's stops, apart from those that the user's own patches cause. Each needs

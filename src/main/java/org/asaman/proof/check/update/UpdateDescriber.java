@@ -45,8 +45,7 @@ record UpdateDescriber(
     List<UpdatedFile> verdicts) {
   private static final int MAX_DIFFS = 50;
 
-  /// Never fails. What cannot be read of the old release counts as missing, so that more of the
-  /// update is new.
+  /// What cannot be read of the old release counts as missing, so that more of the update is new.
   ///
   /// @param changes the update's findings, and the commit that it was compared with
   UpdateDescription describe(GitRepositoryCheckResult changes, CommitComparison comparison) {

@@ -11,14 +11,14 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Collects the facts on each file of an update's wheel, or of the sdist that an installer would
 /// build. [SdistEvidence] adds the files of a wheel's sdist.
 ///
-/// It downloads the old release only for a file that differs from its source. If the run may build,
-/// it builds only while some file is in doubt.
+/// If the run may build, it builds only while a build could improve some file's verdict.
 final class UpdateEvidence {
   private final PackageUpdate update;
   private final PreviousRelease previous;
@@ -57,25 +57,25 @@ final class UpdateEvidence {
   List<FileFacts> collect() throws InterruptedException {
     List<FileFacts> files = describeFiles();
     if (sdist.hasReportedDifferences()
-        && (isInDoubt(files) || sdist.isInDoubt(files))
+        && (needsBuild(files) || sdist.needsBuild(files))
         && source.resources().canBuild()) {
       source.sdist().orElseThrow().buildSource();
       files = describeFiles();
     }
     List<FileFacts> sources = tracer.isBuilt ? sdist.describeByBuilding() : sdist.describe(files);
-    if (isInDoubt(files) && sdist.buildWithoutUnusedFiles()) {
+    if (needsBuild(files) && sdist.buildWithoutUnusedFiles()) {
       files = describeFiles();
     }
     // Do not compile a published wheel's source: users choose `only-binary` to avoid compiling.
-    if (isInDoubt(files)
-        && !isInDoubt(sources)
+    if (needsBuild(files)
+        && !needsBuild(sources)
         && tracer.archive.isWheel()
         && (tracer.isBuilt || !sdist.hasMachineCode())
         && source.resources().canBuild()) {
       tracer.buildSource();
       files = describeFiles();
     }
-    // If a build explains the old release's file, the update must not get away with less.
+    // If a build reproduces the old release's file, the new one must be reproducible too.
     if (files.stream().anyMatch(this::isGeneratedCodeOrData) && source.resources().canBuild()) {
       previousFiles.buildOldSource();
       files = describeFiles();
@@ -83,7 +83,7 @@ final class UpdateEvidence {
     return Stream.concat(files.stream(), sources.stream()).toList();
   }
 
-  private boolean isInDoubt(List<FileFacts> files) {
+  private boolean needsBuild(List<FileFacts> files) {
     return files.stream()
         .anyMatch(file ->
             isGeneratedCodeOrData(file)
@@ -94,7 +94,10 @@ final class UpdateEvidence {
   /// Leaves out assets, because a build that runs npm takes minutes to fail without a network.
   private boolean isGeneratedCodeOrData(FileFacts file) {
     return file.reason().isGenerated()
-        && !GeneratedData.isAsset(tracer.archive.files(), file.path());
+        && tracer
+            .findInstalledPath(file.path())
+            .filter(path -> GeneratedData.isAsset(tracer.installed, path))
+            .isEmpty();
   }
 
   private List<FileFacts> describeFiles() {
@@ -169,7 +172,7 @@ final class UpdateEvidence {
         && tracer
             .findInstalledPath(path)
             .flatMap(installed ->
-                source.paths().orElseThrow().findAmong(patchedFiles.keySet(), installed))
+                source.paths().flatMap(paths -> paths.findAmong(patchedFiles.keySet(), installed)))
             .filter(original ->
                 tracer.archive.files().fingerprint(path).sha256().equals(patchedFiles.get(original))
                     && !source.sdist().orElseThrow().findDifferences().containsKey(original))
@@ -195,11 +198,13 @@ final class UpdateEvidence {
   /// Returns the finding in the form that a report shows, and that the user's decisions refer to.
   private VerificationFinding toReported(VerificationFinding finding, Set<Fact> facts) {
     String path = tracer.findInstalledPath(finding.path()).orElse("");
-    if (finding.type() == FindingType.NOT_CHECKED && facts.contains(Fact.MACHINE_CODE)) {
+    if (finding.type() == FindingType.NOT_CHECKED
+        && VerdictTable.decide(facts) == UpdateReason.FIRST_MACHINE_CODE) {
       return finding.withMessageDetail(
           new VerificationFindingDetail.Remark("it is the package's first machine code"));
     }
-    if (finding.type() == FindingType.NOT_CHECKED && WheelDeclarations.isIn(tracer.archive, path)) {
+    if (finding.type() == FindingType.NOT_CHECKED
+        && WheelDeclarations.isDeclarationFile(tracer.archive, path)) {
       // If a build script computes them, the comparison says only that the declarations differ.
       return finding
           .withType(FindingType.NOT_DECLARED_IN_COMMIT)
@@ -208,7 +213,7 @@ final class UpdateEvidence {
                   FindingCollector.sanitizeDetail(
                       String.join(", ", previousFiles.findNewDeclarations(path)))));
     }
-    // A copy has the finding of the sdist's file, so that a decision for `--repository` applies.
+    // Report a copy under its path in the sdist, so that a decision for `--repository` matches.
     return sdist.findFindingOfOriginal(finding.path()).orElse(finding.escalateNote());
   }
 }

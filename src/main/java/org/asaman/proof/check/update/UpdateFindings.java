@@ -54,7 +54,7 @@ record UpdateFindings(
     List<VerificationFinding> inWheel = new ArrayList<>();
     List<VerificationFinding> inSdist = new ArrayList<>();
     files.stream()
-        .filter(file -> file.outcome() == UpdateOutcome.STOPPED || file.reason().getsNote())
+        .filter(file -> file.outcome() == UpdateOutcome.STOPPED || file.reason().isNamedInReport())
         .sorted(Comparator.comparing(UpdatedFile::outcome))
         .forEach(file -> {
           VerificationFinding finding = file.finding().orElseThrow();
@@ -98,7 +98,7 @@ record UpdateFindings(
         .map(version -> createFinding(RiskyPackageUpdateDetector.describeLostSdist(version)));
   }
 
-  /// An unread file can be anything. That is no loss only if the machine code can be anything too.
+  /// An unread archive stops the update, unless the release has unchecked machine code anyway.
   private Stream<VerificationFinding> findUnreadFiles() {
     boolean hasMachineCode = files.stream().anyMatch(file -> file.reason().isMachineCode());
     return files.stream()

@@ -18,7 +18,6 @@ import static org.asaman.proof.check.update.Fact.MACHINE_CODE;
 import static org.asaman.proof.check.update.Fact.MEETS_RULE;
 import static org.asaman.proof.check.update.Fact.NEVER_LOADED;
 import static org.asaman.proof.check.update.Fact.NEW_STARTUP_FILE;
-import static org.asaman.proof.check.update.Fact.OTHER_SOURCE;
 import static org.asaman.proof.check.update.Fact.PATCHED;
 import static org.asaman.proof.check.update.Fact.SDIST_IS_SPARE;
 import static org.asaman.proof.check.update.Fact.SETS_OFF_TRIPWIRE;
@@ -26,6 +25,7 @@ import static org.asaman.proof.check.update.Fact.SOURCE_CHANGED;
 import static org.asaman.proof.check.update.Fact.UNCONFIRMED_REPOSITORY;
 import static org.asaman.proof.check.update.Fact.UNREADABLE_MODULE;
 import static org.asaman.proof.check.update.Fact.UNREAD_WHEEL;
+import static org.asaman.proof.check.update.Fact.UNUSED_SDIST_FILE;
 import static org.asaman.proof.check.update.Fact.WAS_GENERATED;
 
 import java.util.Collections;
@@ -56,14 +56,14 @@ final class VerdictTable {
           row(UpdateReason.NO_EFFECT, HAS_NO_EFFECT),
 
           // The file differs from its source, but nothing new gets installed.
-          row(UpdateReason.NOT_BUILT, OTHER_SOURCE, SDIST_IS_SPARE),
+          row(UpdateReason.NOT_BUILT, UNUSED_SDIST_FILE, SDIST_IS_SPARE),
           row(UpdateReason.HIDES_MODULE, HIDES_MODULE),
           row(UpdateReason.UNCHANGED, EQUALS_OLD).unless(SOURCE_CHANGED),
 
           // Only a build could check machine code.
           row(UpdateReason.MACHINE_CODE, MACHINE_CODE, HAD_MACHINE_CODE),
           row(UpdateReason.FIRST_MACHINE_CODE, MACHINE_CODE),
-          row(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, OTHER_SOURCE),
+          row(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
           // A submodule is written by hand, although the commit lacks its files.
           row(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),

@@ -31,7 +31,7 @@ final class WheelDeclarations {
 
   /// Returns true if the file at this path of a wheel or sdist declares requirements or entry
   /// points.
-  static boolean isIn(SdistOrWheelWithGitBlobIds archive, String path) {
+  static boolean isDeclarationFile(SdistOrWheelWithGitBlobIds archive, String path) {
     return PATH_PATTERN.matcher(path).matches()
         && path.startsWith(InstalledLayout.DIST_INFO) == archive.isWheel();
   }

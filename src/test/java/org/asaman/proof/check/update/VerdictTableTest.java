@@ -32,8 +32,8 @@ final class VerdictTableTest {
       rule: MEETS_RULE
       built: BUILT_FROM_COMMIT
       no-effect: HAS_NO_EFFECT
-      not-built: DIFFERS OTHER_SOURCE SDIST_IS_SPARE
-      unexplained: DIFFERS OTHER_SOURCE
+      not-built: DIFFERS UNUSED_SDIST_FILE SDIST_IS_SPARE
+      unexplained: DIFFERS UNUSED_SDIST_FILE
       unexplained: DIFFERS SDIST_IS_SPARE
       hides-module: DIFFERS HIDES_MODULE EQUALS_OLD
       hides-module: DIFFERS HIDES_MODULE MACHINE_CODE HAD_MACHINE_CODE
@@ -42,7 +42,7 @@ final class VerdictTableTest {
       machine-code: DIFFERS MACHINE_CODE HAD_MACHINE_CODE
       unexplained: DIFFERS HAD_MACHINE_CODE
       first-machine-code: DIFFERS MACHINE_CODE
-      machine-code-source: DIFFERS BESIDE_MACHINE_CODE OTHER_SOURCE
+      machine-code-source: DIFFERS BESIDE_MACHINE_CODE UNUSED_SDIST_FILE
       unread-submodule: DIFFERS IN_UNREAD_SUBMODULE WAS_GENERATED CAN_DO_NOTHING_NEW
       machine-code-source: DIFFERS BESIDE_MACHINE_CODE ADDED_COMPILER_INPUT WAS_GENERATED
       unexplained: DIFFERS ADDED_COMPILER_INPUT WAS_GENERATED
