@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.VerificationResultCause;
@@ -39,6 +40,12 @@ record ReviewSummaryFormatter(VerificationRunResult run) {
         run.results().stream()
             .filter(result -> result.hasCause(VerificationResultCause.NO_WHEEL))
             .map(result -> result.artifact().name()));
+    run.coverage()
+        .unreviewedFiles()
+        .forEach(file ->
+            lines.add(
+                DisplayTextSanitizer.escape(
+                    "not reviewed: " + file.file() + ": " + file.detail())));
     lines.addAll(VerificationSummaryFormatter.formatLoosenedSettings(run.coverage()));
     return lines;
   }

@@ -57,9 +57,11 @@ public record UpdateRow(
                         .filter(wheel -> wheel.result().update().isPresent()),
                     wheel -> wheel.result().displayName())
                 .map(wheels -> of(wheels, failures)),
-            uncheckable.stream()
-                .map(
-                    result -> new UpdateRow(result, UpdateOutcome.UNCHECKED, List.of(), List.of())))
+            WheelsWithSameFindings.groupBy(
+                    uncheckable.stream(), WheelVerificationResult::displayName)
+                .map(results ->
+                    new UpdateRow(
+                        results.getFirst(), UpdateOutcome.UNCHECKED, List.of(), List.of())))
         .sorted(
             Comparator.comparing(UpdateRow::outcome)
                 .thenComparing(row -> row.description().remarks().isEmpty())
@@ -169,6 +171,9 @@ public record UpdateRow(
       return firstResult.hasCause(VerificationResultCause.DIRECT_REFERENCE)
           ? "not from an index"
           : "not pinned";
+    }
+    if (firstResult.hasCause(VerificationResultCause.NO_ANSWER)) {
+      return "index unreachable";
     }
     Optional<RepositoryProblem> obstacle = firstResult.update().get().obstacle();
     List<String> reasons =

@@ -71,6 +71,9 @@ public final class VerificationJsonFormatter {
     if (report.isReview() || !report.updates().isEmpty()) {
       document.put("updates", report.updates().stream().map(UpdateRowJson::of).toList());
     }
+    if (report.isReview()) {
+      document.put("not-reviewed", coverage.unreviewedFiles());
+    }
     document.put("counts", report.counts());
     document.put(
         "failures",

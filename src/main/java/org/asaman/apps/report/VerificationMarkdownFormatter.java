@@ -72,6 +72,10 @@ public final class VerificationMarkdownFormatter {
           ? formatShare(rows, UpdateOutcome.STOPPED)
           : "failed";
     }
+    if (!report.coverage().unreviewedFiles().isEmpty()) {
+      return ProblemFormatter.pluralize(report.coverage().unreviewedFiles().size(), "file")
+          + " not reviewed";
+    }
     if (UpdateRow.count(rows, UpdateOutcome.UNCHECKED) > 0) {
       return formatShare(rows, UpdateOutcome.UNCHECKED);
     }

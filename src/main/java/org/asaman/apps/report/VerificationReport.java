@@ -92,7 +92,10 @@ public record VerificationReport(
                 Stream.of(
                         "no updates since "
                             + run.coverage().loosenedSettings().orElseThrow().reference())
-                    .filter(_ -> updates.isEmpty() && run.passes()),
+                    .filter(_ ->
+                        updates.isEmpty()
+                            && run.passes()
+                            && run.coverage().unreviewedFiles().isEmpty()),
                 summary.formatLines().stream())
             .toList(),
         List.of(),

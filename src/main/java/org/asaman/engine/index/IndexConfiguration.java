@@ -18,6 +18,7 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpConnectionSettings;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
@@ -207,5 +208,30 @@ public record IndexConfiguration(
             .map(IndexUrl::url);
     return new CredentialProvider(
         Stream.concat(indexUrls, findLinks.stream()).toList(), indexSelector, keyring, environment);
+  }
+
+  /// Returns the indexes for all packages, and then those that serve only some.
+  public List<IndexUrl> listAllIndexes() {
+    return noIndex
+        ? List.of()
+        : Stream.concat(indexes.stream(), indexSelector.indexesMatching(_ -> true).stream())
+            .distinct()
+            .toList();
+  }
+
+  /// Returns a copy with only these indexes. Assigning each package to all of them merges their
+  /// files.
+  IndexConfiguration onlyAt(List<IndexUrl> onlyIndexes) {
+    return withRouting(
+        onlyIndexes,
+        new PackageIndexSelector(
+            onlyIndexes.stream()
+                .map(index ->
+                    new ConfiguredPackageIndex(
+                            "", Optional.of(index), ConfiguredPackageIndex.Role.EXTRA)
+                        .withAuthPolicy(indexSelector.authPolicyFor(index.url()))
+                        .withPinnedPackages(onlyIndexes.size() > 1 ? List.of("*") : List.of()))
+                .toList()),
+        keyring);
   }
 }

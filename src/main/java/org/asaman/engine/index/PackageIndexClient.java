@@ -131,6 +131,21 @@ public final class PackageIndexClient {
     this.pageCache = pageCache;
   }
 
+  private PackageIndexClient(
+      PackageIndexClient original, IndexConfiguration limited, Map<String, String> environment) {
+    this.offlineLocation = original.offlineLocation;
+    this.configuration = new Lazy<>(() -> limited);
+    this.requestHeaders = original.requestHeaders;
+    this.httpClient =
+        original.configuration.get().listAllIndexes().containsAll(limited.indexes())
+            ? original.httpClient
+            : new Lazy<>(
+                () -> new IndexHttpClient(limited, environment, Backoff.DEFAULT, requestHeaders));
+    this.findLinks = original.findLinks;
+    this.noIndex = limited.indexes().isEmpty();
+    this.pageCache = new ConcurrentHashMap<>();
+  }
+
   /// Sets the listener for the progress of large downloads, and returns this client.
   public PackageIndexClient reportingTo(ProgressListener listener) {
     downloadListener = listener;
@@ -727,5 +742,20 @@ public final class PackageIndexClient {
                     && httpClient.get().authorizationFor(index.url()).isEmpty())
                 || fetchBytes(index.url(), 0).isPresent())
         .orElse(false);
+  }
+
+  /// Returns a client that merges the files of these indexes and of `--find-links`, and asks no
+  /// other index. It gets this client's version filters.
+  ///
+  /// @param indexes must come from the user's settings, because they get the user's credentials
+  public PackageIndexClient onlyAt(List<IndexUrl> indexes, Map<String, String> environment) {
+    PackageIndexClient client =
+        new PackageIndexClient(this, configuration.get().onlyAt(indexes), environment);
+    client.versionFilters.putAll(versionFilters);
+    return client.reportingTo(downloadListener);
+  }
+
+  public IndexConfiguration configuration() {
+    return configuration.get();
   }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -233,5 +234,30 @@ public final class OutdatedLockCheck {
 
   void addUnneeded(String name) {
     unneededPackages.add(name);
+  }
+
+  /// Says how the lock is out of date, or returns empty if the check found nothing.
+  public Optional<String> describeProblem() {
+    if (!unmetDependencies.isEmpty()) {
+      return Optional.of(
+          "it does not satisfy what "
+              + manifestName
+              + " requires of "
+              + ProblemFormatter.abbreviateList(unmetDependencies(), 3));
+    }
+    if (!unneededPackages.isEmpty()) {
+      return Optional.of(
+          "it contains "
+              + ProblemFormatter.abbreviateList(unneededPackages(), 3)
+              + ", which "
+              + manifestName
+              + " no longer requires");
+    }
+    return Optional.of(
+            "it was created before "
+                + manifestName
+                + " changed "
+                + ProblemFormatter.abbreviateList(changedSettings(), 3))
+        .filter(_ -> !changedSettings.isEmpty());
   }
 }

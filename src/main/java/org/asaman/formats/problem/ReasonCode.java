@@ -116,7 +116,10 @@ public enum ReasonCode {
   DECODED_CODE(""),
 
   // A locked file of an update that asaman has not read
-  UNREAD_FILE("");
+  UNREAD_FILE(""),
+
+  // An update from another index than the old release's
+  OTHER_INDEX("");
 
   /// How older versions of asaman transformed a formatted sentence before hashing it.
   private enum LegacyForm {

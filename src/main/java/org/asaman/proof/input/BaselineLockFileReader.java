@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.ParsedProjectFileCache;
@@ -29,6 +31,7 @@ import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
@@ -46,6 +49,7 @@ import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
@@ -61,6 +65,7 @@ public final class BaselineLockFileReader {
   private final Set<LoosenedVerificationSetting> loosenedSettings = new LinkedHashSet<>();
   private final List<RequirementLine> baselineLines = new ArrayList<>();
   private final List<RequirementLine> baselineDirectLines = new ArrayList<>();
+  private final Set<IndexUrl> baselineIndexes = new LinkedHashSet<>();
 
   /// Creates a reader for the earlier versions of the lock files.
   ///
@@ -121,7 +126,11 @@ public final class BaselineLockFileReader {
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
     return new LockFileChangeDetector(
-        loosenedSettings(), baselineDependencies, baselineLines, baselineDirectLines);
+        loosenedSettings(),
+        baselineDependencies,
+        baselineLines,
+        baselineDirectLines,
+        baselineIndexes());
   }
 
   /// Returns the settings that have become less strict, in the files that were read so far.
@@ -139,8 +148,12 @@ public final class BaselineLockFileReader {
         .resolve(String.valueOf(absolutePath.getFileName()));
   }
 
-  /// Returns the requirements that a file had in the baseline, for all platforms. Returns none, and
-  /// warns, if the baseline lacks the file or it cannot be read there.
+  List<IndexUrl> baselineIndexes() {
+    return List.copyOf(baselineIndexes);
+  }
+
+  /// Returns the requirements that a file had in the baseline, for all platforms. Returns none if
+  /// the baseline lacks the file, and warns if it cannot be read there.
   List<RequirementLine> readEarlierLines(
       InterpreterFilteredRequirements input, DiskCacheStore store) {
     try (ScratchFolder scratch = store.createScratchFolder("since")) {
@@ -148,15 +161,18 @@ public final class BaselineLockFileReader {
       LockFileBaseline.FileSnapshot snapshot =
           baseline.extractAtMergeBase(currentFile, scratch.path().toRealPath(), _ -> {});
       if (snapshot.revision().isPresent()) {
-        var _ =
-            compareSettings(
-                ExceptionTranslator.tryGet(snapshot::readSettings).orElse(ProjectConfig.NONE),
-                UnixFileOwnership.readVerifyConfig(
-                    ProjectDependencyFiles.settingsLookupPath(currentFile)),
-                snapshot);
+        loosenedSettings.addAll(
+            ProjectSettingsComparer.of(
+                    ExceptionTranslator.tryGet(snapshot::readSettings).orElse(ProjectConfig.NONE),
+                    UnixFileOwnership.readVerifyConfig(
+                        ProjectDependencyFiles.settingsLookupPath(currentFile)),
+                    snapshot)
+                .loosenedSettingsOfSync(snapshot.file(), currentFile));
       }
       try {
-        return readEarlierLines(input, currentFile, snapshot);
+        return Files.isRegularFile(snapshot.file())
+            ? readEarlierLines(input, currentFile, snapshot)
+            : List.of();
       } catch (AsamanException e) {
         return warnBaselineUnreadable(input, snapshot, e);
       }
@@ -170,14 +186,7 @@ public final class BaselineLockFileReader {
       Path currentFile,
       LockFileBaseline.FileSnapshot snapshot)
       throws IOException {
-    if (!Files.isRegularFile(snapshot.file())) {
-      return treatAllAsNew(input, baseline + " does not contain this file");
-    }
-    snapshot.extractIncludedFiles(
-        new DependencyFileReader(baseline.environment(), python::markers, commandLineSelection));
-    InterpreterFilteredRequirements earlier =
-        new ParsedProjectFileCache(baseline.environment(), commandLineSelection)
-            .selectAllowingUnhashed(snapshot.file(), python.markers());
+    InterpreterFilteredRequirements earlier = readSnapshot(snapshot);
     Optional<Path> sharedFile = findSharedFile(earlier, input);
     if (sharedFile.isPresent()) {
       return treatAllAsNew(input, baseline + " includes the current " + sharedFile.get());
@@ -191,13 +200,135 @@ public final class BaselineLockFileReader {
                 .map(snapshot::toWorkingTreePaths)
                 .toList(),
             listIndexes(currentFile, listIndexOptions(input)).toList());
+    if (snapshot.revision().isPresent()) {
+      compareNoBinary(earlier, input);
+    }
     return listLinesOnAllPlatforms(earlier).toList();
   }
 
-  Stream<RequirementLine> listLinesOnAllPlatforms(InterpreterFilteredRequirements input) {
+  private InterpreterFilteredRequirements readSnapshot(LockFileBaseline.FileSnapshot snapshot) {
+    snapshot.extractIncludedFiles(
+        new DependencyFileReader(baseline.environment(), python::markers, commandLineSelection));
+    InterpreterFilteredRequirements earlier =
+        new ParsedProjectFileCache(baseline.environment(), commandLineSelection)
+            .selectAllowingUnhashed(snapshot.file(), python.markers());
+    rememberIndexes(earlier, snapshot);
+    return earlier;
+  }
+
+  /// Returns the requirements that the project's other files had in the baseline, in any format. A
+  /// file that cannot be read there has none.
+  List<RequirementLine> readEarlierLinesOfOtherFiles(
+      InterpreterFilteredRequirements input, DiskCacheStore store) {
+    List<RequirementLine> lines = new ArrayList<>();
+    try {
+      Path currentFile = resolveDirectory(input.path());
+      LocalGitRevision revision =
+          baseline.findMergeBase(currentFile.resolveSibling("")).orElse(null);
+      if (revision == null) {
+        return List.of();
+      }
+      List<Path> files =
+          revision.listFiles(ProjectDependencyFiles.projectFolderOf(currentFile)).stream()
+              .filter(file ->
+                  (file.equals(currentFile) || DependencyFileNames.isDependencyFile(file))
+                      && DependencyFileNames.findProject(file)
+                          .equals(DependencyFileNames.findProject(currentFile)))
+              .toList();
+      Set<String> oldIndexes = new TreeSet<>();
+      for (Path file : files.stream().filter(file -> !file.equals(currentFile)).toList()) {
+        try (ScratchFolder scratch = store.createScratchFolder("since")) {
+          LockFileBaseline.FileSnapshot snapshot =
+              LockFileBaseline.extract(revision, file, scratch.path().toRealPath());
+          ExceptionTranslator.tryGet(() -> readSnapshot(snapshot))
+              .filter(earlier ->
+                  earlier.file().files().stream()
+                      .allMatch(path -> path.normalize().startsWith(snapshot.root())))
+              .ifPresent(earlier -> {
+                lines.addAll(
+                    ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier).toList())
+                        .orElse(List.of()));
+                listIndexUrls(earlier)
+                    .forEach(
+                        index -> oldIndexes.add(snapshot.toWorkingTreePaths(index.toString())));
+              });
+        }
+      }
+      if (!files.contains(currentFile)) {
+        var _ =
+            checkIndexesUnchanged(
+                input,
+                List.copyOf(oldIndexes),
+                listIndexUrls(input).map(IndexUrl::toString).distinct().sorted().toList());
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(baseline.reference(), e);
+    }
+    return lines;
+  }
+
+  /// An installer now builds the sdist of such a package, which no review has read in full.
+  private void compareNoBinary(
+      InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
+    List<String> names =
+        input.file().lines().stream()
+            .flatMap(line -> line.target().name().stream())
+            .filter(
+                PackageManagerSettings.noBinary(input.file())
+                    .and(PackageManagerSettings.noBinary(earlier.file()).negate()))
+            .map(ProjectName::value)
+            .distinct()
+            .toList();
+    if (!names.isEmpty()) {
+      loosenedSettings.add(
+          new LoosenedVerificationSetting(
+              LoosenedVerificationSetting.Kind.OPTION,
+              input.path().toString(),
+              "",
+              "",
+              "--no-binary=" + ProblemFormatter.abbreviateList(names, 8)));
+    }
+  }
+
+  /// A file that the user passes with `--since` is no setting, so asaman contacts none of its URLs.
+  private void rememberIndexes(
+      InterpreterFilteredRequirements earlier, LockFileBaseline.FileSnapshot snapshot) {
+    if (snapshot.revision().isPresent()) {
+      listIndexUrls(earlier)
+          .filter(index -> Urls.isValidHttpUrl(index.url()))
+          .forEach(baselineIndexes::add);
+    }
+  }
+
+  /// Returns the indexes that a file and its installer's settings name.
+  private Stream<IndexUrl> listIndexUrls(InterpreterFilteredRequirements input) {
+    RequirementsFileOptions options = input.file().options();
+    IndexUrl placeholder = IndexUrl.of(input.path().toString());
     return Stream.concat(
-        input.lines().stream(),
-        OtherPlatformRequirementFinder.findRequirements(input, commandLineSelection).stream());
+        Stream.concat(options.indexUrl().stream(), options.extraIndexUrls().stream())
+            .flatMap(url -> ExceptionTranslator.tryParse(() -> IndexUrl.of(url)).stream()),
+        PackageManagerSettings.readIndexes(
+                input.path(), baseline.environment(), python.markers(), () -> placeholder)
+            .stream()
+            .flatMap(source -> source.index().stream())
+            .filter(index -> !index.equals(placeholder)));
+  }
+
+  Stream<RequirementLine> listLinesOnAllPlatforms(InterpreterFilteredRequirements input) {
+    return Stream.of(
+            input.lines(),
+            OtherPlatformRequirementFinder.findRequirements(input, commandLineSelection),
+            listIndirectPins(input))
+        .flatMap(List::stream);
+  }
+
+  /// Returns the exact versions that a constraints file gives to indirect dependencies.
+  static List<RequirementLine> listIndirectPins(InterpreterFilteredRequirements input) {
+    Set<Optional<ProjectName>> names =
+        input.file().lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
+    return input.file().constraints().stream()
+        .filter(line -> !names.contains(line.project()) && DependencyToVerify.of(line).isPresent())
+        .toList();
   }
 
   /// Returns a file that both versions include. Its earlier content is then unknown.
@@ -279,6 +410,7 @@ public final class BaselineLockFileReader {
           new DependencyFileReader(baseline.environment(), python::markers, commandLineSelection));
       InterpreterFilteredRequirements baselineInput =
           readRequirements(snapshot.file(), baselineConfig.verify());
+      rememberIndexes(baselineInput, snapshot);
       if (!checkIndexesUnchanged(
           input,
           listIndexes(snapshot.file(), listIndexOptions(baselineInput))

@@ -407,4 +407,8 @@ public record InstallableWheelFinder(
     }
     return hashedFile;
   }
+
+  public InstallableWheelFinder withIndex(PackageIndexClient index) {
+    return new InstallableWheelFinder(store, index, nameMatcher, wheelFilter, includesAllPlatforms);
+  }
 }

@@ -138,6 +138,13 @@ public record LockFileBaseline(String reference, Map<String, String> environment
         directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
   }
 
+  /// Returns the commit to compare with. Returns empty if `--since` names none in this directory's
+  /// repository, as when it names a file.
+  public Optional<LocalGitRevision> findMergeBase(Path directory) {
+    return ExceptionTranslator.tryGet(
+        () -> LocalGitRevision.findMergeBase(directory, reference, environment));
+  }
+
   /// Extracts the lock file `input` into `scratchDirectory`, as it was in the commit that `--since`
   /// names.
   public FileSnapshot extractAtRevision(

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Release;
@@ -26,11 +27,13 @@ import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 /// @param baselineLines all of the baseline's requirements
 /// @param skippableUrlLines the baseline's Git and URL dependencies that may be skipped if
 ///   unchanged
+/// @param baselineIndexes the indexes that the project's settings named at the baseline
 public record LockFileChangeDetector(
     LoosenedVerificationSettingsReport loosenedSettings,
     List<DependencyToVerify> skippableDependencies,
     List<RequirementLine> baselineLines,
-    List<RequirementLine> skippableUrlLines) {
+    List<RequirementLine> skippableUrlLines,
+    List<IndexUrl> baselineIndexes) {
   /// Returns true if a Git or URL dependency is pinned to the same commit or hashes as in the
   /// earlier lock file.
   public boolean isUnchanged(RequirementLine currentLine) {
@@ -57,10 +60,31 @@ public record LockFileChangeDetector(
         currentRelease);
   }
 
+  /// Like the method above, but prefers an entry from the same index, and then one that is a local
+  /// build too. A lock may have both `2.0` and `2.0+cpu`.
+  public Optional<DependencyToVerify> findReplacedDependency(DependencyToVerify current) {
+    List<DependencyToVerify> candidates =
+        baselineLines.stream()
+            .filter(line -> line.target().name().equals(Optional.of(current.release().name())))
+            .flatMap(line -> DependencyToVerify.of(line).stream())
+            .toList();
+    Predicate<DependencyToVerify> isLocal =
+        dependency -> !dependency.release().equals(dependency.release().withoutLocal());
+    return Stream.<Predicate<DependencyToVerify>>of(
+            old -> old.index().isPresent() && old.index().equals(current.index()),
+            old -> isLocal.test(old) == isLocal.test(current),
+            _ -> true)
+        .flatMap(filter ->
+            selectReplaced(
+                candidates.stream().filter(filter), DependencyToVerify::release, current.release())
+                .stream())
+        .findFirst();
+  }
+
   /// Returns false if the earlier lock file has the same release, with the same hashes or with
   /// none.
   public boolean mayAllowNewFiles(DependencyToVerify dependency) {
-    return findReplacedDependency(dependency.release())
+    return findReplacedDependency(dependency)
         .filter(old -> old.release().equals(dependency.release()))
         .filter(old ->
             old.hashes().isEmpty()

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSetting;
@@ -39,30 +38,59 @@ final class LockFileUpdateFinder {
     for (List<InterpreterFilteredRequirements> files : inputsByProject.values()) {
       List<RequirementLine> oldLines =
           files.stream().flatMap(file -> reader.readEarlierLines(file, store).stream()).toList();
-      Map<Optional<ProjectName>, List<RequirementLine>> oldLinesByName =
-          oldLines.stream().collect(Collectors.groupingBy(line -> line.target().name()));
+      List<RequirementLine> newLines =
+          findUncovered(files.stream().flatMap(reader::listLinesOnAllPlatforms).toList(), oldLines);
       earlierLines.addAll(oldLines);
-      files.stream()
-          .flatMap(reader::listLinesOnAllPlatforms)
-          .filter(line ->
-              oldLinesByName.getOrDefault(line.target().name(), List.of()).stream()
-                  .noneMatch(old -> covers(old, line)))
-          .forEach(gainedLines::add);
+      if (!newLines.isEmpty()) {
+        gainedLines.addAll(
+            compareWithOtherFiles(
+                newLines, oldLines, reader.readEarlierLinesOfOtherFiles(files.getFirst(), store)));
+      }
     }
   }
 
-  /// Whether the earlier requirement allowed the same files as the current one. A lost file counts
-  /// too, because an installer may now build the sdist in place of a wheel.
+  /// The project's other files count only for what the compared files say nothing about. So a
+  /// requirement without hashes does not excuse a new file in a lock beside it.
+  private List<RequirementLine> compareWithOtherFiles(
+      List<RequirementLine> newLines,
+      List<RequirementLine> ownLines,
+      List<RequirementLine> otherLines) {
+    Set<Optional<ProjectName>> ownNames =
+        ownLines.stream().map(line -> line.target().name()).collect(Collectors.toSet());
+    Set<Object> ownTargets =
+        ownLines.stream().map(LockFileUpdateFinder::identify).collect(Collectors.toSet());
+    otherLines.stream()
+        .filter(line -> !ownNames.contains(line.target().name()))
+        .forEach(earlierLines::add);
+    return findUncovered(
+        newLines,
+        otherLines.stream().filter(line -> !ownTargets.contains(identify(line))).toList());
+  }
+
+  private List<RequirementLine> findUncovered(
+      List<RequirementLine> lines, List<RequirementLine> oldLines) {
+    Map<Object, List<RequirementLine>> oldByTarget =
+        oldLines.stream().collect(Collectors.groupingBy(LockFileUpdateFinder::identify));
+    return lines.stream()
+        .filter(line ->
+            oldByTarget.getOrDefault(identify(line), List.of()).stream()
+                .noneMatch(old -> covers(old, line)))
+        .toList();
+  }
+
+  /// Returns the release that a line pins, or else all that it asks for.
+  private static Object identify(RequirementLine line) {
+    return DependencyToVerify.of(line)
+        .<Object>map(DependencyToVerify::release)
+        .orElse(line.target());
+  }
+
+  /// Whether an earlier line for the same release allowed the same files. A lost file counts too,
+  /// because an installer may now build the sdist in place of a wheel.
   private boolean covers(RequirementLine old, RequirementLine current) {
-    Optional<Release> release = DependencyToVerify.of(current).map(DependencyToVerify::release);
-    boolean isSameTarget =
-        release.isPresent()
-            ? release.equals(DependencyToVerify.of(old).map(DependencyToVerify::release))
-            : old.target().equals(current.target());
-    return isSameTarget
-        && (old.hashes().isEmpty()
-            ? old.index().equals(current.index()) && !hasOtherIndexes()
-            : Set.copyOf(old.hashes()).equals(Set.copyOf(current.hashes())));
+    return old.hashes().isEmpty()
+        ? (old.index().isEmpty() || old.index().equals(current.index())) && !hasOtherIndexes()
+        : Set.copyOf(old.hashes()).equals(Set.copyOf(current.hashes()));
   }
 
   private boolean hasOtherIndexes() {
@@ -77,6 +105,6 @@ final class LockFileUpdateFinder {
   /// Returns a detector that knows which release each update replaces, and skips nothing.
   LockFileChangeDetector createDetector() {
     return new LockFileChangeDetector(
-        reader.loosenedSettings(), List.of(), earlierLines, List.of());
+        reader.loosenedSettings(), List.of(), earlierLines, List.of(), reader.baselineIndexes());
   }
 }

@@ -35,6 +35,9 @@ public final class ProjectSettingsComparer {
   private static final Pattern FILE_SELECTION_OPTION =
       Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
 
+  private static final Pattern HARMLESS_OPTION =
+      Pattern.compile("--(output|timeout|keep-sources|build-tag|no-hash|wheels-from)\\b");
+
   private final ProjectConfig baselineConfig;
   private final ProjectConfig currentConfig;
   private final String settingsFile;
@@ -71,6 +74,41 @@ public final class ProjectSettingsComparer {
     currentConfig.options().stream()
         .filter(option -> !baselineOptions.contains(option))
         .forEach(option -> recordLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+    compareOtherSettings();
+  }
+
+  /// Reports the changes that no other method does, apart from the harmless ones that
+  /// docs/concepts/review.md lists. The pattern stops compiling if the settings gain a component.
+  private void compareOtherSettings() {
+    if (baselineConfig
+        instanceof
+        ProjectConfig(_, var entries, var seeds, _, _, _, _, var options, var remote, _)) {
+      Stream.concat(
+              options.stream()
+                  .filter(option -> !HARMLESS_OPTION.matcher(option).lookingAt())
+                  .map(toWorkingTreePaths)
+                  .filter(option ->
+                      !currentConfig.options().contains(option)
+                          && (option.startsWith("--find-links")
+                              || currentConfig.option(option.split("=", 2)[0]).isEmpty())),
+              entries.stream()
+                  .filter(entry ->
+                      currentConfig.packageEntries().stream()
+                          .noneMatch(current -> current.name().equals(entry.name())))
+                  .map(entry -> "packages." + entry.name()))
+          .forEach(
+              setting -> recordLoosenedSetting(Kind.REMOVED, "", "", stripCredentials(setting)));
+      currentConfig.seeds().stream()
+          .filter(name -> !seeds.contains(name))
+          .sorted()
+          .forEach(name -> recordLoosenedSetting(Kind.OPTION, "", "", "--seed=" + name));
+      if (currentConfig.remote().isPresent()
+          && !toWorkingTreePaths
+              .apply(remote.toString())
+              .equals(currentConfig.remote().toString())) {
+        recordLoosenedSetting(Kind.REMOTE, "", "", "");
+      }
+    }
   }
 
   /// Compares the settings that were read from `snapshot` with those of the working tree.
@@ -258,6 +296,10 @@ public final class ProjectSettingsComparer {
     newSettings.hosts().stream()
         .filter(host -> !oldSettings.hosts().contains(host))
         .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST, "", "", host));
+    // Without the host, its packages are unchecked and no longer stop.
+    oldSettings.hosts().stream()
+        .filter(host -> !newSettings.hosts().contains(host))
+        .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST_REMOVED, "", "", host));
     Set<ProjectName> names = new TreeSet<>(oldSettings.repositories().keySet());
     names.addAll(newSettings.repositories().keySet());
     for (ProjectName name : names) {

@@ -208,6 +208,10 @@ public final class VerifyTargetsResolver {
       ProgressListener listener) {
     resolve(session, listener);
     addOtherPlatforms(session.inputs(), selection);
+    session
+        .inputs()
+        .forEach(input -> addLines(input, BaselineLockFileReader.listIndirectPins(input)));
+    removeDuplicateDependencies();
     LockFileUpdateFinder finder =
         new LockFileUpdateFinder(
             session.inputs(),

@@ -18,6 +18,10 @@ public record LoosenedVerificationSetting(
     public static final Kind REQUIRED_LEVEL = new Kind("require", "weaker `require` setting");
     public static final Kind REPOSITORY = new Kind("repository", "changed repository for");
     public static final Kind REPOSITORY_HOST = new Kind("repository-host", "new code host");
+    public static final Kind REPOSITORY_HOST_REMOVED =
+        new Kind("repository-host-removed", "removed code host");
+    public static final Kind REMOVED = new Kind("removed", "removed setting");
+    public static final Kind REMOTE = new Kind("remote", "changed `remote` table");
     public static final Kind QUORUM = new Kind("quorum", "lower quorum");
     public static final Kind BUILDER = new Kind("builder", "new trusted builder");
     public static final Kind BUILDER_REMOVED =

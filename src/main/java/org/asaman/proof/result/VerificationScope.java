@@ -18,6 +18,7 @@ import org.asaman.formats.requirements.ProjectName;
 ///   this directory
 /// @param isQuickCheck true if the run compared files without building
 /// @param offline what the run could not confirm; present only with `--bundle`
+/// @param unreviewedFiles the changed files that `asaman review` has left out
 public record VerificationScope(
     Optional<String> pythonVersion,
     List<SkippedItem> skippedItems,
@@ -26,7 +27,8 @@ public record VerificationScope(
     Optional<LoosenedVerificationSettingsReport> loosenedSettings,
     Optional<Path> wheelDirectory,
     boolean isQuickCheck,
-    Optional<SkippedOnlineChecks> offline) {
+    Optional<SkippedOnlineChecks> offline,
+    List<UnreviewedFile> unreviewedFiles) {
   public static final VerificationScope NONE =
       new VerificationScope(Optional.empty(), List.of(), List.of(), false);
 
@@ -43,7 +45,8 @@ public record VerificationScope(
         Optional.empty(),
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
@@ -56,7 +59,8 @@ public record VerificationScope(
         newLoosenedSettings,
         wheelDirectory,
         isQuickMode,
-        offline);
+        offline,
+        unreviewedFiles);
   }
 
   public VerificationScope withOffline(SkippedOnlineChecks skippedChecks) {
@@ -68,7 +72,21 @@ public record VerificationScope(
         loosenedSettings,
         wheelDirectory,
         isQuickCheck,
-        Optional.of(skippedChecks));
+        Optional.of(skippedChecks),
+        unreviewedFiles);
+  }
+
+  public VerificationScope withUnreviewedFiles(List<UnreviewedFile> files) {
+    return new VerificationScope(
+        pythonVersion,
+        skippedItems,
+        skippedGroups,
+        hasNoDependencies,
+        loosenedSettings,
+        wheelDirectory,
+        isQuickCheck,
+        offline,
+        files);
   }
 
   public List<String> skippedNames(SkipReason reason) {

@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.OtherFiles;
@@ -28,8 +30,7 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Checks all files that a lock lets an installer take for its updates, for `asaman review` and
-/// `asaman verify --since --check-updates`.
+/// Checks all files that a lock lets an installer take for the updates from one index.
 record PublishedUpdateCheck(
     UpdateFileSelector selector,
     LockFileChangeDetector changes,
@@ -46,6 +47,21 @@ record PublishedUpdateCheck(
       List<WheelVerificationResult> results,
       List<PackageUpdate> updates,
       List<VerificationScope.SkippedItem> skippedFiles) {
+    static CheckedRelease ofFailure(
+        DependencyToVerify dependency, Optional<DependencyToVerify> replaced, Problem problem) {
+      WheelVerificationResult failure =
+          VerificationErrorClassification.classify(problem)
+              .toVerificationResult(dependency.release(), problem)
+              .withRequirementLocation(dependency.listedAt());
+      return new CheckedRelease(
+          dependency, List.of(markUnread(failure, replaced)), List.of(), List.of());
+    }
+
+    CheckedRelease mapResults(UnaryOperator<WheelVerificationResult> mapper) {
+      return new CheckedRelease(
+          dependency, results.stream().map(mapper).toList(), updates, skippedFiles);
+    }
+
     /// Whether some wheels were left out, although the row does not say "machine code".
     private boolean needsAllWheels() {
       return results.stream()
@@ -78,19 +94,13 @@ record PublishedUpdateCheck(
     Map<Release, UpdateCheckResult> updates =
         updateCheck.run(releases.stream().flatMap(release -> release.updates().stream()).toList());
     return releases.stream()
-        .map(release ->
-            new CheckedRelease(
-                release.dependency(),
-                release.results().stream().map(result -> result.withUpdateFrom(updates)).toList(),
-                release.updates(),
-                release.skippedFiles()))
+        .map(release -> release.mapResults(result -> result.withUpdateFrom(updates)))
         .toList();
   }
 
   private CheckedRelease screen(DependencyToVerify dependency, OtherWheels otherWheels)
       throws InterruptedException {
-    Release release = dependency.release();
-    Optional<DependencyToVerify> replaced = changes.findReplacedDependency(release);
+    Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
     try {
       UpdateFileSelector.Selection files = selector.select(dependency, replaced, otherWheels);
       ReleaseVerificationPlan plan =
@@ -112,12 +122,7 @@ record PublishedUpdateCheck(
               dependency, files, wheel -> Objects.requireNonNull(wheels.get(wheel)).isScreened()),
           plan.skippedItems());
     } catch (AsamanException e) {
-      WheelVerificationResult failure =
-          VerificationErrorClassification.classify(e.problem())
-              .toVerificationResult(release, e.problem())
-              .withRequirementLocation(dependency.listedAt());
-      return new CheckedRelease(
-          dependency, List.of(markUnread(failure, replaced)), List.of(), List.of());
+      return CheckedRelease.ofFailure(dependency, replaced, e.problem());
     }
   }
 
@@ -133,7 +138,7 @@ record PublishedUpdateCheck(
             new PublishedDistributionFetcher(finder.store(), finder.indexClient()),
             finder::select,
             finder::isForOtherPlatform);
-    Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency.release());
+    Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
     OtherFiles otherFiles =
         new OtherFiles(
             files.sdistUse(),

@@ -214,12 +214,12 @@ final class PublishedWheelVerificationRunner {
             wheelFinder.nameMatcher(),
             PublishedDistributionFetcher.WheelFilter.BEST,
             options.checksAllPlatforms());
-    PublishedUpdateCheck check =
-        new PublishedUpdateCheck(
+    LockedUpdatesCheck check =
+        new LockedUpdatesCheck(
             new UpdateFileSelector(finder, python, targets.resolvedInputs()),
             changes,
-            new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
-            updateCheck);
+            updateCheck,
+            options.asamanVersion());
     for (PublishedUpdateCheck.CheckedRelease release :
         check.run(targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList())) {
       if (release.updates().isEmpty()) {

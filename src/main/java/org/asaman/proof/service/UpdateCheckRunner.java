@@ -52,4 +52,8 @@ public record UpdateCheckRunner(
                 verifyConfig.repository()))
         .run(updates, listener);
   }
+
+  UpdateCheckRunner withIndex(PackageIndexClient newIndex) {
+    return new UpdateCheckRunner(buildService, newIndex, builders, config, verifyConfig, listener);
+  }
 }

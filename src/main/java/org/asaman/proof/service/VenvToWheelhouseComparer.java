@@ -109,7 +109,8 @@ final class VenvToWheelhouseComparer {
             Optional.empty(),
             Optional.of(wheelhouse.location()),
             false,
-            Optional.empty()));
+            Optional.empty(),
+            List.of()));
   }
 
   /// Determines which wheel a package was installed from, and records either that wheel or a

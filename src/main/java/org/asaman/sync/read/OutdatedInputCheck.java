@@ -1,11 +1,9 @@
 package org.asaman.sync.read;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -54,29 +52,12 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
   private void checkInput(SyncRequest request) {
     OutdatedLockCheck drift =
         new OutdatedLockCheck(
-            project.input(), project.targets().getFirst().markers(), this::workspace);
+            project.input(),
+            project.targets().getFirst().markers(),
+            () -> UvConfigFiles.listWorkspaceOfLock(request.input()));
     String manifest = drift.manifestName();
-    String problem;
-    if (!drift.unmetDependencies().isEmpty()) {
-      problem =
-          "it does not satisfy what "
-              + manifest
-              + " requires of "
-              + ProblemFormatter.abbreviateList(drift.unmetDependencies(), 3);
-    } else if (!drift.unneededPackages().isEmpty()) {
-      problem =
-          "it contains "
-              + ProblemFormatter.abbreviateList(drift.unneededPackages(), 3)
-              + ", which "
-              + manifest
-              + " no longer requires";
-    } else if (!drift.changedSettings().isEmpty()) {
-      problem =
-          "it was created before "
-              + manifest
-              + " changed "
-              + ProblemFormatter.abbreviateList(drift.changedSettings(), 3);
-    } else {
+    Optional<String> problem = drift.describeProblem();
+    if (problem.isEmpty()) {
       if (request.locked()
           && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
         listener.note(
@@ -91,7 +72,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     }
     Message message =
         Message.of("the lock file is out of date")
-            .withCause(problem)
+            .withCause(problem.get())
             .withHints(
                 request.installer().lockAdapter().updateLockHints(request.input(), oldestPython()))
             .withHints(request.syncHint("then run", List.of()));
@@ -108,14 +89,6 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         .map(SyncTarget::languageVersion)
         .min(PythonVersionName.OLDEST_FIRST)
         .orElseThrow();
-  }
-
-  /// The folders of the uv workspace whose root has the lock.
-  private List<Path> workspace() {
-    PackageManagerConfigReader settings =
-        PackageManagerConfigReader.forInputFile(project.request().input(), Map.of(), Map.of());
-    List<Path> folders = new UvConfigFiles(settings).workspaceProjects();
-    return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }
 
   private void checkSettings(SyncRequest request) {

@@ -49,7 +49,8 @@ class VerificationJsonSchemaTest {
             Optional.of(new LoosenedVerificationSettingsReport("main", List.of())),
             Optional.of(Path.of("wheels")),
             false,
-            Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>())));
+            Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>())),
+            List.of());
     // Only a review has the field `updates` even if there are none.
     VerifyCommandLine review =
         new VerifyCommandLine(

@@ -5,10 +5,13 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
@@ -26,17 +29,23 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.proof.input.ChangedDependencyFileFinder;
+import org.asaman.proof.input.ChangedDependencyFiles;
 import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.MultiProjectVerificationPolicy;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.service.UpdateReviewService;
+import org.asaman.proof.service.UpdateReviewService.InvalidEntries;
 import org.asaman.proof.service.VerifyOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -45,6 +54,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /// Implements `asaman review`, which checks the releases that a lock file has gained.
@@ -67,7 +77,7 @@ public final class ReviewCommand extends AbstractCliCommand {
       paramLabel = "FILE",
       arity = "0..*",
       description =
-          "A lock file, requirements file or project directory (default: the current directory).")
+          "A lock file, requirements file or directory (default: all changed files of the project).")
   List<Path> files = List.of();
 
   @Option(
@@ -86,8 +96,8 @@ public final class ReviewCommand extends AbstractCliCommand {
   @Option(
       names = "--strict",
       description =
-          "Also fail if an update has generated files, a code host does not answer, or a new"
-              + " requirement pins no release of an index.")
+          "Also fail if a lock is out of date, an update has generated files, a code host does not"
+              + " answer, or a new requirement pins no release of an index.")
   boolean strict;
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
@@ -97,6 +107,21 @@ public final class ReviewCommand extends AbstractCliCommand {
   @Spec CommandSpec spec = CommandSpec.create();
 
   private final Supplier<VerifyTargets> lockFiles = new Lazy<>(this::findLockFiles);
+
+  /// The review of some files of one project.
+  private record ProjectReview(UpdateReviewService.Review review, VerificationPolicy policy) {
+    /// Reads the accepted findings anew, as `--accept` may have changed them.
+    MultiProjectVerificationPolicy readPolicies() {
+      VerifyTargets targets = review.targets();
+      return AcceptedFindingsStore.read(targets, targets.dependencyFiles().getFirst(), policy)
+          .createProjectPolicies(targets)
+          .keepingAllEntries();
+    }
+
+    VerificationRunResult evaluate() {
+      return readPolicies().evaluate(review.verification());
+    }
+  }
 
   @Override
   public CommandLine createCommandLine(Console commandConsole) {
@@ -132,13 +157,17 @@ public final class ReviewCommand extends AbstractCliCommand {
     return Optional.of(
         ExceptionTranslator.tryGet(() -> lockFiles.get().dependencyFiles().getFirst())
             .map(ProjectDependencyFiles::settingsLookupPath)
-            .orElse(Path.of("pyproject.toml")));
+            .orElseGet(() -> ChangedDependencyFiles.findRoot().resolve("pyproject.toml")));
   }
 
   /// Leaves out `[tool.asaman.sync]` and the other settings that only a build has.
   @Override
   public List<String> readDefaultArguments() {
-    return UnixFileOwnership.readConfigBeside(settingsLookupPath().orElseThrow()).options().stream()
+    return readOptionsBeside(settingsLookupPath().orElseThrow());
+  }
+
+  private List<String> readOptionsBeside(Path file) {
+    return UnixFileOwnership.readConfigBeside(file).options().stream()
         .filter(option -> spec.findOption(option.split("=", 2)[0]) != null)
         .toList();
   }
@@ -152,7 +181,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
     VerifyTargets targets =
         files.isEmpty()
-            ? VerifyCommandArgumentParser.findProjectTargets(Path.of(""))
+            ? VerifyCommandArgumentParser.findProjectTargets(ChangedDependencyFiles.findRoot())
             : VerifyCommandArgumentParser.parse(
                 files.stream().map(Path::toString).toList(), InputStream.nullInputStream());
     throwUsageIf(
@@ -168,59 +197,124 @@ public final class ReviewCommand extends AbstractCliCommand {
     reportPrinter.checkUsage(reportWriter);
     reportWriter.prepare(console);
     acceptOptions.checkUsage(List.of());
-    LockFileBaseline baseline = findBaseline();
-    VerifyTargets targets = lockFiles.get().withBaseline(baseline);
-    Path projectFile = targets.dependencyFiles().getFirst();
+    List<Path> roots =
+        files.isEmpty()
+            ? List.of(ChangedDependencyFiles.findRoot())
+            : files.stream().filter(Files::isDirectory).toList();
+    Optional<VerifyTargets> main = ExceptionTranslator.tryGet(lockFiles);
+    if (main.isEmpty() && (roots.size() < files.size() || !isInRepository(roots.getFirst()))) {
+      main = Optional.of(lockFiles.get());
+    }
+    List<Path> mainFiles = main.map(VerifyTargets::dependencyFiles).orElse(List.of());
+    Path directory =
+        mainFiles.isEmpty()
+            ? roots.getFirst().toAbsolutePath()
+            : mainFiles.getFirst().toAbsolutePath().resolveSibling("");
+    LockFileBaseline baseline = findBaseline(directory);
+    Optional<ChangedDependencyFileFinder> finder =
+        baseline
+            .findMergeBase(directory)
+            .filter(_ -> !roots.isEmpty())
+            .map(base -> new ChangedDependencyFileFinder(base, mainFiles));
+    if (finder.filter(found -> found.hasFilesIn(roots)).isEmpty()) {
+      main = Optional.of(lockFiles.get());
+    } else if (main.isPresent()) {
+      // Without its directory, the review does not warn of the unchanged files there.
+      main = Optional.of(toTargets(mainFiles));
+    }
+    return review(
+        main,
+        finder.map(found -> found.find(roots, files.isEmpty())).orElse(ChangedDependencyFiles.NONE),
+        baseline);
+  }
+
+  private static VerifyTargets toTargets(List<Path> dependencyFiles) {
+    return VerifyCommandArgumentParser.parse(
+        dependencyFiles.stream().map(Path::toString).toList(), InputStream.nullInputStream());
+  }
+
+  /// @param main the files that the user has named, or the root's own. An error in one of them ends
+  ///   the review
+  private int review(
+      Optional<VerifyTargets> main, ChangedDependencyFiles changes, LockFileBaseline baseline)
+      throws InterruptedException {
+    List<Path> mainFiles = main.map(VerifyTargets::dependencyFiles).orElse(List.of());
+    List<Path> realMainFiles = mainFiles.stream().map(PathCanonicalizer::resolveParent).toList();
+    List<Path> otherFiles =
+        changes.files().stream()
+            .filter(file -> !realMainFiles.contains(PathCanonicalizer.resolveParent(file)))
+            .toList();
+    List<Path> allFiles = Stream.concat(mainFiles.stream(), otherFiles.stream()).toList();
     ProjectConfig config = UnixFileOwnership.readVerifyConfig(settingsLookupPath().orElseThrow());
-    VerifyCommand.checkSamePolicy(targets.dependencyFiles().stream(), config);
-    VerificationPolicy policy =
-        new VerificationPolicy(
-            WheelMatchLevel.COMPILED,
-            config.verify().withFlagIf(BooleanVerificationSetting.STRICT, strict));
-    Supplier<AcceptedFindingsStore> acceptedFindings =
-        () -> AcceptedFindingsStore.read(targets, projectFile, policy);
-    VerifyOptions options =
-        VerifyOptions.forReview(
-            AsamanVersion.nameAndVersion(),
-            commonOptions.createRequest(targets.dependencyFiles(), RemoteServerOptions.NONE),
-            allPlatforms,
-            acceptedFindings.get().createProjectPolicies(targets).createSharedPolicy());
-    if (!commonOptions.quiet) {
+    VerifyCommand.checkSamePolicy(mainFiles.stream(), config);
+    if (!commonOptions.quiet && !allFiles.isEmpty()) {
       console.status(
-          targets.dependencyFiles().stream()
+          allFiles.stream()
               .map(Path::toString)
               .collect(Collectors.joining(", ", "comparing ", " with " + baseline)));
     }
-    UpdateReviewService.Review review =
+    List<UnreviewedFile> leftOut = new ArrayList<>(changes.leftOut());
+    List<ProjectReview> reviews =
         runWithBuildService(
             commonOptions,
-            (service, progress) ->
-                new UpdateReviewService(service, options, progress).review(targets));
-    Supplier<MultiProjectVerificationPolicy> policies =
-        () -> acceptedFindings.get().createProjectPolicies(review.targets()).keepingAllEntries();
+            (buildService, progress) -> {
+              UpdateReviewService service = new UpdateReviewService(buildService, progress);
+              List<ProjectReview> results = new ArrayList<>();
+              if (main.isPresent()) {
+                results.add(
+                    reviewProject(
+                        service,
+                        main.get().withBaseline(baseline),
+                        commonOptions,
+                        changes,
+                        InvalidEntries.FAIL));
+              }
+              for (Path file : otherFiles) {
+                try {
+                  results.add(
+                      reviewProject(
+                          service,
+                          toTargets(List.of(file)).withBaseline(baseline),
+                          parseOptionsFor(file),
+                          changes,
+                          InvalidEntries.LEAVE_OUT));
+                } catch (AsamanException e) {
+                  e.rethrowIfTransient();
+                  leftOut.add(
+                      new UnreviewedFile(
+                          file.toString(),
+                          UnreviewedFile.Reason.UNREADABLE,
+                          ProblemFormatter.message(e.problem()).withoutHints().oneLine()));
+                }
+              }
+              return results;
+            });
     if (acceptOptions.enabled) {
-      acceptOptions.updateAcceptedFindings(
-          policies.get(), policies.get().evaluate(review.verification()), console);
+      accept(reviews);
     }
-    VerificationRunResult verification = policies.get().evaluate(review.verification());
+    VerificationRunResult verification =
+        UpdateReviewService.merge(
+            reviews.stream().map(ProjectReview::evaluate).toList(), leftOut, baseline);
     UpdateSummary.of(verification.results()).createWarning().ifPresent(console::warning);
+    ParseResult parsed = spec.commandLine().getParseResult();
     reportPrinter.print(
         VerificationReport.ofReview(
             verification,
-            review.uncheckable(),
+            reviews.stream().flatMap(project -> project.review().uncheckable().stream()).toList(),
             config.settingsFile(),
             new VerifyCommandLine(
                 VerifyCommandLine.Subcommand.REVIEW,
                 RepeatableVerifyArguments.of(
-                    files.stream().map(Path::toString).toList(),
-                    spec.commandLine().getParseResult(),
-                    readDefaultArguments()),
+                    files.stream().map(Path::toString).toList(), parsed, readDefaultArguments()),
                 Optional.empty(),
                 /* isSynced= */ false,
-                policies.get()::findAcceptedFindingsFile,
+                wheel -> findAcceptedFindingsFile(reviews, wheel),
                 RepeatableVerifyArguments.forDiff(
-                    targets.dependencyFiles(),
-                    spec.commandLine().getParseResult(),
+                    reviews.stream()
+                        .filter(project -> !project.review().verification().results().isEmpty())
+                        .flatMap(project -> project.review().targets().dependencyFiles().stream())
+                        .toList(),
+                    parsed,
                     readDefaultArguments()))),
         console,
         commonOptions,
@@ -228,11 +322,93 @@ public final class ReviewCommand extends AbstractCliCommand {
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private LockFileBaseline findBaseline() {
+  private ProjectReview reviewProject(
+      UpdateReviewService service,
+      VerifyTargets targets,
+      CommonCommandOptions options,
+      ChangedDependencyFiles changes,
+      InvalidEntries invalidEntries)
+      throws InterruptedException {
+    Path file = targets.dependencyFiles().getFirst();
+    VerificationPolicy policy =
+        new VerificationPolicy(
+            WheelMatchLevel.COMPILED,
+            UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(file))
+                .verify()
+                .withFlagIf(BooleanVerificationSetting.STRICT, strict));
+    return new ProjectReview(
+        service.review(
+            targets,
+            VerifyOptions.forReview(
+                AsamanVersion.nameAndVersion(),
+                options.createRequest(targets.dependencyFiles(), RemoteServerOptions.NONE),
+                allPlatforms,
+                AcceptedFindingsStore.read(targets, file, policy)
+                    .createProjectPolicies(targets)
+                    .createSharedPolicy()),
+            changes.unchangedLocks(),
+            invalidEntries),
+        policy);
+  }
+
+  /// Returns the user's options, with the defaults of this file's project in place of the root's.
+  private CommonCommandOptions parseOptionsFor(Path file) {
+    List<String> arguments = new ArrayList<>();
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
+      String name = option.longestName();
+      if (option.arity().max() == 0) {
+        arguments.add(name);
+      } else {
+        option.originalStringValues().forEach(value -> arguments.add(name + "=" + value));
+      }
+    }
+    readDefaultArguments().forEach(arguments::remove);
+    Set<String> names =
+        arguments.stream().map(argument -> argument.split("=", 2)[0]).collect(Collectors.toSet());
+    readOptionsBeside(ProjectDependencyFiles.settingsLookupPath(file)).stream()
+        .filter(option -> !names.contains(option.split("=", 2)[0]))
+        .forEach(arguments::add);
+    ReviewCommand command = new ReviewCommand();
+    try {
+      command.createCommandLine(console).parseArgs(arguments.toArray(String[]::new));
+    } catch (CommandLine.ParameterException e) {
+      throw AsamanException.badFile(file, "its project has an invalid setting: " + e.getMessage());
+    }
+    return command.commonOptions;
+  }
+
+  /// Asks once for each project. Two files of one project may have the same stop.
+  private void accept(List<ProjectReview> reviews) {
+    boolean hasStops = reviews.stream().anyMatch(project -> !project.evaluate().passes());
+    for (ProjectReview project : hasStops ? reviews : reviews.stream().limit(1).toList()) {
+      if (!hasStops || !project.evaluate().passes()) {
+        acceptOptions.updateAcceptedFindings(project.readPolicies(), project.evaluate(), console);
+      }
+    }
+  }
+
+  /// Returns the file of a project in which the wheel fails.
+  private static Path findAcceptedFindingsFile(
+      List<ProjectReview> reviews, WheelVerificationResult wheel) {
+    return reviews.stream()
+        .filter(project ->
+            project.evaluate().evaluatedWheels().stream()
+                .anyMatch(verdict ->
+                    verdict.fails() && verdict.result().artifact().equals(wheel.artifact())))
+        .findFirst()
+        .orElse(reviews.getFirst())
+        .readPolicies()
+        .findAcceptedFindingsFile(wheel);
+  }
+
+  private static boolean isInRepository(Path directory) {
+    return Files.exists(
+        ProjectRootFinder.ancestorsInRepository(directory).getLast().resolve(".git"));
+  }
+
+  private LockFileBaseline findBaseline(Path directory) {
     Hint sinceHint = Hint.of("pass a Git revision or an older lock file, as in `--since main`");
     throwUsageIf(reference.filter(String::isBlank).isPresent(), "`--since` is empty", sinceHint);
-    Path directory =
-        lockFiles.get().dependencyFiles().getFirst().toAbsolutePath().resolveSibling("");
     try {
       return new LockFileBaseline(
           reference
@@ -251,7 +427,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     } catch (AsamanException e) {
       Message message = Message.of("cannot tell which updates are new");
       throw AsamanException.usage(
-          Files.exists(ProjectRootFinder.ancestorsInRepository(directory).getLast().resolve(".git"))
+          isInRepository(directory)
               ? message.withCause(ProblemFormatter.message(e.problem())).withHints(sinceHint)
               : message
                   .withCause("the project is not in a Git repository")

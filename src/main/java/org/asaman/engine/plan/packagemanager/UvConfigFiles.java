@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -95,6 +96,14 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
       }
     }
     return settings.folder();
+  }
+
+  /// Returns the folders of the workspace whose root has this lock.
+  public static List<Path> listWorkspaceOfLock(Path lock) {
+    PackageManagerConfigReader settings =
+        PackageManagerConfigReader.forInputFile(lock, Map.of(), Map.of());
+    List<Path> folders = new UvConfigFiles(settings).workspaceProjects();
+    return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }
 
   /// Returns the workspace root, followed by the folders of its members.

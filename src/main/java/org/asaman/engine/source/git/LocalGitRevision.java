@@ -3,13 +3,17 @@ package org.asaman.engine.source.git;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,6 +31,10 @@ import org.asaman.formats.requirements.PortablePath;
 public record LocalGitRevision(GitRunner git, String commit) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long MAX_OUTPUT_BYTES = 256L << 20;
+
+  /// Leaves out a virtual environment that is neither committed nor ignored.
+  private static final String EXCLUDE_ENVIRONMENTS = "--exclude=site-packages";
+
   private static final Pattern OBJECT_HEADER_PATTERN =
       Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
 
@@ -248,5 +256,65 @@ public record LocalGitRevision(GitRunner git, String commit) {
       }
     }
     output.skipNBytes(remainingBytes + 1);
+  }
+
+  /// Returns the absolute paths of this commit's files below a folder of the repository.
+  public List<Path> listFiles(Path folder) {
+    String path = PortablePath.relativize(git.folder(), folder);
+    return folder.startsWith(git.folder())
+        ? listPaths(
+            "ls-tree",
+            "-r",
+            "--name-only",
+            "-z",
+            commit,
+            "--",
+            path.isEmpty() ? "." : ":(literal)" + path)
+        : List.of();
+  }
+
+  /// Returns the files of the working tree that git does not ignore.
+  public List<Path> listCurrentFiles() {
+    return listPaths(
+        "ls-files", "-z", "--cached", "--others", "--exclude-standard", EXCLUDE_ENVIRONMENTS);
+  }
+
+  /// Returns the files that were added, edited or removed since this commit, committed or not.
+  public Set<Path> listChangedFiles() {
+    Set<Path> files =
+        new TreeSet<>(
+            listPaths(
+                "diff",
+                "--name-only",
+                "-z",
+                "--no-renames",
+                "--no-ext-diff",
+                "--no-relative",
+                commit,
+                "--"));
+    files.addAll(
+        listPaths("ls-files", "-z", "--others", "--exclude-standard", EXCLUDE_ENVIRONMENTS));
+    return files;
+  }
+
+  private List<Path> listPaths(String... arguments) {
+    List<Path> paths = new ArrayList<>();
+    git.runStreaming(
+        "",
+        output ->
+            Stream.of(new String(output.readAllBytes(), StandardCharsets.UTF_8).split("\0"))
+                .filter(path -> !path.isEmpty())
+                .flatMap(
+                    path -> ExceptionTranslator.tryParse(() -> git.folder().resolve(path)).stream())
+                .forEach(paths::add),
+        arguments);
+    return paths;
+  }
+
+  /// Returns a file's content in this commit, or an empty string if the commit lacks it.
+  public String readText(Path file) {
+    return git.runOptional(
+            "cat-file", "blob", commit + ":" + PortablePath.relativize(git.folder(), file))
+        .orElse("");
   }
 }

@@ -28,6 +28,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
@@ -37,11 +38,13 @@ import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
@@ -258,5 +261,25 @@ public final class UpdateCheck {
             files.unreadWheels().stream().map(name -> FileFacts.ofArchive(name, Fact.UNREAD_WHEEL)),
             files.missingHashes().stream().map(hash -> FileFacts.ofArchive(hash, Fact.HAS_NO_FILE)))
         .toList();
+  }
+
+  /// Stops an update that comes from another index, unless its files show that it is the same
+  /// project: they all pass, by a commit of the old release's repository.
+  public static UpdateCheckResult addIndexChange(
+      UpdateCheckResult result, Release release, IndexChange change) {
+    if (result.obstacle().isEmpty()
+        && result.files().stream().allMatch(file -> file.outcome() == UpdateOutcome.PASSED)) {
+      return result;
+    }
+    RiskyWheelCapabilities.Ability move =
+        new RiskyWheelCapabilities.Ability(
+            ReasonCode.OTHER_INDEX.with(change.after()),
+            "may be another project: it comes from %s, and the old release came from %s"
+                .formatted(change.after(), change.before()));
+    return result.withChanges(
+        result
+            .changes()
+            .withAddedFindings(
+                List.of(RiskyPackageUpdateDetector.createFinding(release, "", move))));
   }
 }

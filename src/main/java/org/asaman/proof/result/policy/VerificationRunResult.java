@@ -5,15 +5,17 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.Message;
+import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
 public record VerificationRunResult(
     List<WheelVerificationVerdict> evaluatedWheels, VerificationScope coverage) {
-  /// Returns true if no wheel fails the policy, which means exit code 0.
+  /// Returns true if no wheel or lock fails the policy, which means exit code 0.
   public boolean passes() {
-    return evaluatedWheels.stream().noneMatch(WheelVerificationVerdict::fails);
+    return evaluatedWheels.stream().noneMatch(WheelVerificationVerdict::fails)
+        && coverage.unreviewedFiles().stream().noneMatch(UnreviewedFile::fails);
   }
 
   public List<WheelVerificationResult> results() {

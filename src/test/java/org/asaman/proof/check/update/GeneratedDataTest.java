@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -60,15 +61,16 @@ final class GeneratedDataTest {
       GeneratedData assets =
           new GeneratedData(
               old,
-              Map.of(
-                  "a.js",
-                  script,
-                  "mixed/a.js",
-                  script,
-                  "demo/static/1f/a.js",
-                  script,
-                  "images/a.png",
-                  Optional.of(AssetKind.MEDIA)),
+              new TreeMap<>(
+                  Map.of(
+                      "a.js",
+                      script,
+                      "mixed/a.js",
+                      script,
+                      "demo/static/1f/a.js",
+                      script,
+                      "images/a.png",
+                      Optional.of(AssetKind.MEDIA))),
               Set.of());
       assertThat(update.paths())
           .filteredOn(path -> assets.covers(update, path))

@@ -1,0 +1,187 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.formats.applock.DependencyFileFinder;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.proof.result.UnreviewedFile;
+import org.asaman.proof.result.UnreviewedFile.Reason;
+
+/// Compares the working tree with a commit, to find the [ChangedDependencyFiles].
+public final class ChangedDependencyFileFinder {
+  private static final int MAX_FILES = 200;
+  private static final Set<String> SETTINGS_NAMES =
+      Set.of(
+          "asaman.toml",
+          AcceptedFindingsFile.FILE_NAME,
+          "pyproject.toml",
+          "uv.toml",
+          "pdm.toml",
+          "Pipfile");
+
+  private final LocalGitRevision base;
+  private final Set<Path> changedFiles;
+
+  /// Each dependency file of the working tree, with the real paths of all that it includes.
+  private final SortedMap<Path, Set<Path>> includes = new TreeMap<>();
+
+  private final SortedSet<Path> affectedFiles = new TreeSet<>();
+  private final SortedMap<Path, UnreviewedFile> leftOut = new TreeMap<>();
+  private final Set<Path> unchangedLocks = new HashSet<>();
+
+  /// @param mainFiles the files that the review reads in any case, whatever their names
+  public ChangedDependencyFileFinder(LocalGitRevision base, List<Path> mainFiles) {
+    this.base = base;
+    this.changedFiles = base.listChangedFiles();
+    Stream.of(
+            base.listCurrentFiles().stream().filter(DependencyFileNames::isDependencyFile),
+            changedFiles.stream().filter(DependencyFileNames::hasPins),
+            mainFiles.stream().map(PathCanonicalizer::resolveParent))
+        .flatMap(files -> files)
+        .filter(Files::isRegularFile)
+        .forEach(file -> includes.computeIfAbsent(file, ChangedDependencyFileFinder::listIncludes));
+  }
+
+  private static Set<Path> listIncludes(Path file) {
+    return ExceptionTranslator.tryGet(() ->
+            DependencyFileReader.isLock(file)
+                ? List.of(file)
+                : new DependencyFileReader(
+                        Map.of(), Map::of, LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS)
+                    .parse(file)
+                    .requirements()
+                    .orElseThrow()
+                    .files())
+        .orElse(List.of(file))
+        .stream()
+        .map(PathCanonicalizer::of)
+        .collect(Collectors.toSet());
+  }
+
+  /// Whether the working tree has any dependency file below one of the folders.
+  public boolean hasFilesIn(List<Path> roots) {
+    return Stream.concat(
+            includes.keySet().stream(),
+            changedFiles.stream().filter(DependencyFileNames::isDependencyFile))
+        .anyMatch(file -> isBelow(file, roots));
+  }
+
+  private static boolean isBelow(Path file, List<Path> roots) {
+    return roots.stream().map(PathCanonicalizer::of).anyMatch(file::startsWith);
+  }
+
+  /// @param namesOthers whether to list the changed files outside `roots` as left out
+  public ChangedDependencyFiles find(List<Path> roots, boolean namesOthers) {
+    includes.forEach((file, parts) -> {
+      if (changedFiles.contains(file) || !Collections.disjoint(parts, changedFiles)) {
+        affectedFiles.add(file);
+      }
+    });
+    changedFiles.forEach(this::addEffectsOf);
+    List<Path> files = new ArrayList<>();
+    for (Path file : affectedFiles) {
+      if (!isBelow(file, roots)) {
+        leaveOut(file, Reason.OUTSIDE, "it belongs to another project");
+      } else if (files.size() == MAX_FILES) {
+        leaveOut(
+            file,
+            Reason.UNREADABLE,
+            "the change affects more than " + MAX_FILES + " dependency files");
+      } else if (!isPartOfAnother(file, roots)) {
+        files.add(toRelative(file));
+      }
+    }
+    leftOut.keySet().removeIf(file -> !namesOthers && !isBelow(file, roots));
+    return new ChangedDependencyFiles(files, List.copyOf(leftOut.values()), unchangedLocks);
+  }
+
+  /// An included file needs the options of the file that includes it, such as its index. A file of
+  /// another project does not count, as it may have had the release before, or have other settings.
+  private boolean isPartOfAnother(Path file, List<Path> roots) {
+    Path realFile = PathCanonicalizer.of(file);
+    return affectedFiles.stream()
+        .anyMatch(other ->
+            isBelow(other, roots)
+                && DependencyFileNames.findProject(other)
+                    .equals(DependencyFileNames.findProject(file))
+                && Objects.requireNonNull(includes.get(other)).contains(realFile)
+                && !Objects.requireNonNull(includes.get(file)).contains(PathCanonicalizer.of(other))
+                && isReadable(other));
+  }
+
+  private static boolean isReadable(Path file) {
+    return ExceptionTranslator.tryGet(() -> DependencyFileReader.readAllEntries(file)).isPresent();
+  }
+
+  private void addEffectsOf(Path file) {
+    Path project = DependencyFileNames.findProject(file);
+    if (SETTINGS_NAMES.contains(String.valueOf(file.getFileName()))) {
+      affectedFiles.addAll(listFilesOf(project));
+    }
+    if (Files.isDirectory(file) && !DependencyFileFinder.find(file).isEmpty()) {
+      leaveOut(file, Reason.OUTSIDE, "it is a link or another repository");
+    } else if (DependencyFileNames.isDependencyFile(file) && !includes.containsKey(file)) {
+      // A removed file gains nothing, but an installer may now resolve its manifest afresh.
+      affectedFiles.addAll(listFilesOf(project));
+      if (listFilesOf(project).isEmpty() && hasManifest(file)) {
+        leaveOut(file, Reason.NOT_LOCKED, "it was removed, and nothing else locks the project");
+      }
+    }
+    ExceptionTranslator.tryFind(() -> DependencyManifest.of(file)).ifPresent(this::addEffectsOf);
+  }
+
+  private void addEffectsOf(DependencyManifest manifest) {
+    List<Path> locks = manifest.findLocks(includes.keySet());
+    affectedFiles.addAll(locks);
+    if (manifest.hasNewDeclarations(base)) {
+      if (locks.isEmpty()) {
+        leaveOut(
+            manifest.file(), Reason.NOT_LOCKED, "its dependencies changed, and it has no lock");
+      }
+      if (Collections.disjoint(locks, changedFiles)) {
+        locks.forEach(lock -> unchangedLocks.add(toRelative(lock)));
+      }
+    }
+  }
+
+  private static boolean hasManifest(Path lock) {
+    Path project = DependencyFileNames.findProject(lock);
+    return project.equals(lock)
+        ? InlineScriptMetadata.scriptPath(lock).filter(Files::exists).isPresent()
+        : Stream.of("pyproject.toml", "Pipfile", "requirements.in")
+            .map(project::resolve)
+            .anyMatch(Files::exists);
+  }
+
+  private List<Path> listFilesOf(Path project) {
+    return includes.keySet().stream()
+        .filter(file -> DependencyFileNames.findProject(file).equals(project))
+        .toList();
+  }
+
+  private void leaveOut(Path file, Reason reason, String detail) {
+    leftOut.put(file, new UnreviewedFile(toRelative(file).toString(), reason, detail));
+  }
+
+  private static Path toRelative(Path file) {
+    return PathCanonicalizer.of(Path.of("")).relativize(file);
+  }
+}

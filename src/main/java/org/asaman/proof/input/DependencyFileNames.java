@@ -1,0 +1,53 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectDependencyFiles;
+
+/// Recognizes the files that say what a project installs, anywhere in a repository.
+final class DependencyFileNames {
+  private static final Pattern REQUIREMENTS_PATTERN =
+      Pattern.compile(
+          "(?is).*(requirements|constraints)[^/]*\\.(txt|lock|pip)|(.*/)?requirements/[^/]*\\.txt");
+
+  /// Matches asaman's own output, which `asaman verify wheels` checks.
+  private static final Pattern GENERATED_PATTERN =
+      Pattern.compile("(?s)(verified-|pylock\\.verified).*|.*\\.build\\.toml");
+
+  private static final Pattern CONDA_PATTERN =
+      Pattern.compile("pixi\\.lock|conda-lock\\.ya?ml|environment\\.ya?ml");
+  private static final Pattern PIN_PATTERN =
+      Pattern.compile("(?m)^[A-Za-z0-9][\\w.-]*+(\\[[^]\\n]*+])? *===? *\\d");
+  private static final int MAX_SCAN_BYTES = 1 << 20;
+
+  private DependencyFileNames() {}
+
+  /// Whether the name is that of a lock, or of a requirements or constraints file.
+  static boolean isDependencyFile(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return !GENERATED_PATTERN.matcher(name).matches()
+        && (DependencyFileReader.isLock(file)
+            || name.endsWith(".py" + InlineScriptMetadata.LOCK_SUFFIX)
+            || CONDA_PATTERN.matcher(name).matches()
+            || REQUIREMENTS_PATTERN
+                .matcher(file.resolveSibling("").getFileName() + "/" + name)
+                .matches());
+  }
+
+  /// Whether a text file with any other name pins a version, as `deps/prod.txt` may.
+  static boolean hasPins(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.matches("(?s).*\\.(txt|pip)")
+        && !GENERATED_PATTERN.matcher(name).matches()
+        && PIN_PATTERN.matcher(ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES)).find();
+  }
+
+  /// Returns the project's folder. A script is a project of its own, for which its lock stands.
+  static Path findProject(Path dependencyFile) {
+    return dependencyFile.toString().endsWith(".py" + InlineScriptMetadata.LOCK_SUFFIX)
+        ? dependencyFile
+        : ProjectDependencyFiles.projectFolderOf(dependencyFile);
+  }
+}

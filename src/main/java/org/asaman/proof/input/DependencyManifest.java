@@ -1,0 +1,109 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// A file that declares dependencies without locking them, such as `pyproject.toml`,
+/// `requirements.in` or a script.
+record DependencyManifest(Path file) {
+  private static final Pattern NAME_PATTERN =
+      Pattern.compile(
+          "(?s).*/(pyproject\\.toml|Pipfile|setup\\.(py|cfg)|[^/]*(requirements|constraints)[^/]*\\.in)|requirements/.*\\.in");
+  private static final Pattern SCRIPT_BLOCK_PATTERN =
+      Pattern.compile("(?m)^# /// script$(\\R#.*+)*+");
+  private static final Pattern VERSION_PATTERN = Pattern.compile(".*\\w *[<>=~!]= *\\d.*");
+  private static final Pattern PYPROJECT_KEY_PATTERN =
+      Pattern.compile("(.*-)?dependencies|dependency-groups|sources");
+
+  static Optional<DependencyManifest> of(Path file) {
+    return Optional.of(new DependencyManifest(file))
+        .filter(manifest ->
+            manifest.hasStandardName()
+                || (file.toString().endsWith(".py")
+                    && !manifest
+                        .readDeclarations(ProjectDependencyFiles.readText(file))
+                        .isEmpty()));
+  }
+
+  private boolean hasStandardName() {
+    return NAME_PATTERN
+        .matcher(file.resolveSibling("").getFileName() + "/" + file.getFileName())
+        .matches();
+  }
+
+  /// Whether the file declares something that it did not in an earlier commit.
+  boolean hasNewDeclarations(LocalGitRevision earlier) {
+    return !readDeclarations(earlier.readText(file))
+        .containsAll(readDeclarations(ProjectDependencyFiles.readText(file)));
+  }
+
+  /// The result serves only to notice a change.
+  private Set<String> readDeclarations(String text) {
+    String name = String.valueOf(file.getFileName());
+    Stream<String> lines =
+        text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#"));
+    if (!hasStandardName()) {
+      lines =
+          SCRIPT_BLOCK_PATTERN
+              .matcher(text)
+              .results()
+              .flatMap(block -> block.group().strip().lines());
+    } else if (name.startsWith("setup.")) {
+      lines = lines.filter(VERSION_PATTERN.asMatchPredicate());
+    } else if (name.equals("pyproject.toml")) {
+      lines =
+          ExceptionTranslator.tryGet(() -> TomlTableReader.parse(name, text).flatten())
+              .map(values ->
+                  values.entrySet().stream()
+                      .filter(entry ->
+                          entry.getKey().stream()
+                              .anyMatch(PYPROJECT_KEY_PATTERN.asMatchPredicate()))
+                      .filter(entry -> !entry.getValue().equals(List.of()))
+                      .map(Object::toString))
+              .orElse(lines);
+    }
+    return lines.collect(Collectors.toSet());
+  }
+
+  /// Returns those of a repository's dependency files that were made from this file.
+  List<Path> findLocks(Collection<Path> dependencyFiles) {
+    if (!hasStandardName()) {
+      return dependencyFiles.stream()
+          .filter(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)::equals)
+          .toList();
+    }
+    String name = String.valueOf(file.getFileName());
+    Path folder = ProjectDependencyFiles.projectFolderOf(file);
+    Path workspace =
+        ExceptionTranslator.tryGet(() ->
+                new UvConfigFiles(PackageManagerConfigReader.forInputFile(file, Map.of(), Map.of()))
+                    .workspaceProjects())
+            .filter(folders -> folders.contains(folder))
+            .map(List::getFirst)
+            .orElse(folder);
+    return dependencyFiles.stream()
+        .filter(lock ->
+            Stream.of(folder, workspace).anyMatch(DependencyFileNames.findProject(lock)::equals))
+        .filter(lock ->
+            DependencyFileReader.isLock(lock)
+                ? name.equals(lock.endsWith("Pipfile.lock") ? "Pipfile" : "pyproject.toml")
+                : String.valueOf(lock.getFileName()).equals(name.replaceFirst("\\.in$", ".txt"))
+                    || ProjectDependencyFiles.readText(lock).contains(name))
+        .toList();
+  }
+}

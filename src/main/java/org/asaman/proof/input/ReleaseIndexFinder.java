@@ -1,0 +1,189 @@
+package org.asaman.proof.input;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.proof.result.DependencyToVerify;
+
+/// Finds the index that a locked release comes from. Another index may have an unrelated project of
+/// the same name, and its outage must not affect the release. This class is thread-safe.
+public final class ReleaseIndexFinder {
+  private final PackageIndexClient allIndexes;
+  private final List<IndexUrl> earlierIndexes;
+  private final Map<String, String> environment;
+  private final Map<List<IndexUrl>, PackageIndexClient> clients = new ConcurrentHashMap<>();
+  private final Map<IndexUrl, AsamanException> failures = new ConcurrentHashMap<>();
+
+  /// Where an update and the release that it replaces come from.
+  ///
+  /// @param client asks only the indexes of the two releases
+  public record UpdateIndexes(PackageIndexClient client, Optional<IndexChange> change) {}
+
+  /// @param earlierIndexes the indexes that the project's settings named at the baseline
+  public ReleaseIndexFinder(
+      PackageIndexClient allIndexes,
+      List<IndexUrl> earlierIndexes,
+      Map<String, String> environment) {
+    this.allIndexes = allIndexes;
+    this.earlierIndexes = earlierIndexes;
+    this.environment = environment;
+  }
+
+  /// Asks the old release's index only if the update's index lacks the old files.
+  ///
+  /// @throws AsamanException if an index that the update needs does not answer
+  public UpdateIndexes find(DependencyToVerify update, Optional<DependencyToVerify> replaced) {
+    if (allIndexes.isOffline()) {
+      return new UpdateIndexes(allIndexes, Optional.empty());
+    }
+    List<IndexUrl> indexes = findIndexes(update, List.of());
+    if (indexes.isEmpty()) {
+      // The check reports the release as missing, or finds it through `--find-links`.
+      return new UpdateIndexes(allIndexes, Optional.empty());
+    }
+    DependencyToVerify old = replaced.orElse(null);
+    if (old == null || indexes.stream().allMatch(index -> hasLockedFile(index, old))) {
+      return new UpdateIndexes(clientFor(indexes), Optional.empty());
+    }
+    List<IndexUrl> oldIndexes = findIndexes(old, earlierIndexes);
+    // The old index may be gone from all settings, or have deleted the release.
+    Optional<String> oldIndex =
+        oldIndexes.stream()
+            .findFirst()
+            .map(IndexUrl::toString)
+            .or(() ->
+                old.index()
+                    .filter(
+                        named -> named.address().isPresent() && !old.index().equals(update.index()))
+                    .map(Object::toString));
+    return new UpdateIndexes(
+        clientFor(Stream.concat(indexes.stream(), oldIndexes.stream()).distinct().toList()),
+        oldIndex.flatMap(before ->
+            indexes.stream()
+                .filter(index -> !oldIndexes.contains(index) && !hasLockedFile(index, old))
+                .filter(index ->
+                    oldIndexes.stream()
+                        .noneMatch(other ->
+                            shareFile(index, other, update) || shareFile(index, other, old)))
+                .findFirst()
+                .map(index -> new IndexChange(before, index.toString()))));
+  }
+
+  /// Returns the index that the lock names. A lock is untrusted, so its URL counts only if the
+  /// settings have it too. Otherwise the release is where its files are.
+  private List<IndexUrl> findIndexes(DependencyToVerify dependency, List<IndexUrl> otherIndexes) {
+    IndexConfiguration configuration = allIndexes.configuration();
+    Optional<IndexUrl> named =
+        dependency
+            .index()
+            .flatMap(locked ->
+                Stream.concat(configuration.listAllIndexes().stream(), otherIndexes.stream())
+                    .filter(index ->
+                        index
+                            .toString()
+                            .replaceFirst("/$", "")
+                            .equals(locked.toString().replaceFirst("/$", "")))
+                    .findFirst());
+    if (named.isPresent()) {
+      return List.of(named.get());
+    }
+    List<IndexUrl> candidates =
+        new ArrayList<>(
+            configuration
+                .indexSelector()
+                .selectIndexes(dependency.release().name(), configuration.indexes()));
+    if (!dependency.files().isEmpty()) {
+      // A lock names no configured index for a package from the default one, or from its mirror.
+      candidates.addAll(
+          0,
+          configuration
+              .indexSelector()
+              .indexesMatching(index -> index.role() == ConfiguredPackageIndex.Role.MAIN));
+    }
+    otherIndexes.stream()
+        .filter(other -> candidates.stream().noneMatch(other::equalsIgnoringCredentials))
+        .forEach(candidates::add);
+    return search(dependency, candidates.stream().distinct().toList());
+  }
+
+  /// Without hashes, an installer may take the release from any index, so each must answer.
+  private List<IndexUrl> search(DependencyToVerify dependency, List<IndexUrl> candidates) {
+    List<IndexUrl> found = new ArrayList<>();
+    Set<Hash> missingHashes = new HashSet<>(dependency.hashes());
+    Optional<AsamanException> failure = Optional.empty();
+    for (IndexUrl index : candidates) {
+      try {
+        if (failures.containsKey(index)) {
+          throw Objects.requireNonNull(failures.get(index));
+        }
+        List<DistributionFile> files = listFiles(index, dependency);
+        if (files.stream()
+            .anyMatch(file ->
+                dependency.hashes().isEmpty() || file.mayHaveAnyHash(List.copyOf(missingHashes)))) {
+          found.add(index);
+        }
+        files.forEach(file -> file.hashes().forEach(missingHashes::remove));
+        if (missingHashes.isEmpty() && !dependency.hashes().isEmpty()) {
+          return found;
+        }
+      } catch (AsamanException e) {
+        failures.putIfAbsent(index, e);
+        failure = failure.or(() -> Optional.of(e));
+      }
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return found;
+  }
+
+  private boolean hasLockedFile(IndexUrl index, DependencyToVerify dependency) {
+    return listFiles(index, dependency).stream()
+        .anyMatch(file -> file.hasAnyHash(dependency.hashes()));
+  }
+
+  private boolean shareFile(IndexUrl first, IndexUrl second, DependencyToVerify dependency) {
+    List<Hash> hashes =
+        listFiles(first, dependency).stream().flatMap(file -> file.hashes().stream()).toList();
+    return listFiles(second, dependency).stream().anyMatch(file -> file.hasAnyHash(hashes));
+  }
+
+  private List<DistributionFile> listFiles(IndexUrl index, DependencyToVerify dependency) {
+    Release release = dependency.release();
+    VersionSpecifierSet versions = VersionSpecifierSet.pinnedTo(release.version());
+    try {
+      return clientFor(List.of(index)).findProjectOnIndex(release.name()).stream()
+          .flatMap(page -> page.files().stream())
+          .filter(file ->
+              InstallableWheelNameMatcher.parseVersion(file, release.name())
+                  .filter(versions::contains)
+                  .isPresent())
+          .toList();
+    } catch (MachineSetupException e) {
+      // A missing login ends a build, but here it affects only the packages of this index.
+      throw e.error();
+    }
+  }
+
+  private PackageIndexClient clientFor(List<IndexUrl> indexes) {
+    return indexes.size() == 1 && allIndexes.configuration().listAllIndexes().equals(indexes)
+        ? allIndexes
+        : clients.computeIfAbsent(indexes, _ -> allIndexes.onlyAt(indexes, environment));
+  }
+}
