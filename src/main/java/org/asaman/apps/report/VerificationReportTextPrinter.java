@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 
@@ -216,7 +218,19 @@ public record VerificationReportTextPrinter(
     message.output().stream().skip(skippedLines).forEach(line -> printProse(INDENT + "| " + line));
     message.details().forEach(detail -> printProse(INDENT + detail));
     if (report.hasOtherWheelsInRelease(group.artifact()) && !group.formatFileNames().isEmpty()) {
-      printProse(INDENT + "in " + group.formatFileNames());
+      List<String> archives =
+          row.stream()
+              .flatMap(update -> update.files().stream())
+              .filter(file -> file.outcome() == UpdateOutcome.STOPPED)
+              .map(UpdatedFile::archive)
+              .distinct()
+              .toList();
+      printProse(
+          INDENT
+              + "in "
+              + (archives.isEmpty()
+                  ? group.formatFileNames()
+                  : ProblemFormatter.abbreviateList(archives, 2)));
     }
     printFindings(group, row);
     group.formatBuildHookNote().ifPresent(note -> printProse(INDENT + note));

@@ -50,7 +50,7 @@ public final class ChangedDependencyFileFinder {
   /// @param mainFiles the files that the review reads in any case, whatever their names
   public ChangedDependencyFileFinder(LocalGitRevision base, List<Path> mainFiles) {
     this.base = base;
-    this.changedFiles = base.listChangedFiles();
+    this.changedFiles = base.listChangedFiles(ChangedDependencyFileFinder::mayHaveDependencies);
     Stream.of(
             base.listCurrentFiles().stream().filter(DependencyFileNames::isDependencyFile),
             changedFiles.stream().filter(DependencyFileNames::hasPins),
@@ -58,6 +58,13 @@ public final class ChangedDependencyFileFinder {
         .flatMap(files -> files)
         .filter(Files::isRegularFile)
         .forEach(file -> includes.computeIfAbsent(file, ChangedDependencyFileFinder::listIncludes));
+  }
+
+  private static boolean mayHaveDependencies(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.matches("(?s).*\\.(txt|in|pip|lock|toml)|Pipfile|setup\\.(py|cfg)")
+        || DependencyFileNames.isDependencyFile(file)
+        || (name.endsWith(".py") && Files.exists(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)));
   }
 
   private static Set<Path> listIncludes(Path file) {

@@ -1,6 +1,7 @@
 package org.asaman.proof.input;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -154,14 +155,16 @@ public final class ReleaseIndexFinder {
   }
 
   private boolean hasLockedFile(IndexUrl index, DependencyToVerify dependency) {
-    return listFiles(index, dependency).stream()
-        .anyMatch(file -> file.hasAnyHash(dependency.hashes()));
+    return listHashes(index, dependency).anyMatch(dependency.hashes()::contains);
+  }
+
+  private Stream<Hash> listHashes(IndexUrl index, DependencyToVerify dependency) {
+    return listFiles(index, dependency).stream().flatMap(file -> file.hashes().stream());
   }
 
   private boolean shareFile(IndexUrl first, IndexUrl second, DependencyToVerify dependency) {
-    List<Hash> hashes =
-        listFiles(first, dependency).stream().flatMap(file -> file.hashes().stream()).toList();
-    return listFiles(second, dependency).stream().anyMatch(file -> file.hasAnyHash(hashes));
+    return !Collections.disjoint(
+        listHashes(first, dependency).toList(), listHashes(second, dependency).toList());
   }
 
   private List<DistributionFile> listFiles(IndexUrl index, DependencyToVerify dependency) {

@@ -201,6 +201,8 @@ public record UpdateFileSelector(
       DependencyToVerify dependency, DistributionFile sdist) {
     return listLockedFiles(dependency)
         .filter(file -> WheelName.tryParse(file.filename()).isPresent())
+        // pip ignores the case of a tag, but uv does not.
+        .filter(wheel -> wheel.filename().matches(".*(-[^-A-Z]+){3}"))
         .filter(wheel -> wheel.yanked().isEmpty() || sdist.yanked().isPresent());
   }
 

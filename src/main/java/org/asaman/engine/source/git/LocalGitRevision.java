@@ -1,5 +1,6 @@
 package org.asaman.engine.source.git;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,6 +28,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// A commit in the user's local git repository.
 public record LocalGitRevision(GitRunner git, String commit) {
@@ -34,6 +37,10 @@ public record LocalGitRevision(GitRunner git, String commit) {
 
   /// Leaves out a virtual environment that is neither committed nor ignored.
   private static final String EXCLUDE_ENVIRONMENTS = "--exclude=site-packages";
+
+  /// Matches a regular file of the index, unless a sparse checkout has left it out.
+  private static final Pattern CHECKED_OUT_FILE_PATTERN =
+      Pattern.compile("(?s)[^S] 100\\d{3} (\\p{XDigit}+) \\d\t(.*)");
 
   private static final Pattern OBJECT_HEADER_PATTERN =
       Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
@@ -279,36 +286,61 @@ public record LocalGitRevision(GitRunner git, String commit) {
         "ls-files", "-z", "--cached", "--others", "--exclude-standard", EXCLUDE_ENVIRONMENTS);
   }
 
-  /// Returns the files that were added, edited or removed since this commit, committed or not.
-  public Set<Path> listChangedFiles() {
+  /// Returns the files that were added, edited or removed since this commit. This avoids `git
+  /// diff`, which would run the repository's filter commands.
+  ///
+  /// @param isRelevant selects the files that are read, to find the edits that are not staged
+  public Set<Path> listChangedFiles(Predicate<Path> isRelevant) {
     Set<Path> files =
         new TreeSet<>(
-            listPaths(
-                "diff",
-                "--name-only",
-                "-z",
-                "--no-renames",
-                "--no-ext-diff",
-                "--no-relative",
-                commit,
-                "--"));
+            listPaths("diff-index", "--cached", "--name-only", "-z", "--no-renames", commit, "--"));
     files.addAll(
         listPaths("ls-files", "-z", "--others", "--exclude-standard", EXCLUDE_ENVIRONMENTS));
+    for (String line : listEntries("ls-files", "-z", "-t", "--stage")) {
+      Matcher entry = CHECKED_OUT_FILE_PATTERN.matcher(line);
+      if (entry.matches()) {
+        resolvePath(entry.group(2))
+            .filter(file -> isRelevant.test(file) && !hasContent(file, entry.group(1)))
+            .ifPresent(files::add);
+      }
+    }
     return files;
   }
 
+  /// A checkout may have turned the line endings into CRLF.
+  private static boolean hasContent(Path file, String blobId) {
+    try {
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_OUTPUT_BYTES) {
+        return false;
+      }
+      byte[] content = Files.readAllBytes(file);
+      byte[] withLf =
+          FileContentClassifier.decodeLatin1WithLf(content).getBytes(StandardCharsets.ISO_8859_1);
+      return GitBlobId.matches(blobId, content.length, new ByteArrayInputStream(content))
+          || GitBlobId.matches(blobId, withLf.length, new ByteArrayInputStream(withLf));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   private List<Path> listPaths(String... arguments) {
-    List<Path> paths = new ArrayList<>();
+    return listEntries(arguments).stream().flatMap(path -> resolvePath(path).stream()).toList();
+  }
+
+  private Optional<Path> resolvePath(String path) {
+    return ExceptionTranslator.tryParse(() -> git.folder().resolve(path));
+  }
+
+  private List<String> listEntries(String... arguments) {
+    List<String> entries = new ArrayList<>();
     git.runStreaming(
         "",
         output ->
-            Stream.of(new String(output.readAllBytes(), StandardCharsets.UTF_8).split("\0"))
-                .filter(path -> !path.isEmpty())
-                .flatMap(
-                    path -> ExceptionTranslator.tryParse(() -> git.folder().resolve(path)).stream())
-                .forEach(paths::add),
+            entries.addAll(
+                List.of(new String(output.readAllBytes(), StandardCharsets.UTF_8).split("\0"))),
         arguments);
-    return paths;
+    entries.remove("");
+    return entries;
   }
 
   /// Returns a file's content in this commit, or an empty string if the commit lacks it.

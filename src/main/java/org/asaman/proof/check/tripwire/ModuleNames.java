@@ -17,6 +17,10 @@ public final class ModuleNames {
       Pattern.compile(
           "__\\w+__|abs|aiter|all|anext|any|ascii|bin|bool|breakpoint|bytearray|bytes|callable|chr|classmethod|compile|complex|copyright|credits|delattr|dict|dir|divmod|enumerate|eval|exec|exit|filter|float|format|frozenset|getattr|globals|hasattr|hash|help|hex|id|input|int|isinstance|issubclass|iter|len|license|list|locals|map|max|memoryview|min|next|object|oct|open|ord|pow|print|property|quit|range|repr|reversed|round|set|setattr|slice|sorted|staticmethod|str|sum|super|tuple|type|vars|zip");
 
+  /// Matches the attributes that lead from any function or generator to the builtins.
+  private static final Pattern INTERPRETER_ATTRIBUTE_PATTERN =
+      Pattern.compile("__\\w+__|(gi|cr|ag|tb)_frame|f_(builtins|globals|locals|back)");
+
   private final Set<Use> uses = new HashSet<>();
   private final Set<String> definitions = new HashSet<>();
   private final Set<String> classes = new HashSet<>(Set.of("self", "cls"));
@@ -84,7 +88,10 @@ public final class ModuleNames {
               case NAME ->
                   BUILTIN_PATTERN.matcher(use.name()).matches()
                       || (importsEverything && !definitions.contains(use.name()));
-              case ATTRIBUTE -> !definitions.contains(use.name()) || !classes.contains(use.owner());
+              case ATTRIBUTE ->
+                  !definitions.contains(use.name())
+                      || !classes.contains(use.owner())
+                      || INTERPRETER_ATTRIBUTE_PATTERN.matcher(use.name()).matches();
               default -> true;
             })
         .map(Use::key)

@@ -17,6 +17,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
@@ -54,6 +55,7 @@ final class FileTracer {
   final ReleaseSource source;
   final boolean isBuilt;
   private final Map<String, String> installedPaths;
+  private final UnloadedFiles unloadedFiles;
   private final Supplier<Differences> differences = Lazy.ofInterruptible(this::compare);
   private final Set<String> reproducedPaths = new HashSet<>();
 
@@ -82,6 +84,7 @@ final class FileTracer {
     this.isBuilt = isBuilt;
     this.source = source;
     this.installed = archive.toInstalledLayout(source.release());
+    this.unloadedFiles = new UnloadedFiles(installed);
     this.installedPaths =
         installed.paths().stream().collect(Collectors.toMap(installed::originalPath, path -> path));
   }
@@ -125,7 +128,7 @@ final class FileTracer {
     }
     // A copy of an sdist's file has the origin of that file.
     return findOriginal(path)
-        .filter(_ -> isAboutContent(finding) && !hidesModule(path))
+        .filter(_ -> isAboutContent(finding) && !hidesModule(path) && !isExcludedModule(finding))
         .map(original -> source.sdist().orElseThrow().trace(original))
         .filter(trace -> trace.fact() != Fact.DIFFERS)
         .orElse(new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding)));
@@ -172,6 +175,21 @@ final class FileTracer {
                             ? ArchiveMemberPaths.toModulePath(other).equals(Optional.of(module))
                             : other.endsWith(".py"))))
         .anyMatch(other -> !other.equals(ownPath));
+  }
+
+  boolean isNeverLoaded(VerificationFinding finding) {
+    return finding.isNote()
+        ? !AssetKind.of(archive.files(), finding.path())
+            .equals(Optional.of(AssetKind.STUB_WITH_CODE))
+        : finding.type() != FindingType.SHARED_DESTINATION
+            && findInstalledPath(finding.path()).filter(unloadedFiles::contains).isPresent();
+  }
+
+  /// Whether the commit has this module, and its build settings leave it out of the wheel.
+  private boolean isExcludedModule(VerificationFinding finding) {
+    return finding.type() == FindingType.MISPLACED_FILE
+        && FileKind.of(finding.path()) == FileKind.MODULE
+        && source.differences().filter(result -> !result.layout().isIncomplete()).isPresent();
   }
 
   private boolean isBuiltFromCommit() {

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
@@ -21,6 +23,7 @@ final class PreviousFiles {
   private final PreviousRelease previous;
   private final Supplier<Optional<FileTracer>> old;
   private final Supplier<Boolean> hasSameCompilerInputs = new Lazy<>(this::compareCompilerInputs);
+  private final Supplier<Set<String>> oldOmissions = new Lazy<>(this::listOldOmissions);
   private Optional<GeneratedData> generatedData = Optional.empty();
 
   /// @param old supplies nothing if the old archive is gone, or is no evidence
@@ -45,7 +48,12 @@ final class PreviousFiles {
       facts.add(Fact.SOURCE_CHANGED);
     }
     String path = current.findInstalledPath(finding.path()).orElse(null);
-    if (path == null || old().isEmpty() || !FileTracer.isAboutContent(finding)) {
+    // An uploader can make an old file look generated, by uploading it late or deleting its sdist.
+    if (path == null
+        || old().isEmpty()
+        || !FileTracer.isAboutContent(finding)
+        || !previous.isSettled()
+        || !previous.hasSource()) {
       return facts;
     }
     if (wasGenerated(path)) {
@@ -69,7 +77,7 @@ final class PreviousFiles {
     if (!current.archive.files().hasFile(finding.path())) {
       // A package's first release leaves out nothing that anybody had.
       return previous.version().isEmpty()
-          || old().filter(files -> !files.installed.hasFile(toOldPath(finding))).isPresent();
+          || oldOmissions.get().contains(toStablePath(current, finding));
     }
     String path = current.findInstalledPath(finding.path()).orElse("");
     if (WheelDeclarations.isDeclarationFile(current.archive, path)) {
@@ -93,11 +101,21 @@ final class PreviousFiles {
   }
 
   /// Returns the installed path of a file, or else the path that stays the same between releases.
-  private String toOldPath(VerificationFinding finding) {
-    return current
+  private static String toStablePath(FileTracer files, VerificationFinding finding) {
+    return files
         .findInstalledPath(finding.path())
         .or(() -> finding.fingerprint().map(FindingFingerprint::path))
         .orElse(finding.path());
+  }
+
+  /// Returns the files that the old release lacked, although its source had them.
+  private Set<String> listOldOmissions() {
+    return old().stream()
+        .flatMap(before ->
+            before.findDifferences().values().stream()
+                .filter(finding -> !before.archive.files().hasFile(finding.path()))
+                .map(finding -> toStablePath(before, finding)))
+        .collect(Collectors.toSet());
   }
 
   /// Returns the requirements or entry points that the old release lacked.
@@ -114,7 +132,7 @@ final class PreviousFiles {
 
   /// Whether the old release's file may be out of date, so that keeping it could undo a fix.
   private boolean hasSourceChanged(VerificationFinding finding) {
-    String path = toOldPath(finding);
+    String path = toStablePath(current, finding);
     if (WheelDeclarations.isDeclarationFile(current.archive, path)
         ? finding.type() == FindingType.NOT_CHECKED
         : !finding.existsInPublished()) {
@@ -173,7 +191,15 @@ final class PreviousFiles {
     FileTracer before = old().orElseThrow();
     String member = before.installed.originalPaths().get(path);
     return member != null
-        && before.trace(member).finding().filter(FileTracer::isAboutContent).isPresent()
+        && before
+            .trace(member)
+            .finding()
+            .filter(FileTracer::isAboutContent)
+            // Any uploader can add a file that is never loaded.
+            .filter(finding ->
+                !before.isNeverLoaded(finding)
+                    || (!before.archive.isWheel() && FileKind.of(path) != FileKind.MODULE))
+            .isPresent()
         && (!before.isBuilt || before.findOriginal(member).isPresent());
   }
 

@@ -164,6 +164,10 @@ final class SdistEvidence {
   /// Whether the file is part of a package, or is code or settings that a build may use.
   private boolean mayRunOrBeInstalled(String path, Set<String> reportedPaths) {
     FileTree files = sdist().installed;
+    if (path.equals("hatch.toml")) {
+      // These settings can put any other file of the sdist into the wheel.
+      return true;
+    }
     return files.hasFile(path)
         && (reportedPaths.contains(path)
             || differences.orElseThrow().unexplainedFiles().isInUnreadSubmodule(path))

@@ -25,7 +25,7 @@ final class UpdateEvidence {
   private final ReleaseSource source;
   private final FileTracer tracer;
   private final PreviousFiles previousFiles;
-  private final UnloadedFiles unloadedFiles;
+
   private final SdistEvidence sdist;
   private final Set<String> unreadableModules;
   private final boolean isRepositoryConfirmed;
@@ -45,7 +45,7 @@ final class UpdateEvidence {
     this.tracer = tracer;
     this.previousFiles =
         new PreviousFiles(tracer, previous, () -> previous.trace(source.hasCommit()));
-    this.unloadedFiles = new UnloadedFiles(tracer.installed);
+
     this.sdist = new SdistEvidence(update, tracer, previous);
     this.unreadableModules = unreadableModules;
     this.isRepositoryConfirmed = isRepositoryConfirmed;
@@ -137,7 +137,7 @@ final class UpdateEvidence {
     Fact.HIDES_MODULE.addIf(
         tracer.hidesModule(path) && !(isBinary && isKnownExtension(finding)), facts);
     Fact.IN_UNREAD_SUBMODULE.addIf(sdist.mayBeFromUnreadSubmodule(path), facts);
-    Fact.NEVER_LOADED.addIf(isNeverLoaded(finding), facts);
+    Fact.NEVER_LOADED.addIf(tracer.isNeverLoaded(finding), facts);
   }
 
   private boolean isMachineCode(String path) {
@@ -155,14 +155,6 @@ final class UpdateEvidence {
                     .anyMatch(path ->
                         ArchiveMemberPaths.toModulePath(path).equals(module)
                             && old.isMachineCode(path)));
-  }
-
-  private boolean isNeverLoaded(VerificationFinding finding) {
-    return finding.isNote()
-        ? !AssetKind.of(tracer.archive.files(), finding.path())
-            .equals(Optional.of(AssetKind.STUB_WITH_CODE))
-        : finding.type() != FindingType.SHARED_DESTINATION
-            && tracer.findInstalledPath(finding.path()).filter(unloadedFiles::contains).isPresent();
   }
 
   /// Whether the user's patch gives this file, from a file that the sdist has as it is committed.

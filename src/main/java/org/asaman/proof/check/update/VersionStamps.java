@@ -29,6 +29,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
   private static final String COMMIT_NAME =
       "((full|short|git|build|vcs)[_-]?)?(commit|revision|rev|sha|hash)(_?(id|hash|sha))?";
 
+  private static final Pattern COMPARISON_PATTERN = Pattern.compile("([<>]|[=!]=|[-+*/%]=)\\W*v?$");
+
   /// Whether the file is the one in its source, with stamps added.
   boolean explains(FileTree files, VerificationFinding finding) {
     if (!finding.isModifiedFile() || !files.fingerprint(finding.path()).isText()) {
@@ -78,7 +80,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
       String replaced = Pattern.quote(stamps.group());
       if (stamps.group("version") != null) {
         replaced += "|" + DEVELOPMENT_VERSION;
-        if (endsWithName(head, VERSION_NAME + "|" + ownName + "(_version)?", "v?")) {
+        if (endsWithName(head, VERSION_NAME + "|" + ownName + "(_version)?", "v?")
+            || head.matches("(?i)(.*\\W)?" + ownName + "==")) {
           replaced += "|" + replacedVersions;
         }
       } else if (commit.orElse("").startsWith(stamps.group())
@@ -93,8 +96,9 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
   }
 
   /// Whether the start of a line gives one of the names to what follows, as `__version__: str = "`
-  /// does.
+  /// does. A comparison states nothing.
   private static boolean endsWithName(String head, String names, String valuePrefix) {
-    return head.matches("(?i)(.*\\W)?_*(%s)_*(: ?\\w+)?\\W+%s".formatted(names, valuePrefix));
+    return head.matches("(?i)(.*\\W)?_*(%s)_*(: ?\\w+)?\\W+%s".formatted(names, valuePrefix))
+        && !COMPARISON_PATTERN.matcher(head.replaceAll("<\\w+>|=>", "=")).find();
   }
 }

@@ -35,6 +35,7 @@ final class ModuleNamesTest {
           x = 1                 | x: exec(1) = 1                                 | false
           x = 1                 | class A:\\n def f(self): self.__class__        | false
           from os import *      | from os import *; system(1)                    | false
+          x = 1                 | def __globals__(self): self.__globals__        | false
           x = 1                 | print 1                                        | false
           """)
   void findsImportsBuiltinsAndAttributesThatTheOldModuleLacked(
