@@ -55,6 +55,7 @@ outputs:
   json:
     description: The path of the JSON report. Not set in sync mode
     value: ${{ steps.build.outputs.json || steps.verify.outputs.json }}
+# The steps are in src/ci/jobs/action.py.
 runs:
   using: composite
   steps:
@@ -62,12 +63,13 @@ runs:
       id: install
       shell: bash
       env:
-        MODE: ${{ inputs.mode }}
-        VERSION: ${{ inputs.version }}
-        WHEEL: ${{ inputs.wheel }}
-        CACHE: ${{ inputs.cache }}
-        FORK: ${{ github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id }}
-      run: bash "$GITHUB_ACTION_PATH/src/ci/install.sh"
+        ASAMAN_CI_MODE: ${{ inputs.mode }}
+        ASAMAN_CI_VERSION: ${{ inputs.version }}
+        ASAMAN_CI_WHEEL: ${{ inputs.wheel }}
+        ASAMAN_CI_CACHE: ${{ inputs.cache }}
+        ASAMAN_CI_FORK: ${{ github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id }}
+      run: |
+        "$GITHUB_ACTION_PATH/src/ci/asaman-ci" action-install
 
     - name: Restore the built asaman
       if: steps.install.outputs.key
@@ -80,7 +82,7 @@ runs:
     - name: Start asaman, which builds it if needed
       shell: bash
       run: |
-        "$RUNNER_TEMP/asaman/bin/asaman" --version
+        "$GITHUB_ACTION_PATH/src/ci/asaman-ci" action-start
 
     # Saved now and not at the end of the job, when the code of packages may have run.
     - name: Save the built asaman
@@ -95,125 +97,38 @@ runs:
       id: build
       shell: bash
       env:
-        MODE: ${{ inputs.mode }}
-        REQUIREMENTS: ${{ inputs.requirements }}
-        OUTPUT: ${{ inputs.output }}
-        STRESS: ${{ inputs.stress }}
-        VERIFY: ${{ inputs.verify }}
-        CHECK: ${{ inputs.check }}
-        QUICK: ${{ inputs.quick }}
-        REPOSITORY: ${{ inputs.repository }}
-        ARGUMENTS: ${{ inputs.arguments }}
+        ASAMAN_CI_MODE: ${{ inputs.mode }}
+        ASAMAN_CI_REQUIREMENTS: ${{ inputs.requirements }}
+        ASAMAN_CI_OUTPUT: ${{ inputs.output }}
+        ASAMAN_CI_STRESS: ${{ inputs.stress }}
+        ASAMAN_CI_VERIFY: ${{ inputs.verify }}
+        ASAMAN_CI_CHECK: ${{ inputs.check }}
+        ASAMAN_CI_QUICK: ${{ inputs.quick }}
+        ASAMAN_CI_REPOSITORY: ${{ inputs.repository }}
+        ASAMAN_CI_ARGUMENTS: ${{ inputs.arguments }}
       run: |
-        bash "$GITHUB_ACTION_PATH/src/ci/switches.sh"
-        bin=$RUNNER_TEMP/asaman/bin
-        json=$RUNNER_TEMP/asaman.json
-        {
-          echo "wheels=$(python3 -I -c 'import os, sys; print(os.path.realpath(sys.argv[1]))' "$OUTPUT" | tr -d '\n')"
-          [ "$MODE" = sync ] || echo "json=$json"
-        } >> "$GITHUB_OUTPUT"
-
-        if [ "$MODE" = sync ]; then
-          arguments=(sync ${REQUIREMENTS:+"--requirement=$REQUIREMENTS"})
-          [ "$OUTPUT" = wheels ] || arguments+=(-o "$OUTPUT")
-          [ "$CHECK" != true ] || arguments+=(--locked)
-        else
-          if [ -z "$REQUIREMENTS" ] && [ -f requirements.txt ]; then
-            REQUIREMENTS=requirements.txt
-          fi
-          arguments=(${REQUIREMENTS:+-r "$REQUIREMENTS"} -o "$OUTPUT" --json "$json")
-        fi
-        if [ "$STRESS" = true ] || [ "$VERIFY" = true ]; then
-          [ "$MODE" != sync ] || { echo 'error: the input "stress" is for the mode build' >&2; exit 2; }
-          arguments+=(--check)
-        fi
-        while IFS= read -r argument; do
-          if [ -n "$argument" ]; then
-            arguments+=("$argument")
-          fi
-        done <<< "$ARGUMENTS"
-
-        status=0
-        "$bin/asaman" "${arguments[@]}" | tee "$RUNNER_TEMP/asaman.txt" || status=$?
-        # The table is also shown in the job's page; indented, it is text and nothing else. GitHub drops more than 1 MiB.
-        {
-          printf '### asaman\n\n'
-          LC_ALL=C awk '
-            (size += length($0) + 5) > 1000000 { print "\nThe log of this job has the rest."; exit }
-            { print "    " $0 }' "$RUNNER_TEMP/asaman.txt"
-        } >> "$GITHUB_STEP_SUMMARY"
-        if [ "$status" = 0 ] && [ "$CHECK" = true ] && [ "$MODE" != sync ]; then
-          "$bin/asaman-generate" --check -w "$OUTPUT" ${REQUIREMENTS:+"$REQUIREMENTS"}
-        fi
-        exit "$status"
+        "$GITHUB_ACTION_PATH/src/ci/asaman-ci" action-build
 
     - name: Review updates or verify wheels
       if: inputs.mode == 'review' || inputs.mode == 'verify'
       id: verify
       shell: bash
       env:
-        MODE: ${{ inputs.mode }}
-        TARGETS: ${{ inputs.targets }}
-        QUICK: ${{ inputs.quick }}
-        REPOSITORY: ${{ inputs.repository }}
-        CHECK: ${{ inputs.check }}
-        STRESS: ${{ inputs.stress }}
-        VERIFY: ${{ inputs.verify }}
-        SINCE: ${{ inputs.since }}
-        ARGUMENTS: ${{ inputs.arguments }}
-        TOKEN: ${{ inputs.token }}
-        JOB_TOKEN: ${{ github.token }}
-        MERGE_GROUP_BASE: ${{ github.event.merge_group.base_sha }}
-        PUSH_BEFORE: ${{ github.event.before }}
-        DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
-        PULL_BASE: ${{ github.event.pull_request.base.sha }}
-        PULL_HEAD: ${{ github.event.pull_request.head.sha }}
+        ASAMAN_CI_MODE: ${{ inputs.mode }}
+        ASAMAN_CI_TARGETS: ${{ inputs.targets }}
+        ASAMAN_CI_QUICK: ${{ inputs.quick }}
+        ASAMAN_CI_REPOSITORY: ${{ inputs.repository }}
+        ASAMAN_CI_CHECK: ${{ inputs.check }}
+        ASAMAN_CI_STRESS: ${{ inputs.stress }}
+        ASAMAN_CI_VERIFY: ${{ inputs.verify }}
+        ASAMAN_CI_SINCE: ${{ inputs.since }}
+        ASAMAN_CI_ARGUMENTS: ${{ inputs.arguments }}
+        ASAMAN_CI_ACTION_TOKEN: ${{ inputs.token }}
+        ASAMAN_CI_READ_TOKEN: ${{ github.token }}
+        ASAMAN_CI_MERGE_GROUP_BASE: ${{ github.event.merge_group.base_sha }}
+        ASAMAN_CI_BEFORE: ${{ github.event.before }}
+        ASAMAN_CI_DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+        ASAMAN_CI_PULL_BASE: ${{ github.event.pull_request.base.sha }}
+        ASAMAN_CI_PULL_HEAD: ${{ github.event.pull_request.head.sha }}
       run: |
-        bash "$GITHUB_ACTION_PATH/src/ci/switches.sh"
-        if [ -n "$TOKEN" ]; then
-          export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$TOKEN"
-        elif [ -n "$JOB_TOKEN" ]; then
-          # The last entry for a host counts, so the workflow's own tokens stay in force.
-          export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$JOB_TOKEN${ASAMAN_GIT_TOKENS:+ $ASAMAN_GIT_TOKENS}"
-        fi
-        unset TOKEN JOB_TOKEN
-        refuse() {
-          echo "error: $1" >&2
-          exit 2
-        }
-        # On this event actions/checkout takes the base. A shallow clone shows parents only in the commit's own text.
-        if [ "${GITHUB_EVENT_NAME-}" = pull_request_target ] && [ "$SINCE" != HEAD ] \
-          && [ "$(git rev-parse HEAD)" != "$PULL_HEAD" ] && ! grep -qxF "parent $PULL_HEAD" <(git cat-file commit HEAD); then
-          refuse 'on pull_request_target the checkout lacks the pull request; use the event pull_request'
-        fi
-
-        results=$(mktemp -d "$RUNNER_TEMP/asaman-verify.XXXXXX")
-        echo "json=$results/asaman.json" >> "$GITHUB_OUTPUT"
-
-        arguments=(--format markdown --json "$results/asaman.json")
-        if [ "$MODE" = verify ]; then
-          [ "$QUICK" = false ] || arguments+=(--quick)
-          [ "$REPOSITORY" != true ] || arguments+=(--repository)
-        elif [ -z "$SINCE" ]; then
-          SINCE=$(bash "$GITHUB_ACTION_PATH/src/ci/review-base.sh")
-        fi
-        if [ -n "$SINCE" ]; then
-          base=$(bash "$GITHUB_ACTION_PATH/src/ci/since.sh")
-          if [ "$SINCE" = "$PULL_BASE" ] && git merge-base --is-ancestor HEAD "$base"; then
-            refuse 'the checkout is the base of the pull request, so nothing would be verified; check out the pull request'
-          fi
-          arguments+=("--since=$base")
-        fi
-        while IFS= read -r argument; do
-          if [ -n "$argument" ]; then
-            arguments+=("$argument")
-          fi
-        done <<< "$ARGUMENTS"$'\n--\n'"$TARGETS"
-
-        status=0
-        "$RUNNER_TEMP/asaman/bin/asaman" "$MODE" "${arguments[@]}" | tee "$results/summary.md" || status=$?
-        if [ ! -s "$results/summary.md" ]; then
-          echo "asaman stopped with exit code $status. See the log of this job." > "$results/summary.md"
-        fi
-        cat "$results/summary.md" >> "$GITHUB_STEP_SUMMARY"
-        exit "$status"
+        "$GITHUB_ACTION_PATH/src/ci/asaman-ci" action-verify

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Installs asaman into $RUNNER_TEMP/asaman/bin, from a wheel or from this checkout.
-# The GitHub Action (action.yml) and asaman-ci run it first.
+# jobs/runner.py runs it, with the inputs MODE, VERSION, WHEEL, CACHE and FORK as variables.
 # The script never asks a package index for asaman, because that name belongs to an unrelated project on PyPI.
 # The script must also run on macOS, which has bash 3.2 and no GNU tools.
 set -euo pipefail

@@ -1,14 +1,10 @@
-"""Finds the commit that a run compares with. The wheels that this commit lists count as proved."""
+"""Finds the commit that a run compares with. The wheels that this commit lists count as proved, and its releases as reviewed."""
 
 import os
 import subprocess
 
-from runner import CHECKOUT, get_input
-
-
-def resolve_commit(revision: str, *, check: bool) -> str:
-    """Returns the commit's hash. If it is missing, this fails with `check`, and returns "" without."""
-    return subprocess.run(["git", "rev-parse", "--verify", f"{revision}^{{commit}}"], capture_output=True, text=True, check=check).stdout.strip()
+from revisions import fetch_history, fetch_if_missing, list_parents, resolve_commit
+from runner import JobError, get_input, run_git
 
 
 def find_trusted_tip() -> str:
@@ -20,10 +16,7 @@ def find_trusted_tip() -> str:
     # Nobody may have proved another branch, and a pull request keeps its passed checks when its author changes the target.
     if get_input("TARGET_BRANCH") not in ("", get_input("DEFAULT_BRANCH")):
         base = f"refs/remotes/origin/{get_input('DEFAULT_BRANCH')}"
-    if not base:
-        return ""
-    revision = subprocess.check_output(["bash", CHECKOUT / "src/ci/since.sh"], env=os.environ | {"SINCE": base}, text=True)
-    return resolve_commit(revision.strip(), check=True)
+    return base and run_git("rev-parse", "--verify", f"{fetch_if_missing(base)}^{{commit}}").strip()
 
 
 def find_base() -> str:
@@ -32,4 +25,34 @@ def find_base() -> str:
         return tip
     # A first push has no earlier commit, and after a forced push the clone lacks it.
     before = get_input("BEFORE")
-    return before and resolve_commit(before, check=False)
+    return before and resolve_commit(before)
+
+
+def require_pull_request_in_checkout() -> None:
+    """On the event `pull_request_target`, actions/checkout takes the base unless the workflow names another commit."""
+    if os.environ.get("GITHUB_EVENT_NAME") == "pull_request_target" and get_input("SINCE") != "HEAD":
+        if get_input("PULL_HEAD") not in (resolve_commit("HEAD"), *list_parents("HEAD")):
+            raise JobError("on pull_request_target the checkout lacks the pull request; use the event pull_request")
+
+
+def find_review_base() -> str:
+    """Returns the revision that the action's review compares with if `since` is empty."""
+    if base := get_input("MERGE_GROUP_BASE"):
+        return base
+    # Only the default branch trusts its previous commit. On another branch, a second push would let a stopped update pass.
+    if os.environ.get("GITHUB_REF") == f"refs/heads/{get_input('DEFAULT_BRANCH')}" and get_input("BEFORE").strip("0"):
+        return get_input("BEFORE")
+    # git needs the history to find where this commit left the default branch.
+    fetch_history()
+    return f"origin/{get_input('DEFAULT_BRANCH') or 'HEAD'}"
+
+
+def find_action_base() -> str:
+    """Returns the revision for the action's `--since`, which the checkout then has. Returns "" if the action verifies everything."""
+    since = get_input("SINCE") or (find_review_base() if get_input("MODE") == "review" else "")
+    if not since or since != get_input("PULL_BASE"):
+        return since and fetch_if_missing(since)
+    base = fetch_if_missing(since)
+    if subprocess.run(["git", "merge-base", "--is-ancestor", "HEAD", base]).returncode == 0:
+        raise JobError("the checkout is the base of the pull request, so nothing would be verified; check out the pull request")
+    return base

@@ -1,5 +1,7 @@
 """Gives the steps access to the CI runner: inputs, secrets, outputs, git and asaman."""
 
+from __future__ import annotations
+
 import contextlib
 import enum
 import hashlib
@@ -25,6 +27,7 @@ class JobError(Exception):
 
 class Secret(enum.Enum):
     NETRC = "ASAMAN_CI_NETRC"
+    ACTION_TOKEN = "ASAMAN_CI_ACTION_TOKEN"
     READ_TOKEN = "ASAMAN_CI_READ_TOKEN"
     PUSH_TOKEN = "ASAMAN_CI_PUSH_TOKEN"
     WHEELHOUSE_LOGIN = "ASAMAN_CI_WHEELHOUSE_LOGIN"
@@ -78,28 +81,46 @@ def find_asaman_wheel() -> str:
     return f"{wheel.as_uri()}#sha256={digest}"
 
 
+def run_installer(*, mode: str, version: str, wheel: str, cache: str) -> None:
+    inputs = {"MODE": mode, "VERSION": version, "WHEEL": wheel, "CACHE": cache, "FORK": get_input("FORK")}
+    subprocess.run(["bash", CHECKOUT / "src/ci/install.sh"], env={**os.environ, **inputs}, check=True)
+
+
+def start_asaman() -> None:
+    """Compiles asaman if it was installed from source."""
+    subprocess.run([ASAMAN, "--version"], check=True)
+
+
 def install_asaman() -> None:
     """Installs asaman, unless an earlier step has. No cache is used, as a build may have written to it."""
     if not ASAMAN.exists():
-        inputs = {"RUNNER_TEMP": str(TEMP_DIRECTORY), "MODE": "verify", "VERSION": "", "CACHE": "false", "WHEEL": find_asaman_wheel()}
-        subprocess.run(["bash", CHECKOUT / "src/ci/install.sh"], env=os.environ | inputs, check=True)
-        subprocess.run([ASAMAN, "--version"], check=True)
+        run_installer(mode="verify", version="", wheel=find_asaman_wheel(), cache="false")
+        start_asaman()
+
+
+def list_git_tokens() -> dict[str, str]:
+    """Returns the variable that gives asaman a token for the job's own host, if the step has one."""
+    github_host = os.environ.get("GITHUB_SERVER_URL", "").partition("://")[2]
+    if token := SECRETS[Secret.ACTION_TOKEN]:
+        return {"ASAMAN_GIT_TOKENS": f"{github_host}={token}"}
+    if token := SECRETS[Secret.READ_TOKEN]:
+        entry = f"{github_host}={token}"
+    elif token := os.environ.get("CI_JOB_TOKEN", ""):
+        entry = f"{os.environ['CI_SERVER_FQDN']}=gitlab-ci-token:{token}"
+    else:
+        return {}
+    # The last entry for a host counts, so the user's own tokens stay in force.
+    return {"ASAMAN_GIT_TOKENS": f"{entry} {os.environ.get('ASAMAN_GIT_TOKENS', '')}".strip()}
 
 
 @contextlib.contextmanager
 def asaman_environment() -> Iterator[dict[str, str]]:
     """Installs asaman, and yields the environment to run it in. The file with the user's logins exists only inside the `with` block."""
     install_asaman()
-    environment = dict(os.environ)
+    environment = {**os.environ, **list_git_tokens()}
     # GitHub's runners have several Pythons, but only the system's is on PATH.
     if tool_cache := os.environ.get("RUNNER_TOOL_CACHE"):
         environment["PATH"] = os.pathsep.join([os.environ["PATH"], *map(str, sorted(Path(tool_cache).glob("Python/*/x64/bin")))])
-    if token := SECRETS[Secret.READ_TOKEN]:
-        environment["ASAMAN_GIT_TOKENS"] = f"{os.environ['GITHUB_SERVER_URL'].partition('://')[2]}={token}"
-    elif token := os.environ.get("CI_JOB_TOKEN", ""):
-        # The last entry for a host counts, so the user's own tokens stay in force.
-        own_tokens = os.environ.get("ASAMAN_GIT_TOKENS", "")
-        environment["ASAMAN_GIT_TOKENS"] = f"{os.environ['CI_SERVER_FQDN']}=gitlab-ci-token:{token} {own_tokens}".strip()
     with tempfile.NamedTemporaryFile("w", dir=TEMP_DIRECTORY) as netrc:
         if logins := SECRETS[Secret.NETRC]:
             print(logins, file=netrc, flush=True)

@@ -73,7 +73,7 @@ def test_action_chooses_base_of_review_by_event(github_action, commits, ref, fie
                               ("verify", "", "code.example.org=job other.example=own")],
 )
 def test_action_offers_job_token_only_for_its_host(github_action, mode, token, expected):
-    github_action.replace_asaman_with_script('echo "tokens: $ASAMAN_GIT_TOKENS, ${JOB_TOKEN-none}"')
+    github_action.replace_asaman_with_script('echo "tokens: $ASAMAN_GIT_TOKENS, ${ASAMAN_CI_READ_TOKEN-${ASAMAN_CI_ACTION_TOKEN-none}}"')
     github_action.context["github.token"], github_action.env["ASAMAN_GIT_TOKENS"] = "job", "other.example=own"
     github_action.review(f"tokens: {expected}, none", mode=mode, token=token, since="HEAD")
 

@@ -71,7 +71,7 @@ def test_action_never_resolves_base_branch_to_tag_with_same_name(github_action, 
 
 @pytest.mark.parametrize("token, expected_tokens", [("", "none"), ("secret", "code.example.org=secret")])
 def test_action_allows_git_token_only_for_the_github_host(github_action, token, expected_tokens):
-    github_action.replace_asaman_with_script('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
+    github_action.replace_asaman_with_script('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${ASAMAN_CI_ACTION_TOKEN-none} $*"')
     assert github_action.verify(f"tokens: {expected_tokens} none", token=token).log.count("secret") <= 1
 
 
