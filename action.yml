@@ -16,7 +16,8 @@ inputs:
   since:
     description: >-
       Only check files added since this commit, branch or tag. If empty, verify mode checks everything, and review mode compares
-      with the base of the merge group, the commit before a push to the default branch, or else the default branch
+      with the base of the merge group, the commit before a push to the default branch, or else the default branch.
+      On GitHub's merge commit, the base of the pull request means that commit's first parent
     default: ${{ github.event.pull_request.base.sha }}
   requirements:
     description: The lock or requirements file to sync or build. Defaults to the project's. Build mode prefers requirements.txt

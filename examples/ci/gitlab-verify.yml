@@ -11,7 +11,7 @@ verify:
     - ~/asaman/bin/python -I -m pip install --no-cache-dir --require-hashes -r ~/asaman/pins.txt "asaman @ WHEEL_URL#sha256=HASH"
     - export PATH="$PATH:$HOME/asaman/bin"
   script:
-    - base=${CI_MERGE_REQUEST_DIFF_BASE_SHA-}
+    - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA-}}
     - test -z "$base" || git cat-file -e "$base" || git fetch --depth=1 origin "$base"
     - export ASAMAN_GIT_TOKENS="$CI_SERVER_FQDN=gitlab-ci-token:$CI_JOB_TOKEN ${ASAMAN_GIT_TOKENS-}"
     # Add --repository to also compare each release with its repository.

@@ -3,7 +3,7 @@
 import os
 import subprocess
 
-from revisions import fetch_history, fetch_if_missing, list_parents, resolve_commit
+from revisions import fetch_history, fetch_if_missing, list_parents, query_git, resolve_commit
 from runner import JobError, get_input, run_git
 
 
@@ -35,6 +35,14 @@ def require_pull_request_in_checkout() -> None:
             raise JobError("on pull_request_target the checkout lacks the pull request; use the event pull_request")
 
 
+def find_pull_request_base() -> str:
+    """Returns the first parent if the checkout is GitHub's merge commit, as the event's `base.sha` can be older. Otherwise returns `base.sha`."""
+    head, parents = resolve_commit("HEAD"), list_parents("HEAD")
+    # The author can push a merge commit with any first parent. Only GitHub's own is the event's commit, or has this ref from actions/checkout.
+    is_from_github = head == os.environ.get("GITHUB_SHA") or query_git("for-each-ref", f"--points-at={head}", "refs/remotes/pull/*/merge")
+    return parents[0] if is_from_github and parents[1:] == [get_input("PULL_HEAD")] else get_input("PULL_BASE")
+
+
 def find_review_base() -> str:
     """Returns the revision that the action's review compares with if `since` is empty."""
     if base := get_input("MERGE_GROUP_BASE"):
@@ -52,7 +60,7 @@ def find_action_base() -> str:
     since = get_input("SINCE") or (find_review_base() if get_input("MODE") == "review" else "")
     if not since or since != get_input("PULL_BASE"):
         return since and fetch_if_missing(since)
-    base = fetch_if_missing(since)
+    base = fetch_if_missing(find_pull_request_base())
     if subprocess.run(["git", "merge-base", "--is-ancestor", "HEAD", base]).returncode == 0:
         raise JobError("the checkout is the base of the pull request, so nothing would be verified; check out the pull request")
     return base

@@ -52,6 +52,41 @@ def test_action_puts_stopped_update_into_job_summary(github_action, commits):
     assert "demo" in Path(github_action.outputs["json"]).read_text()
 
 
+@pytest.fixture
+def merge_commit(github_action, project, repository, commits):
+    """Checks out the merge commit of a pull request that changes only a README, as actions/checkout does.
+
+    The event still names `base`, but the first parent is `head`, which has the stopped update.
+    """
+    origin = repository("origin")
+    commits["pull"] = origin.run("git rev-parse main").strip()
+    commits["merge"] = origin.run("git checkout -q --detach bot; git merge -q --no-ff --no-edit main; git rev-parse HEAD").strip()
+    origin.run("git update-ref refs/pull/1/merge HEAD")
+    project.run(f"rm -rf .git ./*; git init -q; git remote add origin {origin.path.as_uri()}")
+    project.run("git fetch -q --depth=1 origin refs/pull/1/merge; git checkout -q FETCH_HEAD")
+    github_action.context |= {"github.event.pull_request.base.sha": commits["base"], "github.event.pull_request.head.sha": commits["pull"]}
+    github_action.env["GITHUB_SHA"] = commits["merge"]
+
+
+def test_action_leaves_out_updates_that_the_target_branch_gained(github_action, merge_commit):
+    assert "hook.pth" not in github_action.review().summary
+
+
+def test_action_takes_first_parent_only_of_githubs_merge_commit(github_action, project, commits, merge_commit):
+    github_action.replace_asaman_with_script('echo "$@"')
+    github_action.verify(f"--since={commits['head']}")
+    github_action.verify(f"--since={commits['update']}", since=commits["update"])
+    assert "--since" not in github_action.verify(since="").log
+
+    # The author has pushed this merge commit to the branch after the event.
+    github_action.env["GITHUB_SHA"] = commits["base"]
+    github_action.review(f"--since={commits['base']}")
+
+    project.run("git update-ref refs/remotes/pull/1/merge HEAD")
+    github_action.env["GITHUB_EVENT_NAME"] = "pull_request_target"
+    github_action.review(f"--since={commits['head']}")
+
+
 @pytest.mark.parametrize(
     "ref, field, commit, expected",
     [

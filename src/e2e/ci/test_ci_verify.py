@@ -112,10 +112,11 @@ def test_all_example_gitlab_jobs_install_asaman_with_same_script(shared):
     )
 
 
-@pytest.mark.parametrize("since, names", [("base", ["idna"]), (None, ["idna", "six"])])
-def test_gitlab_job_verifies_only_added_packages_in_merge_requests(shared, project, pr_commit_ids, since, names):
+@pytest.mark.parametrize("since, target, names", [("base", None, ["idna"]), ("base", "head", []), (None, None, ["idna", "six"])])
+def test_gitlab_job_verifies_only_added_packages_in_merge_requests(shared, project, pr_commit_ids, since, target, names):
     job = read_example_ci_config(shared, "gitlab-verify.yml")["verify"]
-    project.at(CI_MERGE_REQUEST_DIFF_BASE_SHA=pr_commit_ids.get(since)).run(["sh", "-ec", "\n".join(job["script"])])
+    runner = project.at(CI_MERGE_REQUEST_DIFF_BASE_SHA=pr_commit_ids.get(since), CI_MERGE_REQUEST_TARGET_BRANCH_SHA=pr_commit_ids.get(target, ""))
+    runner.run(["sh", "-ec", "\n".join(job["script"])])
     assert read_package_names_from_json_report(project / job["artifacts"]["paths"][0]) == names
 
 
