@@ -56,13 +56,21 @@ outputs:
   json:
     description: The path of the JSON report. Not set in sync mode
     value: ${{ steps.build.outputs.json || steps.verify.outputs.json }}
-# The steps are in src/ci/jobs/action.py.
+# The steps are in src/ci/jobs/action.py. They name their shell by its path, because the runner looks for `bash` on the job's
+# PATH, and Bash runs the file in BASH_ENV. Both may point into a pull request's checkout.
 runs:
   using: composite
   steps:
+    - name: Refuse to run on Windows
+      if: runner.os == 'Windows'
+      shell: bash
+      run: |
+        echo 'error: this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip' >&2
+        exit 2
+
     - name: Install asaman
       id: install
-      shell: bash
+      shell: /bin/sh -e {0}
       env:
         ASAMAN_CI_MODE: ${{ inputs.mode }}
         ASAMAN_CI_VERSION: ${{ inputs.version }}
@@ -81,7 +89,7 @@ runs:
         key: ${{ steps.install.outputs.key }}
 
     - name: Start asaman, which builds it if needed
-      shell: bash
+      shell: /bin/sh -e {0}
       run: |
         "$GITHUB_ACTION_PATH/src/ci/asaman-ci" action-start
 
@@ -96,7 +104,7 @@ runs:
     - name: Build wheels
       if: inputs.mode == 'sync' || inputs.mode == 'build'
       id: build
-      shell: bash
+      shell: /bin/sh -e {0}
       env:
         ASAMAN_CI_MODE: ${{ inputs.mode }}
         ASAMAN_CI_REQUIREMENTS: ${{ inputs.requirements }}
@@ -113,7 +121,7 @@ runs:
     - name: Review updates or verify wheels
       if: inputs.mode == 'review' || inputs.mode == 'verify'
       id: verify
-      shell: bash
+      shell: /bin/sh -e {0}
       env:
         ASAMAN_CI_MODE: ${{ inputs.mode }}
         ASAMAN_CI_TARGETS: ${{ inputs.targets }}

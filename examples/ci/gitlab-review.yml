@@ -1,6 +1,7 @@
 # Reviews the updates that a merge request or a push brings. It needs no privileges.
 review:
   image: python:3.13
+  inherit: {variables: false}  # paths in them may lead to files of the merge request
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH

@@ -1,6 +1,7 @@
 # Compares the wheels that a merge request adds with their source. It needs no privileges.
 verify:
   image: python:3.13
+  inherit: {variables: false}  # paths in them may lead to files of the merge request
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH

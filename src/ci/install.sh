@@ -8,7 +8,7 @@ checkout=$(cd -- "$(dirname -- "$0")/../.." && pwd -P)
 install_directory=$RUNNER_TEMP/asaman
 download_directory=$RUNNER_TEMP/asaman-offered
 export PIP_DISABLE_PIP_VERSION_CHECK=1
-# These variables may name files of a pull request. `pip --python` starts a Python without -I.
+# These variables are for the user's project. `pip --python` starts a Python without -I.
 unset PYTHONPATH PIP_CONSTRAINT PIP_REQUIREMENT
 
 exit_with_error() {
@@ -67,8 +67,7 @@ isolate_commands() {
 }
 
 # Installs the wheel at $1, a URL that ends with its hash, and the dependencies that this checkout pins by hash.
-# Without --require-hashes, pip would build a directory of a pull request that is named like the argument `asaman @ URL`.
-# pip does not hash a wheel that it finds in its cache, and that cache may be inside the pull request's checkout.
+# pip does not hash a wheel that it finds in its cache.
 install_asaman_wheel_with_pinned_dependencies() {
   pins=(-r "$checkout/tools/pins/uv.txt")
   python3 -I -c 'import sys; sys.exit(sys.version_info < (3, 11))' || pins+=(-r "$checkout/tools/pins/tomli.txt")
@@ -142,8 +141,6 @@ download_release_wheel() {
   [ -e "$checkout/.tools/current" ] || python3 -BI "$checkout/src/ci/release_wheel.py" download "$download_directory"
 }
 
-[ "${RUNNER_OS-}" != Windows ] \
-  || exit_with_error 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
 [[ $MODE =~ ^(review|sync|verify|build|install)$ ]] || exit_with_error 'the input "mode" must be review, sync, verify, build or install'
 [[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || exit_with_error 'the input "cache" must be auto, true or false'
 [[ $VERSION =~ ^\ *([\<\>=~!]|$) ]] || VERSION="==$VERSION"

@@ -40,11 +40,31 @@ spec:
     ASAMAN_CI_BRANCH: $CI_MERGE_REQUEST_SOURCE_BRANCH_NAME
     ASAMAN_CI_REMOTE: $CI_PROJECT_URL.git
   before_script:
-    - export RUNNER_TEMP="$(mktemp -d)"
-    - git init -q "$RUNNER_TEMP/source"
-    - git -C "$RUNNER_TEMP/source" fetch -q --depth=1 "$[[ inputs.repository ]]" "$[[ inputs.commit ]]"
-    - git -C "$RUNNER_TEMP/source" checkout -q "$[[ inputs.commit ]]"
-    - export PATH="$PATH:$RUNNER_TEMP/source/src/ci"
+    # The job's variables may point into the merge request's checkout. asaman-ci ignores such paths, and so must the commands
+    # that fetch it. Later lines run git through asaman-ci.
+    - |
+      export ASAMAN_CI_JOB_PATH="$PATH"
+      IFS=: read -ra directories <<< "$PATH"
+      PATH=
+      for directory in "${directories[@]}"; do
+        [[ $directory != /* || $directory/ == "$PWD"/* ]] || PATH=${PATH:+$PATH:}$directory
+      done
+      PATH=${PATH:-/usr/bin:/bin}
+    - |
+      RUNNER_TEMP=$(
+        set -e
+        for name in HOME TMPDIR "${!XDG_@}" "${!GIT_@}" "${!SSH_@}"; do
+          [[ ${!name-}/ == *"$PWD"[/\']* && $name != GIT_SSL_* ]] || continue
+          case $name in GIT_CONFIG_VALUE_*) export "${name/VALUE/KEY}=asaman.ignored" ;; *) unset "$name" ;; esac
+        done
+        cd /
+        cd "$(mktemp -d)"
+        git init -q source
+        git -C source fetch -q --depth=1 "$[[ inputs.repository ]]" "$[[ inputs.commit ]]"
+        git -C source checkout -q "$[[ inputs.commit ]]"
+        pwd
+      )
+    - export RUNNER_TEMP PATH="$RUNNER_TEMP/source/src/ci:$PATH"
 
 .asaman-own-merge-request:
   extends: .asaman
@@ -86,7 +106,7 @@ asaman-complete:
   script:
     - mv asaman-wheel "$RUNNER_TEMP"
     - export ASAMAN_CI_WHEEL_PIN="$(cat "$RUNNER_TEMP/asaman-wheel/pin.txt")"
-    - git checkout -q "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-HEAD}"
+    - asaman-ci git checkout -q "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-HEAD}"
     - asaman-ci complete asaman-synced
   artifacts:
     paths: [asaman-synced]
@@ -99,7 +119,7 @@ asaman-commit:
   # Only this job gets the variables whose scope is this environment.
   environment: {name: asaman-commit, action: prepare}
   script:
-    - git checkout -q "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-HEAD}"
+    - asaman-ci git checkout -q "${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-HEAD}"
     - asaman-ci commit-on-gitlab
 
 asaman-prove:
@@ -112,9 +132,9 @@ asaman-prove:
     # In a fork's pipeline, `origin` is the fork.
     - |
       if [ "$CI_PIPELINE_SOURCE" = merge_request_event ]; then
-        git -c credential.helper='!printf "username=gitlab-ci-token\npassword=%s\n" "$CI_JOB_TOKEN" #' \
+        asaman-ci git -c credential.helper='!printf "username=gitlab-ci-token\npassword=%s\n" "$CI_JOB_TOKEN" #' \
           fetch -q --no-tags "$CI_MERGE_REQUEST_PROJECT_URL.git" HEAD
-        export ASAMAN_CI_BASE="$(git rev-parse FETCH_HEAD)"
+        export ASAMAN_CI_BASE="$(asaman-ci git rev-parse FETCH_HEAD)"
       fi
     - asaman-ci prove
     - test "$CI_PIPELINE_SOURCE" != schedule || asaman-ci scan

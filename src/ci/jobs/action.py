@@ -10,6 +10,7 @@ from pathlib import Path
 
 from baseline import find_action_base, require_pull_request_in_checkout
 from runner import ASAMAN, TEMP_DIRECTORY, JobError, get_input, list_git_tokens, run_installer, set_output, start_asaman
+from variables import ORIGINALS
 
 # GitHub drops a job summary of more than 1 MiB.
 MAX_SUMMARY_BYTES = 1_000_000
@@ -54,7 +55,11 @@ def format_as_code(output: bytes) -> bytes:
 
 
 def install() -> int:
-    run_installer(mode=get_input("MODE"), version=get_input("VERSION"), wheel=get_input("WHEEL"), cache=get_input("CACHE"))
+    cache = get_input("CACHE")
+    # actions/cache gets the job's variables unchanged, and restores asaman with the `tar` on PATH.
+    if cache in ("", "auto", "true") and any(name == "PATH" or name.startswith(("LD_", "DYLD_", "NODE_", "TAR_")) for name in ORIGINALS):
+        cache = "false"
+    run_installer(mode=get_input("MODE"), version=get_input("VERSION"), wheel=get_input("WHEEL"), cache=cache)
     return 0
 
 

@@ -9,6 +9,7 @@ from baseline import find_base
 from first_sync import require_unchanged_settings
 from layout import Project
 from runner import ASAMAN, CHECKOUT, SECRETS, TEMP_DIRECTORY, JobError, Secret, asaman_environment, get_input, list_git_files, run_asaman
+from variables import ORIGINALS
 
 
 def refuse_secrets_of_other_jobs() -> None:
@@ -81,6 +82,7 @@ def prove(project: Project, artifact: Path) -> None:
 
 
 def run_test_command(project: Project, environment: dict[str, str]) -> None:
+    environment = environment | ORIGINALS
     # A wheel of asaman installs uv beside asaman, and a compiled checkout has it in .tools.
     directories = [project.directory.resolve() / ".venv/bin", environment["PATH"], ASAMAN.parent, *CHECKOUT.glob(".tools/uv-*")]
     # Without UV_NO_SYNC, `uv run` could replace the proved wheels with published ones.

@@ -1,4 +1,4 @@
-"""Runs one step of asaman's CI jobs. Usage: asaman-ci STEP [DIRECTORY]
+"""Runs one step of asaman's CI jobs. Usage: asaman-ci STEP [DIRECTORY] | asaman-ci git ARGUMENT...
 
 Run it in the root of the user's repository. DIRECTORY has the files that one job passes to the next.
 Variables that start with ASAMAN_CI_ carry the inputs and secrets of action.yml, .github/workflows/sync.yml and tools/action/gitlab.yml.
@@ -11,6 +11,11 @@ import sys
 from pathlib import Path
 
 sys.path += [str(Path(__file__).resolve().parents[2] / name) for name in ("ci", "python")]
+
+import variables  # noqa: E402
+
+# This precedes the other imports, because some read variables, as `ssl` reads OPENSSL_CONF.
+variables.ignore_checkout_paths(step=sys.argv[1])
 
 import action  # noqa: E402
 from runner import JobError  # noqa: E402
@@ -31,7 +36,7 @@ def run_step(step: str, directory: str = ".") -> int:
 
 def main(step: str, *arguments: str) -> int:
     try:
-        return run_step(step, *arguments)
+        return subprocess.call(["git", *arguments]) if step == "git" else run_step(step, *arguments)
     except (JobError, CannotStart) as error:
         print(error.message.format(), file=sys.stderr)
         return 2

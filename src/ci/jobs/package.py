@@ -1,12 +1,11 @@
 """Chooses asaman's own wheel for the whole run, before any package's code runs. It compiles one if it cannot download the release's."""
 
-import subprocess
 import tempfile
 from pathlib import Path
 
 import release_wheel
 from artifact import hash_file
-from runner import CHECKOUT, TEMP_DIRECTORY, get_input, set_output
+from runner import CHECKOUT, TEMP_DIRECTORY, get_input, run_outside_checkout, set_output
 
 # GitLab's jobs read the pin from this file. There, no job can replace another job's artifact.
 PIN_FILE = "pin.txt"
@@ -18,7 +17,7 @@ def download_or_compile(directory: Path) -> str:
     with tempfile.TemporaryDirectory(dir=TEMP_DIRECTORY) as trial_directory:
         if release := release_wheel.download(Path(trial_directory)):
             return f"{release.wheel_url}#sha256={release.wheel_sha256}"
-    subprocess.run([CHECKOUT / "package", "--portable", directory], check=True)
+    run_outside_checkout(CHECKOUT / "package", "--portable", directory)
     (wheel,) = directory.glob("*.whl")
     return f"{wheel.name}#sha256={hash_file(wheel)}"
 

@@ -11,6 +11,8 @@ import tempfile
 from pathlib import Path
 from typing import Iterator
 
+from variables import without_checkout_paths
+
 from asaman.messages import Hint, Message
 
 CHECKOUT = Path(__file__).resolve().parents[3]
@@ -57,10 +59,16 @@ def list_git_files(directory: Path, *options: str) -> set[Path]:
     return {Path(name) for name in run_git("ls-files", "-z", *options, "--", directory).split("\0") if name}
 
 
+def run_outside_checkout(*command: str | Path, **variables: str) -> None:
+    """Runs a command that installs or compiles a tool. It starts in an empty directory, so that no relative path leads to a pull request's file."""
+    with tempfile.TemporaryDirectory(dir=TEMP_DIRECTORY) as directory:
+        subprocess.run(command, cwd=directory, env={**without_checkout_paths(os.environ), **variables}, check=True)
+
+
 def install_pinned(requirements: str) -> Path:
     """Installs a requirements file from tools/pins, and returns the directory with its packages."""
     directory = Path(tempfile.mkdtemp(dir=TEMP_DIRECTORY))
-    subprocess.run(["sh", CHECKOUT / "tools/install-pinned.sh", CHECKOUT / "tools/pins" / requirements, directory], cwd=directory, check=True)
+    run_outside_checkout("sh", CHECKOUT / "tools/install-pinned.sh", CHECKOUT / "tools/pins" / requirements, directory)
     return directory
 
 
@@ -82,13 +90,12 @@ def find_asaman_wheel() -> str:
 
 
 def run_installer(*, mode: str, version: str, wheel: str, cache: str) -> None:
-    inputs = {"MODE": mode, "VERSION": version, "WHEEL": wheel, "CACHE": cache, "FORK": get_input("FORK")}
-    subprocess.run(["bash", CHECKOUT / "src/ci/install.sh"], env={**os.environ, **inputs}, check=True)
+    run_outside_checkout("bash", CHECKOUT / "src/ci/install.sh", MODE=mode, VERSION=version, WHEEL=wheel, CACHE=cache, FORK=get_input("FORK"))
 
 
 def start_asaman() -> None:
     """Compiles asaman if it was installed from source."""
-    subprocess.run([ASAMAN, "--version"], check=True)
+    run_outside_checkout(ASAMAN, "--version")
 
 
 def install_asaman() -> None:

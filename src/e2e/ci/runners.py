@@ -105,7 +105,8 @@ class Action:
             self.saved_keys.append(settings["key"])
             return 0, "", {}
         self.temp_dir.write({"step.sh": step["run"], "output": ""})
-        output = self.project.at(**settings).run(["bash", "--noprofile", "--norc", "-eo", "pipefail", self.temp_dir / "step.sh"], code=code)
+        shell = step["shell"] if "{0}" in step.get("shell", "") else "bash --noprofile --norc -eo pipefail {0}"
+        output = self.project.at(**settings).run([word.format(self.temp_dir / "step.sh") for word in shell.split()], code=code)
         return output.code, output, dict(line.split("=", 1) for line in self.temp_dir.read("output").splitlines())
 
     def run_action_steps(self, steps, expected="", code=0, **inputs):
@@ -114,7 +115,7 @@ class Action:
         Afterwards, `self.log` has the printed text, `self.outputs` the outputs that the steps set, and `self.summary` the job summary.
         """
         self.temp_dir.write({"summary": ""})
-        self.context = {name: value for name, value in self.context.items() if name.startswith("github.")}
+        self.context = {name: value for name, value in self.context.items() if name.startswith(("github.", "runner."))}
         for name, declaration in self.definition["inputs"].items():
             self.context[f"inputs.{name}"] = inputs.get(name, self.expand_github_expressions(declaration["default"]))
         status, self.log, self.outputs = 0, "", {}
@@ -128,7 +129,7 @@ class Action:
         assert status == code and expected in self.log, f"the action ended with {status}; expected {code} and {expected!r}"
         return self
 
-    run_first_step = functools.partialmethod(run_action_steps, slice(1))
+    run_installer = functools.partialmethod(run_action_steps, slice(2))
     install = functools.partialmethod(run_action_steps, slice(-2))
     build = functools.partialmethod(run_action_steps, slice(-2, None))
     verify = functools.partialmethod(run_action_steps, slice(-2, None), mode="verify")

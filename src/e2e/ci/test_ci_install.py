@@ -28,7 +28,7 @@ def local_asaman_wheel(shared, project, index):
     """
     index.publish({file.name: file.read_bytes() for file in download_pinned_uv(shared).glob("*.whl")})
     index.publish(make_stub_wheel("asaman", "9.0") | make_stub_wheel("uv", "9.0"))
-    return project.at("links").write(make_stub_wheel("asaman", "1.0.0", "Requires-Dist: uv\n")).find_one("*.whl")
+    return project.at("../links").write(make_stub_wheel("asaman", "1.0.0", "Requires-Dist: uv\n")).find_one("*.whl")
 
 
 @pytest.fixture
@@ -81,8 +81,8 @@ def test_examples_pin_the_uv_of_this_checkout(file):
 
 def test_action_fails_on_unknown_mode_input_or_on_windows(github_action):
     github_action.install('"mode" must be', code=2, mode="verfy")
-    github_action.env["RUNNER_OS"] = "Windows"
-    github_action.run_first_step("does not run on Windows", code=2)
+    github_action.context["runner.os"] = "Windows"
+    github_action.run_installer("does not run on Windows", code=2)
 
 
 @pytest.mark.parametrize("command, code", [("python3 -m pip --python ../env wheel .", 1), ("uv build --wheel --no-cache --python ../env", 2)])
@@ -104,7 +104,7 @@ def action_with_uncompiled_asaman(github_action, project):
 
     The `mvn` command on its PATH always fails, so the action cannot compile asaman and has to restore it from the cache.
     """
-    action_dir, failing_maven_dir = project.at("action"), project.at("failing")
+    action_dir, failing_maven_dir = project.at("../action"), project.at("../failing")
     copy_checkout(action_dir)
     (failing_maven_dir / "mvn").symlink_to(shutil.which("false"))
     github_action.env.update(GITHUB_ACTION_PATH=action_dir, PATH=f"{failing_maven_dir}:{github_action.env['PATH']}")
@@ -114,7 +114,7 @@ def action_with_uncompiled_asaman(github_action, project):
 def compute_action_cache_key(github_action, fork="false", ref="branch", mode="verify", **inputs):
     """Runs the GitHub action's install step. Returns the key under which it would cache the compiled asaman, or None if caching is off."""
     github_action.context[IS_FORK_EXPRESSION], github_action.env["GITHUB_REF_TYPE"] = fork, ref
-    return github_action.run_first_step(mode=mode, **inputs).outputs.get("key")
+    return github_action.run_installer(mode=mode, **inputs).outputs.get("key")
 
 
 def test_action_skips_cache_by_default_for_forks_and_tags_and_when_building_wheels(action_with_uncompiled_asaman):
@@ -123,9 +123,14 @@ def test_action_skips_cache_by_default_for_forks_and_tags_and_when_building_whee
     assert compute_action_cache_key(action_with_uncompiled_asaman, mode="build", cache="true")
 
 
+def test_action_skips_cache_if_path_leads_into_checkout(action_with_uncompiled_asaman, project):
+    action_with_uncompiled_asaman.env["PATH"] += f":{project}/bin"
+    assert compute_action_cache_key(action_with_uncompiled_asaman, cache="true") is None
+
+
 def test_action_cache_key_changes_when_asaman_source_files_change(action_with_uncompiled_asaman, project):
     original_key = compute_action_cache_key(action_with_uncompiled_asaman)
-    project.write({"action/tools/new": ""})
+    project.write({"../action/tools/new": ""})
     assert original_key and compute_action_cache_key(action_with_uncompiled_asaman) != original_key
 
 
@@ -138,6 +143,6 @@ def test_action_saves_compiled_asaman_to_cache_only_on_cache_miss(action_with_un
 
     if hit == "true":
         # Add a source file that is newer than the cached build, because a real runner's fresh checkout is always newer than its cache.
-        project.write({"action/tools/new": ""})
+        project.write({"../action/tools/new": ""})
     key, action_with_uncompiled_asaman.restore_cache = compute_action_cache_key(action_with_uncompiled_asaman), restore_compiled_asaman
     assert action_with_uncompiled_asaman.install(mode="verify").saved_keys == ([] if hit == "true" else [key])

@@ -63,7 +63,7 @@ def cut_off_download(request):
 def test_action_installs_release_wheel_only_with_its_hash(action, index):
     action.install("stand-in 7.0", mode="review")
     index.files[WHEEL_PATH] += b"changed"
-    action.run_first_step("hash mismatch", code=2, mode="review")
+    action.run_installer("hash mismatch", code=2, mode="review")
     assert not (action.bin / "asaman").exists()
 
 
@@ -78,7 +78,7 @@ def test_files_of_pull_request_cannot_take_the_place_of_release_wheel(action, pr
     backend = "open('../MARKER', 'w')"
     argument = f"asaman @ {format_url_with_hash(action.temp_dir / 'asaman-offered' / WHEEL_NAME)}"
     project.at(argument).write({"pyproject.toml": IN_TREE_BACKEND, "backend.py": backend})
-    action.run_first_step("point to directories", code=1, mode="review")
+    action.install("stand-in 7.0", mode="review")
     assert list(project.path.rglob("MARKER")) == []
 
 
@@ -103,7 +103,7 @@ def test_gitlab_refuses_link_in_the_place_of_its_artifact(shared, job):
 
 def test_action_compiles_if_download_fails(action, release, index):
     del index.files[WHEEL_PATH]
-    action.run_first_step("HTTP Error 404", mode="review")
+    action.run_installer("HTTP Error 404", mode="review")
     assert (action.bin / "asaman").samefile(release / "asaman")
 
 
