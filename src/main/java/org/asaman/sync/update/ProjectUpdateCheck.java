@@ -22,6 +22,7 @@ import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
+import org.asaman.proof.input.SdistUse;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
@@ -117,8 +118,8 @@ public record ProjectUpdateCheck(
                     histories.apply(planned.lockedRelease().withoutLocal()),
                     new PlannedUpdateBuild(this, planned, index),
                     hiddenRequirements,
-                    // The verified file lets an installer take only the project's own wheels.
-                    PackageUpdate.OtherFiles.NONE))
+                    describeOtherFiles(
+                        planned, histories.apply(planned.lockedRelease().withoutLocal()))))
             .toList();
     // Most updates need no build, so look for a Python only when one does.
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();
@@ -146,5 +147,20 @@ public record ProjectUpdateCheck(
             VerificationPythonFinder.Scope.TARGET,
             _ -> {}));
     return openSessions.getLast();
+  }
+
+  /// The verified file lets an installer take only the project's own wheels. A sync warns if a
+  /// published wheel differs from its sdist, so that stops only a wheel that replaces another
+  /// release.
+  private static PackageUpdate.OtherFiles describeOtherFiles(
+      PlannedWheel planned, PackageHistory history) {
+    return planned.entry().isPresent()
+            || history
+                .replaced()
+                .filter(old ->
+                    !old.release().withoutLocal().equals(planned.lockedRelease().withoutLocal()))
+                .isPresent()
+        ? PackageUpdate.OtherFiles.NONE
+        : new PackageUpdate.OtherFiles(SdistUse.IGNORED, List.of(), List.of());
   }
 }

@@ -228,6 +228,23 @@ final class UpdateReasonsTest {
   }
 
   @Test
+  void takesNoGeneratedFileFromAReleaseWhoseSdistIsGone() throws Exception {
+    Upload old = start(generate(commitPackage("1.0"), "", "a\n"));
+    demo.delete(old.sdist);
+
+    assertThat(review(generate(commitPackage("1.1"), "A = 1\n", "b\n"), "stopped"))
+        .contains("pkg/stem.py unexplained", "pkg/data/words.txt unexplained");
+  }
+
+  @Test
+  void buildsTheSdistIfOnlyPipTakesTheWheel() throws Exception {
+    start(commit("1.0"));
+
+    assertThat(review(commit("1.1").wheelFor("PY3-NONE-ANY").append("notes.txt", "a\n"), "stopped"))
+        .contains("sdist:notes.txt unexplained");
+  }
+
+  @Test
   void givesNoExcuseToAFileThatHidesAModule() throws Exception {
     start(commitPackage("1.0").withWheelFile("pkg/core/__init__.py", MARKER));
 

@@ -128,9 +128,10 @@ final class FileTracer {
     }
     // A copy of an sdist's file has the origin of that file.
     return findOriginal(path)
-        .filter(_ -> isAboutContent(finding) && !hidesModule(path) && !isExcludedModule(finding))
+        .filter(_ -> isAboutContent(finding) && !hidesModule(path))
         .map(original -> source.sdist().orElseThrow().trace(original))
         .filter(trace -> trace.fact() != Fact.DIFFERS)
+        .filter(trace -> trace.fact() != Fact.EQUALS_COMMIT || !isExcludedModule(path))
         .orElse(new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding)));
   }
 
@@ -185,11 +186,17 @@ final class FileTracer {
             && findInstalledPath(finding.path()).filter(unloadedFiles::contains).isPresent();
   }
 
-  /// Whether the commit has this module, and its build settings leave it out of the wheel.
-  private boolean isExcludedModule(VerificationFinding finding) {
-    return finding.type() == FindingType.MISPLACED_FILE
-        && FileKind.of(finding.path()) == FileKind.MODULE
-        && source.differences().filter(result -> !result.layout().isIncomplete()).isPresent();
+  /// Whether the commit's build settings are known in full, and leave this module out of the wheel.
+  private boolean isExcludedModule(String path) {
+    return FileKind.of(path) == FileKind.MODULE
+        && source
+            .differences()
+            .map(ComparisonResult::layout)
+            .filter(layout ->
+                !layout.isIncomplete()
+                    && !layout.isLayoutGuessed()
+                    && !layout.files().containsKey(findInstalledPath(path).orElseThrow()))
+            .isPresent();
   }
 
   private boolean isBuiltFromCommit() {

@@ -54,6 +54,10 @@ public record PackageUpdate(
     return origin == WheelOrigin.UNBUILT ? source.filename() : name.fileName();
   }
 
+  boolean ignoresSdist() {
+    return otherFiles.sdistUse() == SdistUse.IGNORED;
+  }
+
   /// Whether the file was uploaded within the last two weeks.
   public static boolean isRecent(DistributionFile file, Instant now) {
     return file.uploadTime().filter(now.minus(REVIEW_PERIOD)::isBefore).isPresent();

@@ -111,7 +111,7 @@ final class SdistEvidence {
   ///
   /// @param wheelFiles the wheel's files. Each stands for its original in the sdist too
   List<FileFacts> describe(List<FileFacts> wheelFiles) {
-    SdistUse use = update.otherFiles().sdistUse();
+    SdistUse use = update.ignoresSdist() ? SdistUse.NONE : update.otherFiles().sdistUse();
     List<VerificationFinding> findings =
         use == SdistUse.NONE && !hasMachineCode() ? List.of() : listUnexplained();
     if (findings.isEmpty()) {

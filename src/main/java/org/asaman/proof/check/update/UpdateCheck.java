@@ -166,7 +166,11 @@ public final class UpdateCheck {
           new ReleaseSource(
               update.release(),
               Optional.of(repository.current()),
-              Optional.of(update.source()).filter(file -> !file.isWheel()),
+              Optional.of(update.source())
+                  .filter(file ->
+                      !file.isWheel()
+                          && (!update.ignoresSdist()
+                              || repository.current().differences().isPresent())),
               Pattern.quote(previous.version().orElse(update.release().version()).toString()),
               archives);
       FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);

@@ -93,6 +93,7 @@ record UpdateFindings(
         .version()
         .filter(_ ->
             !tracer.source.hasCommit()
+                && !update.ignoresSdist()
                 && update.source().isWheel()
                 && previous.findSource().filter(DistributionFile::isWheel).isEmpty())
         .map(version -> createFinding(RiskyPackageUpdateDetector.describeLostSdist(version)));

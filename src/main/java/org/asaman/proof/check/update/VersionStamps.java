@@ -81,7 +81,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
       if (stamps.group("version") != null) {
         replaced += "|" + DEVELOPMENT_VERSION;
         if (endsWithName(head, VERSION_NAME + "|" + ownName + "(_version)?", "v?")
-            || head.matches("(?i)(.*\\W)?" + ownName + "==")) {
+            || head.matches("(?i)(.*\\W)?" + ownName + "==")
+            || after.strip().matches("# *v?" + Pattern.quote(stamps.group()))) {
           replaced += "|" + replacedVersions;
         }
       } else if (commit.orElse("").startsWith(stamps.group())

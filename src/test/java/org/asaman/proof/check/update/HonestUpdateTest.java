@@ -213,9 +213,9 @@ final class HonestUpdateTest {
             .append("setup.py", "# edited\n");
     assertThat(check(update, old)).isEqualTo(REAL);
     assertThat(result.files())
-        .filteredOn(file -> file.reason() == UpdateReason.MACHINE_CODE_SOURCE)
-        .extracting(UpdatedFile::path)
-        .containsExactly("parser.c");
+        .filteredOn(file -> file.path().equals("parser.c"))
+        .extracting(UpdatedFile::reason)
+        .containsExactly(UpdateReason.UNCHANGED);
 
     Upload edited =
         compiled("1.2", "1f__mypyc.so")

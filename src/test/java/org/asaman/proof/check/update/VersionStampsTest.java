@@ -28,6 +28,11 @@ final class VersionStampsTest {
           revision = ""                  | revision = "9d1f24b"           | true
           git_revision = "abcdef1"       | git_revision = "9d1f24b000"    | true
           version = "1.0+gabcdef1"       | version = "9.0+g9d1f24b"       | true
+          `# 1.0`                        | `# 9.0`                        | true
+          <version>1.0</version>         | <version>9.0</version>         | true
+          pip install my-demo==1.0       | pip install my-demo==9.0       | true
+          if version < 1.0:              | if version < 9.0:              | false
+          if version == "1.0":           | if version == "9.0":           | false
           LIMIT = 1.0                    | LIMIT = 9.0                    | false
           LIMIT = "1.0"                  | LIMIT = "9.0"                  | false
           PROTOCOL_VERSION = "1.0"       | PROTOCOL_VERSION = "9.0"       | false
