@@ -165,7 +165,8 @@ final class UpdateRecordTest {
     old.delete();
     project.useNewCache();
 
-    assertExitCode(0, project.sync(), "1 passed");
+    // Without the old commit, nothing shows that the old wheel's file is still the right one.
+    assertExitCode(1, project.sync(), "1 file, +1 -1");
   }
 
   @Test

@@ -28,7 +28,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// A commit in the user's local git repository.
 public record LocalGitRevision(GitRunner git, String commit) {
@@ -315,7 +314,9 @@ public record LocalGitRevision(GitRunner git, String commit) {
       }
       byte[] content = Files.readAllBytes(file);
       byte[] withLf =
-          FileContentClassifier.decodeLatin1WithLf(content).getBytes(StandardCharsets.ISO_8859_1);
+          new String(content, StandardCharsets.ISO_8859_1)
+              .replace("\r\n", "\n")
+              .getBytes(StandardCharsets.ISO_8859_1);
       return GitBlobId.matches(blobId, content.length, new ByteArrayInputStream(content))
           || GitBlobId.matches(blobId, withLf.length, new ByteArrayInputStream(withLf));
     } catch (IOException _) {

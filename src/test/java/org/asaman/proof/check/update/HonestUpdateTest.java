@@ -227,7 +227,14 @@ final class HonestUpdateTest {
             .append("hook.txt", "add_definitions(-DMARKER)\n");
     assertThat(check(edited, update).split(" "))
         .containsExactlyInAnyOrder(
-            "stopped:", "module.so", "fast.c", "table.def", "new.c", "CMakeLists.txt", "hook.txt");
+            "stopped:",
+            "module.py",
+            "module.so",
+            "fast.c",
+            "table.def",
+            "new.c",
+            "CMakeLists.txt",
+            "hook.txt");
   }
 
   @Test
