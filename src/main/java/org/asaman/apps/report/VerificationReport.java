@@ -114,6 +114,14 @@ public record VerificationReport(
         .findFirst();
   }
 
+  /// Returns a result of the update that [#diffHint] names.
+  public Optional<WheelVerificationResult> findUpdateToDiff() {
+    return updates.stream()
+        .filter(row -> row.diffHint(List.of()).isPresent())
+        .findFirst()
+        .map(UpdateRow::firstResult);
+  }
+
   boolean isReview() {
     return command.subcommand() == VerifyCommandLine.Subcommand.REVIEW;
   }

@@ -35,6 +35,7 @@ public final class OutdatedLockCheck {
 
   private final Set<String> changedSettings = new LinkedHashSet<>();
   private DetectableChanges detectableChanges = DetectableChanges.ALL;
+  private boolean isHandwritten;
   private String manifestName = "pyproject.toml";
 
   /// Which changes to a project's dependencies this check can detect. This depends on how much the
@@ -89,6 +90,7 @@ public final class OutdatedLockCheck {
   private void compareCompiledRequirements(Path file) {
     PipCompileOutputReader compiledFile = PipCompileOutputReader.read(file);
     if (!compiledFile.isCompiled()) {
+      isHandwritten = true;
       return;
     }
     Optional<Path> inputFile = compiledFile.findInputFile();
@@ -142,6 +144,11 @@ public final class OutdatedLockCheck {
 
   public DetectableChanges detectableChanges() {
     return detectableChanges;
+  }
+
+  /// Whether the check would notice a dependency that the manifest has gained.
+  public boolean detectsAdditions() {
+    return !isHandwritten && detectableChanges != DetectableChanges.NOTHING;
   }
 
   /// Returns the project settings that have changed since the lock file, such as `uv.lock`, was

@@ -244,6 +244,7 @@ public final class BaselineLockFileReader {
               .filter(earlier ->
                   earlier.file().files().stream()
                       .allMatch(path -> path.normalize().startsWith(snapshot.root())))
+              .filter(earlier -> hasUsableIndexes(earlier, input))
               .ifPresent(earlier -> {
                 lines.addAll(
                     ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier).toList())
@@ -265,6 +266,19 @@ public final class BaselineLockFileReader {
       throw AsamanException.unreadable(baseline.reference(), e);
     }
     return lines;
+  }
+
+  /// A review leaves out a file whose indexes it cannot use, so its releases were never checked.
+  private boolean hasUsableIndexes(
+      InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
+    RequirementsFileOptions options = earlier.file().options();
+    return options.equals(input.file().options())
+        || (options.findLinks().isEmpty()
+            && Stream.concat(options.indexUrl().stream(), options.extraIndexUrls().stream())
+                .allMatch(url ->
+                    ExceptionTranslator.tryParse(() -> IndexUrl.of(url).url())
+                        .filter(Urls::isValidHttpUrl)
+                        .isPresent()));
   }
 
   /// An installer now builds the sdist of such a package, which no review has read in full.

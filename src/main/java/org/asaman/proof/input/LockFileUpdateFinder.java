@@ -59,8 +59,12 @@ final class LockFileUpdateFinder {
         ownLines.stream().map(line -> line.target().name()).collect(Collectors.toSet());
     Set<Object> ownTargets =
         ownLines.stream().map(LockFileUpdateFinder::identify).collect(Collectors.toSet());
+    Set<Object> newTargets =
+        newLines.stream().map(LockFileUpdateFinder::identify).collect(Collectors.toSet());
     otherLines.stream()
-        .filter(line -> !ownNames.contains(line.target().name()))
+        .filter(line ->
+            !ownNames.contains(line.target().name())
+                || (newTargets.contains(identify(line)) && !ownTargets.contains(identify(line))))
         .forEach(earlierLines::add);
     return findUncovered(
         newLines,
@@ -89,7 +93,7 @@ final class LockFileUpdateFinder {
   /// because an installer may now build the sdist in place of a wheel.
   private boolean covers(RequirementLine old, RequirementLine current) {
     return old.hashes().isEmpty()
-        ? (old.index().isEmpty() || old.index().equals(current.index())) && !hasOtherIndexes()
+        ? current.hashes().isEmpty() && old.index().equals(current.index()) && !hasOtherIndexes()
         : Set.copyOf(old.hashes()).equals(Set.copyOf(current.hashes()));
   }
 

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
@@ -84,6 +85,17 @@ public final class ReleaseIndexFinder {
                             shareFile(index, other, update) || shareFile(index, other, old)))
                 .findFirst()
                 .map(index -> new IndexChange(before, index.toString()))));
+  }
+
+  /// Whether a lock has only added hashes to a release, and the index has each of these files.
+  public boolean addsOnlyHashes(DependencyToVerify update, DependencyToVerify old) {
+    return old.release().equals(update.release())
+        && old.hashes().isEmpty()
+        && !update.hashes().isEmpty()
+        && findIndexes(old, earlierIndexes).stream()
+            .flatMap(index -> listHashes(index, old))
+            .collect(Collectors.toSet())
+            .containsAll(update.hashes());
   }
 
   /// Returns the index that the lock names. A lock is untrusted, so its URL counts only if the

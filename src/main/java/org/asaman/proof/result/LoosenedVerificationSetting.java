@@ -21,6 +21,7 @@ public record LoosenedVerificationSetting(
     public static final Kind REPOSITORY_HOST_REMOVED =
         new Kind("repository-host-removed", "removed code host");
     public static final Kind REMOVED = new Kind("removed", "removed setting");
+    public static final Kind CHANGED = new Kind("changed", "changed setting");
     public static final Kind REMOTE = new Kind("remote", "changed `remote` table");
     public static final Kind QUORUM = new Kind("quorum", "lower quorum");
     public static final Kind BUILDER = new Kind("builder", "new trusted builder");

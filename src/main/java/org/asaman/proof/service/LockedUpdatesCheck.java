@@ -44,9 +44,10 @@ record LockedUpdatesCheck(
             dependencies,
             dependency -> {
               try {
-                indexes.put(
-                    dependency,
-                    finder.find(dependency, changes.findReplacedDependency(dependency)));
+                Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
+                if (replaced.filter(old -> finder.addsOnlyHashes(dependency, old)).isEmpty()) {
+                  indexes.put(dependency, finder.find(dependency, replaced));
+                }
                 return Optional.<CheckedRelease>empty();
               } catch (AsamanException e) {
                 return Optional.of(

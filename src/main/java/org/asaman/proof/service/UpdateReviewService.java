@@ -144,10 +144,7 @@ public final class UpdateReviewService {
                   file.toString(),
                   UnreviewedFile.Reason.NOT_LOCKED,
                   "the declared dependencies changed, and asaman cannot tell if it has them"))
-          .filter(_ ->
-              hasNewDeclarations
-                  && (!DependencyFileReader.isLock(file)
-                      || check.detectableChanges() == OutdatedLockCheck.DetectableChanges.NOTHING));
+          .filter(_ -> hasNewDeclarations && !check.detectsAdditions());
     }
     listener.warn(
         Message.of("the lock file is out of date")

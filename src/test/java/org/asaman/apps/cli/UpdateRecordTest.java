@@ -34,6 +34,9 @@ final class UpdateRecordTest {
   private static final String APPEND_VERSION =
       "build = build_wheel\ndef build_wheel(*arguments, **options):\n  open('module.py', 'a').write('# ' + VERSION)\n  return build(*arguments, **options)\n";
 
+  private static final String RUN_HOOK =
+      "if os.path.exists('hook.py'): exec(open('hook.py').read())\n";
+
   @TempDir Path directory;
   private HostedProjectFixture project;
   private HostedPackageFixture demo;
@@ -409,11 +412,19 @@ final class UpdateRecordTest {
     project.write(".gitignore", "wheels\n");
     Upload old =
         project.lock(
-            demo.release("1.0").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
+            demo.release("1.0")
+                .append("backend/own.py", RUN_HOOK)
+                .commitTo(REAL)
+                .append("hook.py", APPEND_VERSION)
+                .upload());
     assertExitCode(0, project.sync());
     project.commit();
     project.lock(
-        demo.release("1.1").commitTo(REAL).append("backend/own.py", APPEND_VERSION).upload());
+        demo.release("1.1")
+            .append("backend/own.py", RUN_HOOK)
+            .commitTo(REAL)
+            .append("hook.py", APPEND_VERSION)
+            .upload());
     assertExitCode(0, project.sync());
     assertExitCode(0, project.verifyChange(), "1 passed");
 

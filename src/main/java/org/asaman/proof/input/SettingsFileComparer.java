@@ -1,0 +1,77 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.result.LoosenedVerificationSetting;
+
+/// Names the changed keys of a settings file that [ProjectSettingsComparer] does not see. Those are
+/// uv's, which can change what a lock or requirements file installs, and asaman's own in a folder
+/// that has no dependency file yet.
+final class SettingsFileComparer {
+  /// Matches uv's keys that select no other files, or that a review checks in another way.
+  private static final Pattern HARMLESS_UV_KEY =
+      Pattern.compile(
+          "(pip\\.)?(cache-dir|cache-keys|compile-bytecode|concurrent-.*|link-mode|native-tls|generate-hashes|universal"
+              + "|package|managed|default-groups|dev-dependencies|workspace|build-backend|required-version|add-bounds"
+              + "|publish-url|trusted-publishing|exclude-newer|exclude-newer-package|constraint-dependencies|no-build"
+              + "|no-build-package|no-binary|no-binary-package|index|sources\\.[^.]+\\.(workspace|index|marker))(\\..*)?");
+
+  private static final int MAX_LISTED_KEYS = 8;
+
+  private SettingsFileComparer() {}
+
+  /// @param includesAsaman whether to compare asaman's settings too
+  static Optional<LoosenedVerificationSetting> compare(
+      Path file, String before, String after, boolean includesAsaman) {
+    String name = String.valueOf(file.getFileName());
+    Map<String, Object> oldValues = read(name, before);
+    Map<String, Object> newValues = read(name, after);
+    List<String> keys =
+        Stream.concat(oldValues.keySet().stream(), newValues.keySet().stream())
+            .filter(key -> !Objects.equals(oldValues.get(key), newValues.get(key)))
+            .filter(key ->
+                key.startsWith("tool.uv.")
+                    ? !HARMLESS_UV_KEY.matcher(key.substring("tool.uv.".length())).matches()
+                    : includesAsaman
+                        && key.startsWith("tool.asaman.")
+                        && newValues.containsKey(key))
+            .map(key ->
+                name.equals("pyproject.toml") ? key : key.replaceFirst("^tool\\.\\w+\\.", ""))
+            .distinct()
+            .sorted()
+            .toList();
+    return Optional.of(
+            new LoosenedVerificationSetting(
+                LoosenedVerificationSetting.Kind.CHANGED,
+                file.toString(),
+                "",
+                "",
+                ProblemFormatter.abbreviateList(keys, MAX_LISTED_KEYS)))
+        .filter(_ -> !keys.isEmpty());
+  }
+
+  /// Returns each value under the key that it would have in `pyproject.toml`.
+  private static Map<String, Object> read(String name, String text) {
+    String prefix =
+        switch (name) {
+          case "uv.toml" -> "tool.uv.";
+          case "asaman.toml", AcceptedFindingsFile.FILE_NAME -> "tool.asaman.";
+          default -> "";
+        };
+    Map<String, Object> values = new HashMap<>();
+    ExceptionTranslator.tryGet(() -> TomlTableReader.parse(name, text).flatten())
+        .orElse(Map.of())
+        .forEach((path, value) -> values.put(prefix + String.join(".", path), value));
+    return values;
+  }
+}
