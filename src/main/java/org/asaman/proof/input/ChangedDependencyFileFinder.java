@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -20,8 +21,12 @@ import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UnreviewedFile.Reason;
 
@@ -45,7 +50,7 @@ public final class ChangedDependencyFileFinder {
 
   private final SortedSet<Path> affectedFiles = new TreeSet<>();
   private final SortedMap<Path, UnreviewedFile> leftOut = new TreeMap<>();
-  private final Set<Path> unchangedLocks = new HashSet<>();
+  private final Set<Path> locksOfChangedManifests = new HashSet<>();
 
   /// @param mainFiles the files that the review reads in any case, whatever their names
   public ChangedDependencyFileFinder(LocalGitRevision base, List<Path> mainFiles) {
@@ -117,7 +122,14 @@ public final class ChangedDependencyFileFinder {
       }
     }
     leftOut.keySet().removeIf(file -> !namesOthers && !isBelow(file, roots));
-    return new ChangedDependencyFiles(files, List.copyOf(leftOut.values()), unchangedLocks);
+    return new ChangedDependencyFiles(
+        files,
+        List.copyOf(leftOut.values()),
+        locksOfChangedManifests,
+        changedFiles.stream()
+            .filter(file -> isBelow(file, roots) || isAbove(file, roots))
+            .flatMap(file -> compareSettings(file).stream())
+            .toList());
   }
 
   /// An included file needs the options of the file that includes it, such as its index. A file of
@@ -134,6 +146,41 @@ public final class ChangedDependencyFileFinder {
                 && isReadable(other));
   }
 
+  private static boolean isAbove(Path file, List<Path> roots) {
+    return roots.stream()
+        .anyMatch(root -> PathCanonicalizer.of(root).startsWith(file.resolveSibling("")));
+  }
+
+  private Optional<LoosenedVerificationSetting> compareSettings(Path file) {
+    return Optional.of(file)
+        .filter(_ -> SETTINGS_NAMES.contains(String.valueOf(file.getFileName())))
+        .flatMap(_ ->
+            SettingsFileComparer.compare(
+                toRelative(file),
+                readEarlierText(file),
+                readText(file),
+                listFilesOf(DependencyFileNames.findProject(file)).isEmpty()));
+  }
+
+  private static String readText(Path file) {
+    return ExceptionTranslator.tryGet(() -> ProjectDependencyFiles.readText(file)).orElse("");
+  }
+
+  /// Whether a requirements file may take this archive from a folder, without a hash.
+  private boolean mayBeUnhashedLink(Path file) {
+    return (ArchiveFileExtensions.isWheel(file.toString())
+            || ArchiveFileExtensions.isSdist(file.toString()))
+        && Files.exists(file)
+        && includes.keySet().stream()
+            .filter(other ->
+                !DependencyFileReader.isLock(other)
+                    && file.startsWith(DependencyFileNames.findProject(other)))
+            .map(ChangedDependencyFileFinder::readText)
+            .anyMatch(text ->
+                !text.contains("--hash")
+                    && text.lines().anyMatch(line -> line.matches("\\s*(-f|--find-links).*")));
+  }
+
   private static boolean isReadable(Path file) {
     return ExceptionTranslator.tryGet(() -> DependencyFileReader.readAllEntries(file)).isPresent();
   }
@@ -142,6 +189,15 @@ public final class ChangedDependencyFileFinder {
     Path project = DependencyFileNames.findProject(file);
     if (SETTINGS_NAMES.contains(String.valueOf(file.getFileName()))) {
       affectedFiles.addAll(listFilesOf(project));
+    }
+    if (file.endsWith("uv.toml")) {
+      // uv also reads this file for the folders below it.
+      includes.keySet().stream()
+          .filter(other -> other.startsWith(project))
+          .forEach(affectedFiles::add);
+    }
+    if (mayBeUnhashedLink(file)) {
+      leaveOut(file, Reason.NOT_LOCKED, "`--find-links` may install it, and no hash locks it");
     }
     if (Files.isDirectory(file) && !DependencyFileFinder.find(file).isEmpty()) {
       leaveOut(file, Reason.OUTSIDE, "it is a link or another repository");
@@ -152,21 +208,49 @@ public final class ChangedDependencyFileFinder {
         leaveOut(file, Reason.NOT_LOCKED, "it was removed, and nothing else locks the project");
       }
     }
+    if (includes.containsKey(file) && !DependencyFileReader.isLock(file)) {
+      checkConstraints(file);
+    }
     ExceptionTranslator.tryFind(() -> DependencyManifest.of(file)).ifPresent(this::addEffectsOf);
   }
 
   private void addEffectsOf(DependencyManifest manifest) {
     List<Path> locks = manifest.findLocks(includes.keySet());
     affectedFiles.addAll(locks);
-    if (manifest.hasNewDeclarations(base)) {
+    String earlierText = readEarlierText(manifest.file());
+    if (manifest.hasNewDeclarations(earlierText)) {
       if (locks.isEmpty()) {
         leaveOut(
             manifest.file(), Reason.NOT_LOCKED, "its dependencies changed, and it has no lock");
       }
-      if (Collections.disjoint(locks, changedFiles)) {
-        locks.forEach(lock -> unchangedLocks.add(toRelative(lock)));
-      }
+      locks.forEach(lock -> locksOfChangedManifests.add(toRelative(lock)));
     }
+    if (manifest.hasNewBuildRequirements(earlierText)) {
+      leaveOut(
+          manifest.file(),
+          Reason.NOT_LOCKED,
+          "its build requirements changed, which no lock lists");
+    }
+  }
+
+  /// Without its constraint, an indirect dependency gets the newest release, which no file names.
+  private void checkConstraints(Path file) {
+    SortedSet<String> lost =
+        new TreeSet<>(DependencyFileNames.listConstraints(file, readEarlierText(file)));
+    lost.removeAll(DependencyFileNames.listConstraints(file, readText(file)));
+    if (!lost.isEmpty()) {
+      leaveOut(
+          file,
+          Reason.NOT_LOCKED,
+          "without its constraints ("
+              + ProblemFormatter.abbreviateList(List.copyOf(lost), 8)
+              + "), an installer may take other releases");
+    }
+  }
+
+  /// git fails if it is asked for a file that the commit lacks.
+  private String readEarlierText(Path file) {
+    return base.listFiles(file).contains(file) ? base.readText(file) : "";
   }
 
   private static boolean hasManifest(Path lock) {

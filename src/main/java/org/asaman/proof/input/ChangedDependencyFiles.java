@@ -7,6 +7,7 @@ import java.util.Set;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.UnreviewedFile;
 
 /// The dependency files that a change of the repository affects. A file counts if it has changed,
@@ -14,12 +15,15 @@ import org.asaman.proof.result.UnreviewedFile;
 ///
 /// @param files the files to review, relative to the working directory
 /// @param leftOut the changed files that no review can cover
-/// @param unchangedLocks the locks that stayed the same although their manifest has new
-///   declarations
+/// @param locksOfChangedManifests the files whose manifest has new declarations
+/// @param changedSettings see [SettingsFileComparer]
 public record ChangedDependencyFiles(
-    List<Path> files, List<UnreviewedFile> leftOut, Set<Path> unchangedLocks) {
+    List<Path> files,
+    List<UnreviewedFile> leftOut,
+    Set<Path> locksOfChangedManifests,
+    List<LoosenedVerificationSetting> changedSettings) {
   public static final ChangedDependencyFiles NONE =
-      new ChangedDependencyFiles(List.of(), List.of(), Set.of());
+      new ChangedDependencyFiles(List.of(), List.of(), Set.of(), List.of());
 
   /// Returns the root of the project that the working directory is in. That is the nearest folder
   /// with a lock, or with settings and a requirements file. Otherwise it is the outermost folder

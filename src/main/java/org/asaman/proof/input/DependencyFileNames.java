@@ -1,7 +1,11 @@
 package org.asaman.proof.input;
 
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -19,7 +23,9 @@ final class DependencyFileNames {
   private static final Pattern CONDA_PATTERN =
       Pattern.compile("pixi\\.lock|conda-lock\\.ya?ml|environment\\.ya?ml");
   private static final Pattern PIN_PATTERN =
-      Pattern.compile("(?m)^[A-Za-z0-9][\\w.-]*+(\\[[^]\\n]*+])? *===? *\\d");
+      Pattern.compile("(?m)^[ \\t]*+([A-Za-z0-9][\\w.-]*+)(\\[[^]\\n]*+])? *===? *\\d");
+  private static final Pattern CONSTRAINT_OPTION_PATTERN =
+      Pattern.compile("(?m)^[ \\t]*+(?:-c|--constraint)[ \\t=]*+(\\S+)");
   private static final int MAX_SCAN_BYTES = 1 << 20;
 
   private DependencyFileNames() {}
@@ -42,6 +48,19 @@ final class DependencyFileNames {
     return name.matches("(?s).*\\.(txt|pip)")
         && !GENERATED_PATTERN.matcher(name).matches()
         && PIN_PATTERN.matcher(ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES)).find();
+  }
+
+  /// Returns what a file's text constrains with: its `-c` options, and the names that it pins if it
+  /// is a constraints file. The result serves only to notice a loss.
+  static Set<String> listConstraints(Path file, String text) {
+    boolean isConstraintsFile = String.valueOf(file.getFileName()).contains("constraints");
+    return Stream.concat(
+            CONSTRAINT_OPTION_PATTERN.matcher(text).results().map(use -> "-c " + use.group(1)),
+            PIN_PATTERN
+                .matcher(isConstraintsFile ? text : "")
+                .results()
+                .map(pin -> pin.group(1).toLowerCase(Locale.ROOT).replaceAll("[-_.]+", "-")))
+        .collect(Collectors.toSet());
   }
 
   /// Returns the project's folder. A script is a project of its own, for which its lock stands.

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
-import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -26,7 +26,11 @@ record DependencyManifest(Path file) {
           "(?s).*/(pyproject\\.toml|Pipfile|setup\\.(py|cfg)|[^/]*(requirements|constraints)[^/]*\\.in)|requirements/.*\\.in");
   private static final Pattern SCRIPT_BLOCK_PATTERN =
       Pattern.compile("(?m)^# /// script$(\\R#.*+)*+");
-  private static final Pattern VERSION_PATTERN = Pattern.compile(".*\\w *[<>=~!]= *\\d.*");
+
+  /// Matches the lines of `setup.py` and `setup.cfg` that may hold a requirement.
+  private static final Pattern SETUP_LINE_PATTERN =
+      Pattern.compile(".*(\\w *[<>=~!]= *\\d|_require).*|[\"']?[A-Za-z][\\w.,\\[\\]-]*+[\"']?,?");
+
   private static final Pattern PYPROJECT_KEY_PATTERN =
       Pattern.compile("(.*-)?dependencies|dependency-groups|sources");
 
@@ -47,9 +51,23 @@ record DependencyManifest(Path file) {
   }
 
   /// Whether the file declares something that it did not in an earlier commit.
-  boolean hasNewDeclarations(LocalGitRevision earlier) {
-    return !readDeclarations(earlier.readText(file))
+  boolean hasNewDeclarations(String earlierText) {
+    return !readDeclarations(earlierText)
         .containsAll(readDeclarations(ProjectDependencyFiles.readText(file)));
+  }
+
+  /// An installer runs these packages when it builds the project.
+  boolean hasNewBuildRequirements(String earlierText) {
+    Function<String, List<String>> read =
+        text ->
+            ExceptionTranslator.tryGet(() ->
+                    TomlTableReader.parse(file.toString(), text)
+                        .tableOrEmpty("build-system")
+                        .strings("requires"))
+                .orElse(List.of());
+    return file.endsWith("pyproject.toml")
+        && !Set.copyOf(read.apply(earlierText))
+            .containsAll(read.apply(ProjectDependencyFiles.readText(file)));
   }
 
   /// The result serves only to notice a change.
@@ -64,7 +82,7 @@ record DependencyManifest(Path file) {
               .results()
               .flatMap(block -> block.group().strip().lines());
     } else if (name.startsWith("setup.")) {
-      lines = lines.filter(VERSION_PATTERN.asMatchPredicate());
+      lines = lines.filter(SETUP_LINE_PATTERN.asMatchPredicate());
     } else if (name.equals("pyproject.toml")) {
       lines =
           ExceptionTranslator.tryGet(() -> TomlTableReader.parse(name, text).flatten())

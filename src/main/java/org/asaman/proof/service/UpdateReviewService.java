@@ -31,6 +31,7 @@ import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UpdateOutcome;
@@ -73,11 +74,11 @@ public final class UpdateReviewService {
   /// Checks each release that the lock files have gained.
   ///
   /// @param lockFiles must have a baseline
-  /// @param unchangedLocks see [ChangedDependencyFiles]
+  /// @param locksOfChangedManifests see [ChangedDependencyFiles]
   public Review review(
       VerifyTargets lockFiles,
       VerifyOptions options,
-      Set<Path> unchangedLocks,
+      Set<Path> locksOfChangedManifests,
       InvalidEntries invalidEntries)
       throws InterruptedException {
     try (ExecutorService _ = JvmHeapTrimmer.startTrimming();
@@ -92,7 +93,7 @@ public final class UpdateReviewService {
       VerifyTargets targets = resolver.build();
       List<UnreviewedFile> unreviewed = new ArrayList<>();
       for (Path file : targets.dependencyFiles()) {
-        checkUpToDate(file, session.python(), options, unchangedLocks.contains(file))
+        checkUpToDate(file, session.python(), options, locksOfChangedManifests.contains(file))
             .ifPresent(unreviewed::add);
       }
       List<PublishedUpdateCheck.CheckedRelease> releases = check(targets, session, options);
@@ -244,7 +245,10 @@ public final class UpdateReviewService {
   ///
   /// @param leftOut the changed files for which there is no result
   public static VerificationRunResult merge(
-      List<VerificationRunResult> runs, List<UnreviewedFile> leftOut, LockFileBaseline baseline) {
+      List<VerificationRunResult> runs,
+      List<UnreviewedFile> leftOut,
+      List<LoosenedVerificationSetting> changedSettings,
+      LockFileBaseline baseline) {
     List<VerificationScope> scopes = runs.stream().map(VerificationRunResult::coverage).toList();
     return new VerificationRunResult(
         runs.stream()
@@ -265,9 +269,11 @@ public final class UpdateReviewService {
                 Optional.of(
                     new LoosenedVerificationSettingsReport(
                         baseline.reference(),
-                        scopes.stream()
-                            .flatMap(scope -> scope.loosenedSettings().stream())
-                            .flatMap(report -> report.settings().stream())
+                        Stream.concat(
+                                scopes.stream()
+                                    .flatMap(scope -> scope.loosenedSettings().stream())
+                                    .flatMap(report -> report.settings().stream()),
+                                changedSettings.stream())
                             .distinct()
                             .toList())),
                 /* isQuickMode= */ true)

@@ -28,6 +28,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -279,7 +280,9 @@ public final class ReviewCommand extends AbstractCliCommand {
                           changes,
                           InvalidEntries.LEAVE_OUT));
                 } catch (AsamanException e) {
-                  e.rethrowIfTransient();
+                  if (!isFaultOfRepository(e.problem(), file)) {
+                    e.rethrowIfTransient();
+                  }
                   leftOut.add(
                       new UnreviewedFile(
                           file.toString(),
@@ -294,7 +297,10 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
     VerificationRunResult verification =
         UpdateReviewService.merge(
-            reviews.stream().map(ProjectReview::evaluate).toList(), leftOut, baseline);
+            reviews.stream().map(ProjectReview::evaluate).toList(),
+            leftOut,
+            changes.changedSettings(),
+            baseline);
     UpdateSummary.of(verification.results()).createWarning().ifPresent(console::warning);
     ParseResult parsed = spec.commandLine().getParseResult();
     reportPrinter.print(
@@ -310,16 +316,23 @@ public final class ReviewCommand extends AbstractCliCommand {
                 /* isSynced= */ false,
                 wheel -> findAcceptedFindingsFile(reviews, wheel),
                 RepeatableVerifyArguments.forDiff(
-                    reviews.stream()
-                        .filter(project -> !project.review().verification().results().isEmpty())
-                        .flatMap(project -> project.review().targets().dependencyFiles().stream())
-                        .toList(),
-                    parsed,
-                    readDefaultArguments()))),
+                    findFilesToDiff(reviews, verification), parsed, readDefaultArguments()))),
         console,
         commonOptions,
         reportWriter);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /// Whether a file of the repository is bad, such as an empty one. A bad file of the cache is an
+  /// error of the run.
+  private static boolean isFaultOfRepository(Problem problem, Path dependencyFile) {
+    Path repository =
+        PathCanonicalizer.of(
+            ProjectRootFinder.ancestorsInRepository(dependencyFile.resolveSibling("")).getLast());
+    return problem.rootCause() instanceof Problem.BadFile(String file, _, _)
+        && ExceptionTranslator.tryParse(() -> Path.of(file))
+            .filter(path -> PathCanonicalizer.resolveParent(path).startsWith(repository))
+            .isPresent();
   }
 
   private ProjectReview reviewProject(
@@ -346,7 +359,7 @@ public final class ReviewCommand extends AbstractCliCommand {
                 AcceptedFindingsStore.read(targets, file, policy)
                     .createProjectPolicies(targets)
                     .createSharedPolicy()),
-            changes.unchangedLocks(),
+            changes.locksOfChangedManifests(),
             invalidEntries),
         policy);
   }
@@ -385,6 +398,19 @@ public final class ReviewCommand extends AbstractCliCommand {
         acceptOptions.updateAcceptedFindings(project.readPolicies(), project.evaluate(), console);
       }
     }
+  }
+
+  /// Returns the files of the project whose update the hint names. Another may have other indexes.
+  private static List<Path> findFilesToDiff(
+      List<ProjectReview> reviews, VerificationRunResult verification) {
+    return VerificationReport.of(verification).findUpdateToDiff().stream()
+        .flatMap(update ->
+            reviews.stream()
+                .map(ProjectReview::review)
+                .filter(review -> review.verification().results().contains(update)))
+        .findFirst()
+        .map(review -> review.targets().dependencyFiles())
+        .orElse(List.of());
   }
 
   /// Returns the file of a project in which the wheel fails.
