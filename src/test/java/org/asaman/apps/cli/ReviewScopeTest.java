@@ -1,0 +1,408 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.HostedProjectFixture.SETTINGS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.FakeIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests which files `asaman review` covers, which index it asks, and which settings it reports.
+/// `test_scope.py` tests the start from a subfolder, which needs another working directory.
+class ReviewScopeTest {
+  private static final String CLOSED_INDEX = "http://127.0.0.1:9/simple/";
+
+  @TempDir Path directory;
+  private HostedProjectFixture project;
+  private FakeIndex main;
+  private final FakeIndex company = new FakeIndex();
+
+  /// A release that has one wheel and names no repository.
+  private record Published(String name, String version, FakeIndex index, Path wheel, String hash) {
+    String pin() {
+      return "%s==%s --hash=%s\n".formatted(name, version, hash);
+    }
+
+    String uvEntry(String marker) {
+      return """
+      [[package]]
+      name = "%s"
+      version = "%s"
+      source = { registry = "%s" }
+      %s
+      wheels = [{ url = "%s", hash = "%s" }]
+      """
+          .formatted(
+              name, version, url(index), marker, index.url("/files/" + wheel.getFileName()), hash);
+    }
+
+    Published copyTo(FakeIndex mirror) throws IOException {
+      FakeIndex _ =
+          mirror.add(
+              name,
+              wheel.getFileName().toString(),
+              Files.readAllBytes(wheel),
+              Map.of("core-metadata", false));
+      return new Published(name, version, mirror, wheel, hash);
+    }
+  }
+
+  @BeforeEach
+  void setUp() throws Exception {
+    project = new HostedProjectFixture(directory);
+    main = project.demo.index;
+    Files.delete(project.app.resolve(SETTINGS));
+  }
+
+  @AfterEach
+  void tearDown() {
+    project.close();
+    company.close();
+  }
+
+  private static String url(FakeIndex index) {
+    return index.url("/simple/").toString();
+  }
+
+  private Published publish(FakeIndex index, String name, String version) throws IOException {
+    Path wheel =
+        new TestWheelWriter(Files.createTempDirectory(directory, "wheel"))
+            .add(
+                name + "-" + version + "-py3-none-any.whl",
+                name,
+                version,
+                "Summary: from " + index.authority() + "\n",
+                Map.of());
+    return new Published(name, version, index, wheel, TestWheelWriter.hash(wheel)).copyTo(index);
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(project.app.resolve(name).getParent());
+    project.write(name, text);
+  }
+
+  private void writePyproject(String folder, String settings, String... requirements)
+      throws IOException {
+    write(
+        folder + "pyproject.toml",
+        "[project]\nname = 'app'\nversion = '0'\nrequires-python = '>=3.9'\ndependencies = [%s]\n%s"
+            .formatted(
+                Stream.of(requirements)
+                    .map(requirement -> "'" + requirement + "'")
+                    .collect(Collectors.joining(", ")),
+                settings));
+  }
+
+  private static String uvIndex(String url) {
+    return "[[tool.uv.index]]\nname = 'company'\nurl = '" + url + "'\n";
+  }
+
+  private static String uvLock(String dependencies, String declared, String entries) {
+    return """
+    version = 1
+    requires-python = ">=3.9"
+    [[package]]
+    name = "app"
+    version = "0"
+    source = { virtual = "." }
+    dependencies = [%s]
+    [package.metadata]
+    requires-dist = [%s]
+    %s\
+    """
+        .formatted(dependencies, declared, entries);
+  }
+
+  private void lockWithUv(String folder, String settings, Published... releases)
+      throws IOException {
+    List<String> names = Stream.of(releases).map(Published::name).toList();
+    String dependencies =
+        names.stream().map(name -> "{ name = '" + name + "' }").collect(Collectors.joining(", "));
+    writePyproject(folder, settings, names.toArray(String[]::new));
+    write(
+        folder + "uv.lock",
+        uvLock(
+            dependencies,
+            dependencies,
+            Stream.of(releases).map(release -> release.uvEntry("")).collect(Collectors.joining())));
+  }
+
+  private CliTestRunner.Result review(String... options) {
+    return project.run(List.of("review", project.app.toString()), options);
+  }
+
+  @Test
+  void reviewsTheChangedFilesBesideAnUnchangedLock() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    for (String version : List.of("1.0", "1.1")) {
+      project.commit();
+      lockWithUv("api/", "", publish(main, "server", version));
+      write("tool.py", "# /// script\n# dependencies = ['script']\n# ///\n");
+      write(
+          "tool.py.lock",
+          "version = 1\nrequires-python = '>=3.9'\n[manifest]\nrequirements = [{ name = 'script' }]\n"
+              + publish(main, "script", version).uvEntry(""));
+      write("requirements.txt", publish(main, "beside", version).pin());
+      write("web/requirements.txt", "-c constraints.txt\ndirect>=1\n");
+      write("web/constraints.txt", publish(main, "indirect", version).pin());
+    }
+
+    CliTestRunner.Result result = review();
+    assertExitCode(0, result, "4 updates");
+    assertThat(result.out())
+        .containsPattern("beside +1.0 -> 1.1")
+        .containsPattern("indirect +1.0 -> 1.1")
+        .containsPattern("script +1.0 -> 1.1")
+        .containsPattern("server +1.0 -> 1.1");
+  }
+
+  @Test
+  void showsOnlyTheVersionsThatMovedFromPoetryToUv() throws Exception {
+    Published kept = publish(main, "kept", "1.0");
+    StringBuilder lock = new StringBuilder();
+    for (Published release : List.of(kept, publish(main, "moved", "1.0"))) {
+      lock.append(
+          """
+          [[package]]
+          name = "%s"
+          version = "1.0"
+          optional = false
+          python-versions = "*"
+          groups = ["main"]
+          files = [{file = "%s", hash = "%s"}]
+          """
+              .formatted(release.name(), release.wheel().getFileName(), release.hash()));
+    }
+    writePyproject("", "", "kept", "moved");
+    write("poetry.lock", lock + "[metadata]\nlock-version = '2.1'\npython-versions = '*'\n");
+    project.commit();
+    project.git("rm -q poetry.lock");
+    lockWithUv("", "", kept, publish(main, "moved", "1.1"));
+
+    assertExitCode(0, review(), "moved  1.0 -> 1.1", "1 update:");
+  }
+
+  @Test
+  void showsOneRowForAReleaseThatSeveralFilesGain() throws Exception {
+    for (String version : List.of("1.0", "1.1")) {
+      project.commit();
+      Published release = publish(main, "shared", version);
+      lockWithUv("", "", release);
+      write("requirements.txt", release.pin());
+      write("api/requirements.txt", release.pin());
+    }
+
+    assertThat(review().out()).containsOnlyOnce("1.0 -> 1.1").contains("1 update:");
+  }
+
+  @Test
+  void namesABrokenSampleAndGoesOn() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    project.commit();
+    write("tests/sample/uv.lock", "[[package\n");
+
+    CliTestRunner.Result result = review("--strict");
+    assertExitCode(0, result, "not reviewed: ", "tests/sample/uv.lock");
+    assertThat(result.out()).doesNotContain("no updates");
+    assertThat(review("--format", "json").out()).contains("\"not-reviewed\"", "\"unreadable\"");
+    assertThat(review("--format", "markdown").out())
+        .startsWith("## asaman review: 1 file not reviewed");
+
+    write("web/requirements.txt", publish(main, "later", "1.0").pin());
+    assertExitCode(0, review(), "tests/sample/uv.lock", "later", "1 update:");
+  }
+
+  @Test
+  void namesAnEmptyFileAndASampleWithAMissingInclude() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    project.commit();
+    write("empty/requirements.txt", "");
+    write("sample/requirements.txt", "-r missing.txt\n");
+
+    assertExitCode(0, review(), "empty/requirements.txt: ", "sample/requirements.txt: ");
+  }
+
+  @Test
+  void reviewsANewProject() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    project.commit();
+    lockWithUv("api/", "", publish(main, "server", "1.0"));
+
+    assertExitCode(0, review(), "server", "1 update:");
+  }
+
+  @Test
+  void namesAFileThatLosesAConstraint() throws Exception {
+    write("requirements.txt", "-c constraints.txt\ndirect>=1\n");
+    write("constraints.txt", "kept==1.0\nindirect==1.0\n");
+    project.commit();
+
+    write("constraints.txt", "kept==1.0\n");
+    assertExitCode(0, review(), "constraints.txt: without its constraints (indirect)");
+
+    project.commit();
+    write("requirements.txt", "direct>=1\n");
+    assertExitCode(0, review(), "requirements.txt: without its constraints (-c constraints.txt)");
+  }
+
+  @Test
+  void warnsOfAnOutdatedLockAndFailsIfStrict() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    project.commit();
+    writePyproject("", "", "root==1.1");
+
+    CliTestRunner.Result result = review();
+    assertExitCode(0, result, "the lock file is out of date", "not reviewed: ");
+    assertThat(result.out()).doesNotContain("no updates");
+    assertExitCode(1, review("--strict"), "it is out of date with pyproject.toml");
+  }
+
+  @Test
+  void namesAManifestWithoutALockOnlyIfItsDependenciesChange() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    writePyproject("library/", "", "helper==1.0");
+    project.commit();
+
+    writePyproject("library/", "[tool.ruff]\nline-length = 100\n", "helper==1.0");
+    assertExitCode(0, review(), "no updates");
+
+    writePyproject("library/", "", "helper==1.1");
+    assertExitCode(
+        0, review(), "library/pyproject.toml: its dependencies changed, and it has no lock");
+  }
+
+  @Test
+  void comparesEachBuildWithTheOldOneOfItsOwnIndex() throws Exception {
+    writePyproject(
+        "",
+        uvIndex(url(company))
+            + "explicit = true\n[tool.uv.sources]\n"
+            + "tensor = [{ index = 'company', marker = \"sys_platform == 'linux'\" }]\n",
+        "tensor");
+    String linux = "\"sys_platform == 'linux'\"";
+    String other = "\"sys_platform != 'linux'\"";
+    String edge = "{ name = 'tensor', version = '%s', source = { registry = '%s' }, marker = %s }";
+    for (String version : List.of("2.0", "2.1")) {
+      project.commit();
+      write(
+          "uv.lock",
+          uvLock(
+              edge.formatted(version, url(main), other)
+                  + ", "
+                  + edge.formatted(version + "+cpu", url(company), linux),
+              "{ name = 'tensor', marker = %s }, { name = 'tensor', marker = %s, index = '%s' }"
+                  .formatted(other, linux, url(company)),
+              publish(main, "tensor", version).uvEntry("resolution-markers = [" + other + "]")
+                  + publish(company, "tensor", version + "+cpu")
+                      .uvEntry("resolution-markers = [" + linux + "]")));
+    }
+
+    assertExitCode(0, review(), "2.0 -> 2.1 ", "2.0+cpu -> 2.1+cpu", "2 updates: 2 unchecked");
+  }
+
+  @Test
+  void stopsAPackageThatChangesItsIndexUntilThatIsAccepted() throws Exception {
+    String option = "--extra-index-url " + url(company) + "\n";
+    write("requirements.txt", option + publish(company, "acme", "0.8").pin());
+    project.commit();
+    write("requirements.txt", option + publish(main, "acme", "1.1").pin());
+
+    assertExitCode(1, review(), "may be another project", main.authority(), company.authority());
+    assertExitCode(0, review("--accept", "--reason", "published"), "added 1 accepted finding");
+    assertExitCode(0, review(), "newly accepted for acme");
+  }
+
+  @Test
+  void passesAMoveToAMirrorWithTheSameFiles() throws Exception {
+    Published kept = publish(main, "kept", "1.0");
+    Published old = publish(main, "moved", "1.0");
+    lockWithUv("", "", kept, old);
+    project.commit();
+    Published _ = old.copyTo(company);
+    lockWithUv("", uvIndex(url(company)), kept.copyTo(company), publish(company, "moved", "1.1"));
+
+    assertExitCode(0, review(), "moved  1.0 -> 1.1", "1 update:", "changed indexes");
+  }
+
+  @Test
+  void readsTheOldReleaseFromAnIndexThatOnlyTheOldSettingsName() throws Exception {
+    Published old = publish(company, "acme", "1.0");
+    lockWithUv("", uvIndex(url(company)), old);
+    project.commit();
+    lockWithUv("", "", publish(main, "acme", "1.1"));
+
+    assertExitCode(1, review(), "acme  1.0 -> 1.1", "may be another project");
+    assertThat(company.countRequests("/files/" + old.wheel().getFileName())).isPositive();
+  }
+
+  @Test
+  void failsOnlyThePackagesOfAnIndexThatIsDownAndAcceptsNone() throws Exception {
+    for (String version : List.of("1.0", "1.1")) {
+      project.commit();
+      lockWithUv(
+          "",
+          uvIndex(CLOSED_INDEX),
+          publish(company, "acme", version),
+          publish(main, "open", version));
+      project.replace("uv.lock", company.authority(), "127.0.0.1:9");
+    }
+
+    assertExitCode(1, review(), "index unreachable", "2 updates: 1 unchecked, 1 stopped");
+    assertExitCode(1, review("--accept", "--reason", "trusted"), "index unreachable");
+    assertThat(project.app.resolve("asaman-accepted.toml")).doesNotExist();
+  }
+
+  @Test
+  void asksOnlyTheIndexThatTheLockNames() throws Exception {
+    for (String version : List.of("1.0", "1.1")) {
+      project.commit();
+      lockWithUv(
+          "",
+          uvIndex(url(company)),
+          publish(company, "acme", version),
+          publish(main, "open", version));
+    }
+
+    assertExitCode(0, review(), "2 updates: 2 unchecked");
+    assertThat(company.requests())
+        .isNotEmpty()
+        .allMatch(request -> request.path().contains("acme"));
+    assertThat(main.requests()).isNotEmpty().allMatch(request -> request.path().contains("open"));
+  }
+
+  @Test
+  void reportsARemovedHostAndARemovedOption() throws Exception {
+    write("requirements.txt", publish(main, "root", "1.0").pin());
+    write(
+        SETTINGS,
+        "index-url = '%s'\ntimeout = 60\n[verify]\nrepository-hosts = ['example.org']\n"
+            .formatted(url(main)));
+    project.commit();
+    write(SETTINGS, "");
+
+    CliTestRunner.Result result = review();
+    assertExitCode(0, result, "removed code host: example.org", "removed setting: --index-url");
+    assertThat(result.out()).doesNotContain("--timeout");
+  }
+
+  @Test
+  void reportsANewNoBinary() throws Exception {
+    project.lock(project.demo.publish("1.0"));
+    project.commit();
+    write("requirements.txt", "--no-binary demo\n" + project.read("requirements.txt"));
+
+    assertExitCode(0, review(), "requirements.txt: new option: --no-binary=demo");
+  }
+}
