@@ -7,7 +7,7 @@
   files: &dependency-files |
     (?x)(^|/)(
       (uv|poetry|pdm|Pipfile|[^/]+\.py)\.lock | (pylock[^/]*|asaman(-accepted)?|pyproject|uv|poetry|pdm)\.toml |
-      Pipfile | \.python-version | [^/]*(requirements|constraints).*\.txt
+      Pipfile | \.python-version | setup\.(py|cfg) | [^/]*(requirements|constraints).*\.(txt|in|lock|pip)
     )$
 - id: asaman-verify
   name: wheels are traced to their source
