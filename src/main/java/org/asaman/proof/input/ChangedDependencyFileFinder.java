@@ -157,7 +157,7 @@ public final class ChangedDependencyFileFinder {
         .flatMap(_ ->
             SettingsFileComparer.compare(
                 toRelative(file),
-                readEarlierText(file),
+                base.readText(file),
                 readText(file),
                 listFilesOf(DependencyFileNames.findProject(file)).isEmpty()));
   }
@@ -217,13 +217,13 @@ public final class ChangedDependencyFileFinder {
   private void addEffectsOf(DependencyManifest manifest) {
     List<Path> locks = manifest.findLocks(includes.keySet());
     affectedFiles.addAll(locks);
-    String earlierText = readEarlierText(manifest.file());
+    String earlierText = base.readText(manifest.file());
     if (manifest.hasNewDeclarations(earlierText)) {
       if (locks.isEmpty()) {
         leaveOut(
             manifest.file(), Reason.NOT_LOCKED, "its dependencies changed, and it has no lock");
       }
-      locks.forEach(lock -> locksOfChangedManifests.add(toRelative(lock)));
+      locksOfChangedManifests.addAll(locks);
     }
     if (manifest.hasNewBuildRequirements(earlierText)) {
       leaveOut(
@@ -236,7 +236,7 @@ public final class ChangedDependencyFileFinder {
   /// Without its constraint, an indirect dependency gets the newest release, which no file names.
   private void checkConstraints(Path file) {
     SortedSet<String> lost =
-        new TreeSet<>(DependencyFileNames.listConstraints(file, readEarlierText(file)));
+        new TreeSet<>(DependencyFileNames.listConstraints(file, base.readText(file)));
     lost.removeAll(DependencyFileNames.listConstraints(file, readText(file)));
     if (!lost.isEmpty()) {
       leaveOut(
@@ -246,11 +246,6 @@ public final class ChangedDependencyFileFinder {
               + ProblemFormatter.abbreviateList(List.copyOf(lost), 8)
               + "), an installer may take other releases");
     }
-  }
-
-  /// git fails if it is asked for a file that the commit lacks.
-  private String readEarlierText(Path file) {
-    return base.listFiles(file).contains(file) ? base.readText(file) : "";
   }
 
   private static boolean hasManifest(Path lock) {

@@ -15,7 +15,8 @@ import org.asaman.proof.result.UnreviewedFile;
 ///
 /// @param files the files to review, relative to the working directory
 /// @param leftOut the changed files that no review can cover
-/// @param locksOfChangedManifests the files whose manifest has new declarations
+/// @param locksOfChangedManifests the absolute paths of the files whose manifest has new
+///   declarations
 /// @param changedSettings see [SettingsFileComparer]
 public record ChangedDependencyFiles(
     List<Path> files,

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -18,6 +19,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -81,8 +83,8 @@ public final class ProjectSettingsComparer {
   /// docs/concepts/review.md lists. The pattern stops compiling if the settings gain a component.
   private void compareOtherSettings() {
     if (baselineConfig
-        instanceof
-        ProjectConfig(_, var entries, var seeds, _, _, _, _, var options, var remote, _)) {
+        instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _)) {
+
       Stream.concat(
               options.stream()
                   .filter(option -> !HARMLESS_OPTION.matcher(option).lookingAt())
@@ -91,11 +93,9 @@ public final class ProjectSettingsComparer {
                       !currentConfig.options().contains(option)
                           && (option.startsWith("--find-links")
                               || currentConfig.option(option.split("=", 2)[0]).isEmpty())),
-              entries.stream()
-                  .filter(entry ->
-                      currentConfig.packageEntries().stream()
-                          .noneMatch(current -> current.name().equals(entry.name())))
-                  .map(entry -> "packages." + entry.name()))
+              Stream.concat(
+                  listRemovedBuildSettings(),
+                  baselineConfig.syncConfigs().stream().flatMap(this::listRemovedSyncSettings)))
           .forEach(
               setting -> recordLoosenedSetting(Kind.REMOVED, "", "", stripCredentials(setting)));
       currentConfig.seeds().stream()
@@ -109,6 +109,41 @@ public final class ProjectSettingsComparer {
         recordLoosenedSetting(Kind.REMOTE, "", "", "");
       }
     }
+  }
+
+  /// Leaves out a package that has gained a setting too, because that gets a line already.
+  private Stream<String> listRemovedBuildSettings() {
+    BiFunction<ProjectConfig, ProjectName, List<String>> linesOf =
+        (config, name) ->
+            config.packageEntries().stream()
+                .filter(entry -> entry.name().equals(name))
+                .flatMap(entry -> entry.settings().lockLines().stream())
+                .toList();
+    return baselineConfig.packageEntries().stream()
+        .map(ProjectConfig.PackageEntry::name)
+        .distinct()
+        .filter(name ->
+            linesOf.apply(baselineConfig, name).containsAll(linesOf.apply(currentConfig, name)))
+        .flatMap(name ->
+            linesOf.apply(baselineConfig, name).stream()
+                .filter(line -> !linesOf.apply(currentConfig, name).contains(line))
+                .map(line -> "packages." + name + ": " + line));
+  }
+
+  /// Returns the options that a `sync` table has lost, and the build rules that it has gone back
+  /// from.
+  private Stream<String> listRemovedSyncSettings(SyncCommandConfig before) {
+    return currentConfig.syncConfigs().stream()
+        .filter(table -> table.name().equals(before.name()))
+        .flatMap(table ->
+            Stream.concat(
+                before.options().stream()
+                    .filter(option ->
+                        !HARMLESS_OPTION.matcher(option).lookingAt()
+                            && !table.keys().contains(option.replaceAll("(?s)^--|=.*", ""))),
+                Stream.of("build-rules = " + before.buildRulesRevision())
+                    .filter(_ -> table.buildRulesRevision() < before.buildRulesRevision())))
+        .map(setting -> "sync." + before.name() + ": " + setting);
   }
 
   /// Compares the settings that were read from `snapshot` with those of the working tree.

@@ -22,6 +22,7 @@ import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
@@ -93,7 +94,11 @@ public final class UpdateReviewService {
       VerifyTargets targets = resolver.build();
       List<UnreviewedFile> unreviewed = new ArrayList<>();
       for (Path file : targets.dependencyFiles()) {
-        checkUpToDate(file, session.python(), options, locksOfChangedManifests.contains(file))
+        checkUpToDate(
+                file,
+                session.python(),
+                options,
+                locksOfChangedManifests.contains(PathCanonicalizer.resolveParent(file)))
             .ifPresent(unreviewed::add);
       }
       List<PublishedUpdateCheck.CheckedRelease> releases = check(targets, session, options);

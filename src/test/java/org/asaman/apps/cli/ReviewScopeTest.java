@@ -387,13 +387,18 @@ class ReviewScopeTest {
     write("requirements.txt", publish(main, "root", "1.0").pin());
     write(
         SETTINGS,
-        "index-url = '%s'\ntimeout = 60\n[verify]\nrepository-hosts = ['example.org']\n"
+        "index-url = '%s'\ntimeout = 60\n[verify]\nrepository-hosts = ['example.org']\n[packages.root]\nenvironment = { SAFE = '1' }\n"
             .formatted(url(main)));
     project.commit();
     write(SETTINGS, "");
 
     CliTestRunner.Result result = review();
-    assertExitCode(0, result, "removed code host: example.org", "removed setting: --index-url");
+    assertExitCode(
+        0,
+        result,
+        "removed code host: example.org",
+        "removed setting: --index-url",
+        "removed setting: packages.root");
     assertThat(result.out()).doesNotContain("--timeout");
   }
 
@@ -404,5 +409,48 @@ class ReviewScopeTest {
     write("requirements.txt", "--no-binary demo\n" + project.read("requirements.txt"));
 
     assertExitCode(0, review(), "requirements.txt: new option: --no-binary=demo");
+  }
+
+  @Test
+  void takesNoExcuseFromAnUnhashedOrUnusableFileBesideTheLock() throws Exception {
+    lockWithUv("", "", publish(main, "open", "1.0"), publish(main, "other", "1.0"));
+    Published other = publish(main, "other", "1.1");
+    Published _ = publish(main, "open", "1.1");
+    write("requirements-docs.txt", "open==1.1\n");
+    write("requirements-old.txt", "--index-url ftp://127.0.0.1:9/\n" + other.pin());
+    project.commit();
+    lockWithUv("", "", publish(company, "open", "1.1"), other);
+    project.replace("uv.lock", url(company), url(main));
+
+    assertExitCode(1, review(), "2 updates: 1 unchecked, 1 stopped");
+  }
+
+  @Test
+  void reportsSettingsOfUvAndOfAFolderWithoutALock() throws Exception {
+    write("api/requirements.txt", publish(main, "open", "1.0").pin());
+    project.commit();
+    write("uv.toml", "override-dependencies = ['open==2']\nlink-mode = 'copy'\n");
+    write("later/asaman.toml", "[verify]\nrepository-hosts = ['example.org']\n");
+
+    CliTestRunner.Result result = review();
+    assertExitCode(0, result, "changed setting: override-dependencies", "verify.repository-hosts");
+    assertThat(result.out()).doesNotContain("link-mode");
+  }
+
+  @Test
+  void namesWhatAnInstallerTakesFromNoLock() throws Exception {
+    write("requirements.txt", "--find-links " + project.app.resolve("vendor") + "\nopen==1.0\n");
+    write("vendor/open-1.0-py3-none-any.whl", "old");
+    writePyproject("", "", "open");
+    writePyproject("lib/", "");
+    project.commit();
+
+    write("vendor/open-1.0-1-py3-none-any.whl", "newer");
+    write("requirements.txt", project.read("requirements.txt") + "# see pyproject.toml\n");
+    writePyproject("", "", "open", "marker");
+    writePyproject("lib/", "[build-system]\nrequires = ['marker']\n");
+
+    assertExitCode(
+        0, review(), "no hash locks it", "build requirements changed", "cannot tell if it has");
   }
 }

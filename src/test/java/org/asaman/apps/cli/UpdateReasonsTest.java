@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
@@ -242,6 +243,46 @@ final class UpdateReasonsTest {
 
     assertThat(review(commit("1.1").wheelFor("PY3-NONE-ANY").append("notes.txt", "a\n"), "stopped"))
         .contains("sdist:notes.txt unexplained");
+  }
+
+  @Test
+  void takesNoGeneratedFileFromAnUnhashedReleaseOfTheSameWeek() throws Exception {
+    Upload _ = commitPackage("0.9").upload();
+    Upload _ = generate(commitPackage("1.0"), "", "a\n").recent().upload();
+    project.write("requirements.txt", "demo==1.0\n");
+    project.commit();
+    Upload _ = generate(commitPackage("1.1"), "", "a\n").recent().upload();
+    project.write("requirements.txt", "demo==1.1\n");
+
+    assertThat(review("stopped")).contains("pkg/stem.py unexplained");
+  }
+
+  /// Returns a release whose build settings say exactly which modules its wheel has.
+  private Upload commitWithHatch(String version, String... files) throws Exception {
+    Upload upload =
+        demo.release(version)
+            .replace(
+                "pyproject.toml",
+                "[build-system]\nrequires = ['hatchling']\nbuild-backend = 'hatchling.build'\n[project]\nname = 'demo'\nversion = '"
+                    + version
+                    + "'\n[tool.hatch.build.targets.wheel]\ninclude = ['pkg', 'demo.py', 'module.py']\nexclude = ['pkg/debug.py']\n")
+            .append("pkg/__init__.py", "")
+            .withWheelFile("pkg/__init__.py", "");
+    Stream.of(files).forEach(file -> upload.append(file, "A = 1\n"));
+    return upload.commitTo(REAL);
+  }
+
+  @Test
+  void stopsAModuleThatIsLeftOutOrAddedAgainstTheBuildSettings() throws Exception {
+    start(commitWithHatch("1.0", "pkg/debug.py", "pkg/unused.py"));
+
+    Upload update =
+        commitWithHatch("1.1", "pkg/debug.py", "pkg/unused.py", "pkg/fix.py", "pkg/tests/test_a.py")
+            .withWheelFile("pkg/debug.py", "A = 1\n");
+    assertThat(review(update, "stopped"))
+        .contains("pkg/debug.py unexplained", "pkg/fix.py unexplained")
+        .filteredOn(file -> file.endsWith("unexplained"))
+        .hasSize(2);
   }
 
   @Test

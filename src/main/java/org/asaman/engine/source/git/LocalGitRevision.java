@@ -346,8 +346,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
 
   /// Returns a file's content in this commit, or an empty string if the commit lacks it.
   public String readText(Path file) {
-    return git.runOptional(
-            "cat-file", "blob", commit + ":" + PortablePath.relativize(git.folder(), file))
-        .orElse("");
+    return listFiles(file).contains(file)
+        ? git.run("cat-file", "blob", commit + ":" + PortablePath.relativize(git.folder(), file))
+        : "";
   }
 }

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FindingFingerprint;
@@ -76,8 +77,13 @@ final class PreviousFiles {
   private boolean equalsOld(VerificationFinding finding) {
     if (!current.archive.files().hasFile(finding.path())) {
       // A package's first release leaves out nothing that anybody had.
+      String missingPath = toStablePath(current, finding);
       return previous.version().isEmpty()
-          || oldOmissions.get().contains(toStablePath(current, finding));
+          || oldOmissions.get().contains(missingPath)
+          // No code looks for a new test, nor for any file if the package has only stubs.
+          || ((AuxiliaryFiles.isInAuxiliaryDirectory(missingPath)
+                  || current.installed.paths().stream().noneMatch(AuxiliaryFiles::isPython))
+              && old().filter(files -> !files.installed.hasFile(missingPath)).isPresent());
     }
     String path = current.findInstalledPath(finding.path()).orElse("");
     if (WheelDeclarations.isDeclarationFile(current.archive, path)) {

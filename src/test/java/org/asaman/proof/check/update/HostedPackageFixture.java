@@ -162,6 +162,11 @@ public final class HostedPackageFixture implements AutoCloseable {
       return this;
     }
 
+    public Upload replace(String path, String text) {
+      files.put(path, text);
+      return this;
+    }
+
     public Upload withWheelFile(String path, String text) {
       wheelFiles.put(path, text);
       return this;
