@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,10 +44,10 @@ public final class ChangedDependencyFileFinder {
   private final Set<Path> changedFiles;
 
   /// Each dependency file of the working tree, with the real paths of all that it includes.
-  private final SortedMap<Path, Set<Path>> includes = new TreeMap<>();
+  private final Map<Path, Set<Path>> includes = new TreeMap<>();
 
-  private final SortedSet<Path> affectedFiles = new TreeSet<>();
-  private final SortedMap<Path, UnreviewedFile> leftOut = new TreeMap<>();
+  private final Set<Path> affectedFiles = new TreeSet<>();
+  private final Map<Path, UnreviewedFile> leftOut = new TreeMap<>();
   private final Set<Path> locksOfChangedManifests = new HashSet<>();
 
   /// @param mainFiles the files that the review reads in any case, whatever their names
@@ -100,6 +98,8 @@ public final class ChangedDependencyFileFinder {
     return roots.stream().map(PathCanonicalizer::of).anyMatch(file::startsWith);
   }
 
+  /// Finds the affected files below these folders.
+  ///
   /// @param namesOthers whether to list the changed files outside `roots` as left out
   public ChangedDependencyFiles find(List<Path> roots, boolean namesOthers) {
     includes.forEach((file, parts) -> {
@@ -235,7 +235,7 @@ public final class ChangedDependencyFileFinder {
 
   /// Without its constraint, an indirect dependency gets the newest release, which no file names.
   private void checkConstraints(Path file) {
-    SortedSet<String> lost =
+    Set<String> lost =
         new TreeSet<>(DependencyFileNames.listConstraints(file, base.readText(file)));
     lost.removeAll(DependencyFileNames.listConstraints(file, readText(file)));
     if (!lost.isEmpty()) {
