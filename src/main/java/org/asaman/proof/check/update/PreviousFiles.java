@@ -82,7 +82,7 @@ final class PreviousFiles {
           || oldOmissions.get().contains(missingPath)
           // No code looks for a new test, nor for any file if the package has only stubs.
           || ((AuxiliaryFiles.isInAuxiliaryDirectory(missingPath)
-                  || current.installed.paths().stream().noneMatch(AuxiliaryFiles::isPython))
+                  || current.installed.paths().stream().noneMatch(file -> file.endsWith(".py")))
               && old().filter(files -> !files.installed.hasFile(missingPath)).isPresent());
     }
     String path = current.findInstalledPath(finding.path()).orElse("");
