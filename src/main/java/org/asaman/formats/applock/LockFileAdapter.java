@@ -86,6 +86,11 @@ public interface LockFileAdapter {
   /// `pyproject.toml`.
   List<String> settingsFiles();
 
+  /// Returns the name of the file from which the package manager makes its lock.
+  default String manifestName() {
+    return "pyproject.toml";
+  }
+
   /// Returns the keyring service name that the package manager uses for an index's credentials,
   /// such as `poetry-repository-NAME`.
   default Optional<String> keyringService(String indexName) {

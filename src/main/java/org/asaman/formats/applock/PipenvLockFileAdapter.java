@@ -35,6 +35,11 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
+  public String manifestName() {
+    return "Pipfile";
+  }
+
+  @Override
   public List<Hint> updateLockHints(Path lock, String python) {
     // `pipenv lock` upgrades every package. Without names, `pipenv upgrade` resolves only the
     // changed entries.

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -32,13 +33,10 @@ import org.asaman.proof.result.UnreviewedFile.Reason;
 public final class ChangedDependencyFileFinder {
   private static final int MAX_FILES = 200;
   private static final Set<String> SETTINGS_NAMES =
-      Set.of(
-          "asaman.toml",
-          AcceptedFindingsFile.FILE_NAME,
-          "pyproject.toml",
-          "uv.toml",
-          "pdm.toml",
-          "Pipfile");
+      Stream.concat(
+              Stream.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
+              PackageManager.lockAdapters().flatMap(adapter -> adapter.settingsFiles().stream()))
+          .collect(Collectors.toSet());
 
   private final LocalGitRevision base;
   private final Set<Path> changedFiles;
@@ -65,7 +63,8 @@ public final class ChangedDependencyFileFinder {
 
   private static boolean mayHaveDependencies(Path file) {
     String name = String.valueOf(file.getFileName());
-    return name.matches("(?s).*\\.(txt|in|pip|lock|toml)|Pipfile|setup\\.(py|cfg)")
+    return name.matches("(?s).*\\.(txt|in|pip|lock|toml)|setup\\.(py|cfg)")
+        || SETTINGS_NAMES.contains(name)
         || DependencyFileNames.isDependencyFile(file)
         || (name.endsWith(".py") && Files.exists(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)));
   }
@@ -252,7 +251,7 @@ public final class ChangedDependencyFileFinder {
     Path project = DependencyFileNames.findProject(lock);
     return project.equals(lock)
         ? InlineScriptMetadata.scriptPath(lock).filter(Files::exists).isPresent()
-        : Stream.of("pyproject.toml", "Pipfile", "requirements.in")
+        : Stream.of(DependencyManifest.findNameFor(lock), "requirements.in")
             .map(project::resolve)
             .anyMatch(Files::exists);
   }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -23,7 +24,7 @@ import org.asaman.formats.toml.TomlTableReader;
 record DependencyManifest(Path file) {
   private static final Pattern NAME_PATTERN =
       Pattern.compile(
-          "(?s).*/(pyproject\\.toml|Pipfile|setup\\.(py|cfg)|[^/]*(requirements|constraints)[^/]*\\.in)|requirements/.*\\.in");
+          "(?s).*/(setup\\.(py|cfg)|[^/]*(requirements|constraints)[^/]*\\.in)|requirements/.*\\.in");
   private static final Pattern SCRIPT_BLOCK_PATTERN =
       Pattern.compile("(?m)^# /// script$(\\R#.*+)*+");
 
@@ -44,10 +45,15 @@ record DependencyManifest(Path file) {
                         .isEmpty()));
   }
 
+  static String findNameFor(Path lock) {
+    return PackageManager.ofLockName(lock).orElse(PackageManager.PIP).lockAdapter().manifestName();
+  }
+
   private boolean hasStandardName() {
-    return NAME_PATTERN
-        .matcher(file.resolveSibling("").getFileName() + "/" + file.getFileName())
-        .matches();
+    return PackageManager.lockAdapters().anyMatch(adapter -> file.endsWith(adapter.manifestName()))
+        || NAME_PATTERN
+            .matcher(file.resolveSibling("").getFileName() + "/" + file.getFileName())
+            .matches();
   }
 
   /// Whether the file declares something that it did not in an earlier commit.
@@ -119,7 +125,7 @@ record DependencyManifest(Path file) {
             Stream.of(folder, workspace).anyMatch(DependencyFileNames.findProject(lock)::equals))
         .filter(lock ->
             DependencyFileReader.isLock(lock)
-                ? name.equals(lock.endsWith("Pipfile.lock") ? "Pipfile" : "pyproject.toml")
+                ? name.equals(findNameFor(lock))
                 : String.valueOf(lock.getFileName()).equals(name.replaceFirst("\\.in$", ".txt"))
                     || ProjectDependencyFiles.readText(lock).contains(name))
         .toList();
