@@ -25,7 +25,7 @@ final class DependencyFileNames {
   private static final Pattern PIN_PATTERN =
       Pattern.compile("(?m)^[ \\t]*+([A-Za-z0-9][\\w.-]*+)(\\[[^]\\n]*+])? *===? *\\d");
   private static final Pattern CONSTRAINT_OPTION_PATTERN =
-      Pattern.compile("(?m)^[ \\t]*+(?:-c|--constraint)[ \\t=]*+(\\S+)");
+      Pattern.compile("(?m)^[ \\t]*+-(?:c|-constraint)[ \\t=]*+(\\S+)");
   private static final int MAX_SCAN_BYTES = 1 << 20;
 
   private DependencyFileNames() {}
