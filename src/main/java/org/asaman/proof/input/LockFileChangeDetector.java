@@ -67,6 +67,9 @@ public record LockFileChangeDetector(
         baselineLines.stream()
             .filter(line -> line.target().name().equals(Optional.of(current.release().name())))
             .flatMap(line -> DependencyToVerify.of(line).stream())
+            // Of two entries for one release, the later counts. One without hashes would excuse any
+            // file.
+            .sorted(Comparator.comparing(old -> !old.hashes().isEmpty()))
             .toList();
     Predicate<DependencyToVerify> isLocal =
         dependency -> !dependency.release().equals(dependency.release().withoutLocal());

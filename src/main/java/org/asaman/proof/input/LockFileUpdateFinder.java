@@ -13,7 +13,6 @@ import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.LoosenedVerificationSetting;
 
 /// Finds what lock files have gained since a baseline, in any group or extra and for any Python or
 /// platform. Unlike with `verify --since`, a change of the settings makes no release new.
@@ -93,13 +92,10 @@ final class LockFileUpdateFinder {
   /// because an installer may now build the sdist in place of a wheel.
   private boolean covers(RequirementLine old, RequirementLine current) {
     return old.hashes().isEmpty()
-        ? current.hashes().isEmpty() && old.index().equals(current.index()) && !hasOtherIndexes()
+        ? current.hashes().isEmpty()
+            && old.index().equals(current.index())
+            && !reader.loosenedSettings().hasOtherIndexes()
         : Set.copyOf(old.hashes()).equals(Set.copyOf(current.hashes()));
-  }
-
-  private boolean hasOtherIndexes() {
-    return reader.loosenedSettings().settings().stream()
-        .anyMatch(setting -> setting.kind().equals(LoosenedVerificationSetting.Kind.INDEX));
   }
 
   List<RequirementLine> gainedLines() {

@@ -156,7 +156,9 @@ public final class ReleaseIndexFinder {
           return found;
         }
       } catch (AsamanException e) {
-        failures.putIfAbsent(index, e);
+        if (e.problem().isTransient()) {
+          failures.putIfAbsent(index, e);
+        }
         failure = failure.or(() -> Optional.of(e));
       }
     }

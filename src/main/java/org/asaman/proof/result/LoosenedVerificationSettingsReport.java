@@ -7,4 +7,9 @@ import java.util.List;
 ///
 /// @param reference the value of `--since`: a Git revision such as `origin/main`, or a file
 public record LoosenedVerificationSettingsReport(
-    String reference, List<LoosenedVerificationSetting> settings) {}
+    String reference, List<LoosenedVerificationSetting> settings) {
+  public boolean hasOtherIndexes() {
+    return settings.stream()
+        .anyMatch(setting -> setting.kind().equals(LoosenedVerificationSetting.Kind.INDEX));
+  }
+}

@@ -45,7 +45,8 @@ record LockedUpdatesCheck(
             dependency -> {
               try {
                 Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
-                if (replaced.filter(old -> finder.addsOnlyHashes(dependency, old)).isEmpty()) {
+                if (changes.loosenedSettings().hasOtherIndexes()
+                    || replaced.filter(old -> finder.addsOnlyHashes(dependency, old)).isEmpty()) {
                   indexes.put(dependency, finder.find(dependency, replaced));
                 }
                 return Optional.<CheckedRelease>empty();

@@ -453,4 +453,18 @@ class ReviewScopeTest {
     assertExitCode(
         0, review(), "no hash locks it", "build requirements changed", "cannot tell if it has");
   }
+
+  @Test
+  void checksTheHashesThatAnUnhashedReleaseGainsFromANewIndex() throws Exception {
+    Published old = publish(main, "open", "1.0");
+    write("requirements.txt", "open==1.0\n");
+    project.commit();
+    write("requirements.txt", old.pin());
+    assertExitCode(0, review(), "no updates");
+
+    write(
+        "requirements.txt",
+        "--extra-index-url " + url(company) + "\n" + publish(company, "open", "1.0").pin());
+    assertThat(review().out()).contains("1 update");
+  }
 }

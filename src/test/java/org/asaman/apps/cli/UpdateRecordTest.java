@@ -34,9 +34,6 @@ final class UpdateRecordTest {
   private static final String APPEND_VERSION =
       "build = build_wheel\ndef build_wheel(*arguments, **options):\n  open('module.py', 'a').write('# ' + VERSION)\n  return build(*arguments, **options)\n";
 
-  private static final String RUN_HOOK =
-      "if os.path.exists('hook.py'): exec(open('hook.py').read())\n";
-
   @TempDir Path directory;
   private HostedProjectFixture project;
   private HostedPackageFixture demo;
@@ -413,17 +410,17 @@ final class UpdateRecordTest {
     Upload old =
         project.lock(
             demo.release("1.0")
-                .append("backend/own.py", RUN_HOOK)
+                .replace("demo.py", "# constant\n")
                 .commitTo(REAL)
-                .append("hook.py", APPEND_VERSION)
+                .append("backend/own.py", APPEND_VERSION)
                 .upload());
     assertExitCode(0, project.sync());
     project.commit();
     project.lock(
         demo.release("1.1")
-            .append("backend/own.py", RUN_HOOK)
+            .replace("demo.py", "# constant\n")
             .commitTo(REAL)
-            .append("hook.py", APPEND_VERSION)
+            .append("backend/own.py", APPEND_VERSION)
             .upload());
     assertExitCode(0, project.sync());
     assertExitCode(0, project.verifyChange(), "1 passed");

@@ -90,11 +90,6 @@ final class SdistEvidence {
             finding -> !finding.isNote() && sdist().trace(finding.path()).fact() == Fact.DIFFERS);
   }
 
-  boolean hasOnlyOldDifferences() {
-    return differences.isPresent()
-        && listUnexplained().stream().allMatch(previousFiles.get()::isUnchanged);
-  }
-
   /// Whether some file of the sdist would stop the update, or need a build to pass.
   boolean needsBuild(List<FileFacts> wheelFiles) {
     return wheel.isBuilt

@@ -131,10 +131,6 @@ final class UpdateEvidence {
     boolean isBinary =
         tracer.archive.isWheel() && isMachineCode(path) && !finding.existsInReference();
     facts.addAll(previousFiles.describe(finding));
-    if (facts.contains(Fact.SOURCE_CHANGED) && tracer.isBuilt && sdist.hasOnlyOldDifferences()) {
-      // The build has had the commit's changes, so its output undoes none of them.
-      facts.remove(Fact.SOURCE_CHANGED);
-    }
     Fact.MACHINE_CODE.addIf(isBinary && FileTracer.isAboutContent(finding), facts);
     Fact.HAD_MACHINE_CODE.addIf(isBinary && previous.hadMachineCode(source.hasCommit()), facts);
     // mypyc and Cython compile a module into an extension of the same name.
