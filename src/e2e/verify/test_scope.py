@@ -170,6 +170,7 @@ class Game:
         self.repository, self.private_index, self.rng = repository, private_index, rng
         self.history, self.installed = [f"E2E_SEED={seed()}"], {}
         self.constrain("leaf==1.0")
+        self.had_exact_constraint = True
         formats = [*rng.sample(FORMATS, len(FORMATS)), "script"]
         self.members = [Member(self, *member) for member in zip([".", "api", "services/worker", "web", "api/scripts"], formats, strict=True)]
         repository.commit()
@@ -198,6 +199,7 @@ class Game:
         """Makes the moves on different members, and judges the review. Returns the number of gained releases that have a row."""
         before, idle = {member: self.install(member) for member in self.members}, list(self.members)
         self.history.append("round:")
+        self.had_exact_constraint = "==" in self.repository.read(CONSTRAINTS)
         for move in moves:
             if fitting := [member for member in idle if member.format in FORMATS_BY_MOVE.get(move, [member.format])]:
                 idle.remove(member := self.rng.choice(fitting))
@@ -220,6 +222,9 @@ class Game:
         # A requirement that pins no release has a row with a name such as `leaf>=1`, and without a version.
         rows = {(re.match(r"\w+", row["name"])[0], row["version"] if row["version"] in VERSIONS else None) for row in report["updates"]}
         missing = {(name, version, index) for name, version, index in gained if not {(name, version), (name, None)} & rows}
+        if member.format == "unhashed" and not self.had_exact_constraint and "==" not in self.repository.read(CONSTRAINTS):
+            # asaman resolves nothing, so it misses an indirect dependency that no file has pinned, before or after.
+            missing = {release for release in missing if release[0] != "leaf"}
         named = {os.path.relpath(start / entry["file"], self.repository): entry["reason"] for entry in report["not-reviewed"]}
         context = "\n".join([*self.history, f"started in {start}", f"rows: {rows}", f"not reviewed: {report['not-reviewed']}", output])
         files = member.list_files() + [CONSTRAINTS] * (member.format == "unhashed" and {name for name, _, _ in missing} == {"leaf"})

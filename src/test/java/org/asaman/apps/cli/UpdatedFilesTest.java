@@ -402,7 +402,8 @@ final class UpdatedFilesTest {
         "a.js",
         "own.css",
         "a.txt",
-        "and 1 more file in demo/");
+        "a.pyi",
+        "and 1 more file");
     assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
   }
 
