@@ -401,9 +401,8 @@ final class UpdatedFilesTest {
             "print(1)\n"),
         "a.js",
         "own.css",
-        "a.txt",
         "a.pyi",
-        "and 1 more file");
+        "and 1 more file in src/demo/static/");
     assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
   }
 
