@@ -165,7 +165,7 @@ public final class ChangedDependencyFileFinder {
     return ExceptionTranslator.tryGet(() -> ProjectDependencyFiles.readText(file)).orElse("");
   }
 
-  /// Whether a requirements file may take this archive from a folder, without a hash.
+  /// Whether this is a wheel or sdist in a project that uses `--find-links` without hashes.
   private boolean mayBeUnhashedLink(Path file) {
     return (ArchiveFileExtensions.isWheel(file.toString())
             || ArchiveFileExtensions.isSdist(file.toString()))

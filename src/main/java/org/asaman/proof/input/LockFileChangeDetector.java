@@ -53,22 +53,23 @@ public record LockFileChangeDetector(
   /// `currentRelease`, or empty if the package is new.
   public Optional<DependencyToVerify> findReplacedDependency(Release currentRelease) {
     return selectReplaced(
-        baselineLines.stream()
-            .filter(line -> line.target().name().equals(Optional.of(currentRelease.name())))
-            .flatMap(line -> DependencyToVerify.of(line).stream()),
-        DependencyToVerify::release,
-        currentRelease);
+        listBaselineEntries(currentRelease), DependencyToVerify::release, currentRelease);
   }
 
-  /// Like the method above, but prefers an entry from the same index, and then one that is a local
-  /// build too. A lock may have both `2.0` and `2.0+cpu`.
+  /// Returns the earlier lock file's entries for any version of the release's package.
+  private Stream<DependencyToVerify> listBaselineEntries(Release release) {
+    return baselineLines.stream()
+        .filter(line -> line.target().name().equals(Optional.of(release.name())))
+        .flatMap(line -> DependencyToVerify.of(line).stream());
+  }
+
+  /// Like [#findReplacedDependency(Release)], but prefers an entry from the same index, and then
+  /// one that is a local build too. A lock may have both `2.0` and `2.0+cpu`.
   public Optional<DependencyToVerify> findReplacedDependency(DependencyToVerify current) {
     List<DependencyToVerify> candidates =
-        baselineLines.stream()
-            .filter(line -> line.target().name().equals(Optional.of(current.release().name())))
-            .flatMap(line -> DependencyToVerify.of(line).stream())
-            // Of two entries for one release, the later counts. One without hashes would excuse any
-            // file.
+        listBaselineEntries(current.release())
+            // `selectReplaced` takes the last of equal versions. Make that one with hashes, because
+            // an entry without any allows every file.
             .sorted(Comparator.comparing(old -> !old.hashes().isEmpty()))
             .toList();
     Predicate<DependencyToVerify> isLocal =

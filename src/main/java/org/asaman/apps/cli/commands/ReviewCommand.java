@@ -111,7 +111,7 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   /// The review of some files of one project.
   private record ProjectReview(UpdateReviewService.Review review, VerificationPolicy policy) {
-    /// Reads the accepted findings anew, as `--accept` may have changed them.
+    /// Reads the accepted findings again, because `--accept` may have changed them.
     MultiProjectVerificationPolicy readPolicies() {
       VerifyTargets targets = review.targets();
       return AcceptedFindingsStore.read(targets, targets.dependencyFiles().getFirst(), policy)

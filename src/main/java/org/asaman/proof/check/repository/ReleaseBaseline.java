@@ -20,7 +20,7 @@ public record ReleaseBaseline(
   public enum Order {
     FOLLOWS,
     OLDER,
-    /// The baseline has neither a matching commit nor a tag.
+    /// The old release matches no commit and has no tag, so the order is unknown.
     UNKNOWN
   }
 
