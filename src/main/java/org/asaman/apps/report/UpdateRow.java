@@ -1,10 +1,8 @@
 package org.asaman.apps.report;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
@@ -28,6 +26,7 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
+import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
@@ -41,8 +40,7 @@ public record UpdateRow(
     List<WheelVerificationVerdict> wheels,
     List<WheelsWithSameFindings> stops) {
   private static final int SHORT_COMMIT_CHARS = 7;
-  private static final int MAX_REF_CHARS = 40;
-  private static final int MAX_LISTED_REMARKS = 6;
+  private static final int MAX_TAG_CHARS = 20;
 
   /// Returns a row for each update, worst first.
   ///
@@ -64,7 +62,7 @@ public record UpdateRow(
                         results.getFirst(), UpdateOutcome.UNCHECKED, List.of(), List.of())))
         .sorted(
             Comparator.comparing(UpdateRow::outcome)
-                .thenComparing(row -> row.description().remarks().isEmpty())
+                .thenComparing(row -> row.listNews().isEmpty())
                 .thenComparing(UpdateRow::name))
         .toList();
   }
@@ -141,14 +139,18 @@ public record UpdateRow(
     return firstResult.update().flatMap(update -> update.changes().source());
   }
 
-  /// Returns the texts of the columns: outcome, name, versions, commit and size.
+  /// Returns the texts of the columns: outcome, name, versions, size, and the commit or the reason.
   List<String> cells() {
     return Stream.of(
             outcome.toString(),
             name(),
             formatVersions(),
-            formatCommit(),
-            description().size().map(UpdateRow::formatSize).orElse(""))
+            description()
+                .size()
+                .filter(size -> size.addedLines() + size.removedLines() > 0)
+                .map(size -> "+" + size.addedLines() + " -" + size.removedLines())
+                .orElse(""),
+            formatCommit())
         .map(DisplayTextSanitizer::escape)
         .toList();
   }
@@ -182,7 +184,10 @@ public record UpdateRow(
                 UpdatedFilesFormatter.listGaps(files()).stream()
                     .filter(_ -> obstacle.isEmpty() && outcome == UpdateOutcome.UNCHECKED))
             .toList();
-    return reasons.isEmpty() ? formatRevision(source().orElseThrow()) : String.join(", ", reasons);
+    return (outcome != UpdateOutcome.STOPPED && !listAcceptanceReasons().isEmpty()
+            ? "accepted, "
+            : "")
+        + (reasons.isEmpty() ? formatRevision(source().orElseThrow()) : String.join(", ", reasons));
   }
 
   /// Returns the verdict on each file, worst first.
@@ -205,12 +210,11 @@ public record UpdateRow(
 
   private static String formatRevision(SourceRevision source) {
     return source
-            .tag()
-            .map(tag -> "tag " + DisplayTextSanitizer.truncate(tag, MAX_REF_CHARS))
-            .orElseGet(
-                () -> "commit " + source.commit().orElseThrow().substring(0, SHORT_COMMIT_CHARS))
-        + " on "
-        + DisplayTextSanitizer.truncate(source.branch().orElse("no branch"), MAX_REF_CHARS);
+        .tag()
+        .filter(tag -> tag.length() <= MAX_TAG_CHARS)
+        .map("tag "::concat)
+        .orElseGet(
+            () -> "commit " + source.commit().orElseThrow().substring(0, SHORT_COMMIT_CHARS));
   }
 
   private static String formatObstacle(RepositoryProblem problem) {
@@ -226,61 +230,37 @@ public record UpdateRow(
     };
   }
 
-  private static String formatSize(UpdateDescription.Size size) {
-    return ProblemFormatter.pluralize(size.files(), "file")
-        + (size.addedLines() + size.removedLines() == 0
-            ? ""
-            : ", +" + size.addedLines() + " -" + size.removedLines());
+  /// Returns what the reviewer should know, although it does not stop the update.
+  List<String> listNews() {
+    return Stream.concat(
+            wheels.stream()
+                .flatMap(wheel -> wheel.result().publication().yankReason().stream())
+                .map("yanked: "::concat),
+            WheelsWithSameFindings.groupBy(
+                    description().remarks().stream()
+                        .sorted(Comparator.comparing(UpdateRemark::kind)),
+                    remark ->
+                        remark.kind() == UpdateRemark.Kind.UNREADABLE_MODULE
+                            ? remark.kind()
+                            : remark)
+                .map(group ->
+                    group.getFirst().describe()
+                        + VerificationMessageFormatter.formatMoreFilesSuffix(group.size() - 1)))
+        .distinct()
+        .toList();
   }
 
-  /// Returns the lines below the row that do not stop the update.
-  ///
-  /// @param isComplete true to list everything, and not only the first items of each line
-  List<String> formatRemarks(boolean isComplete) {
-    List<String> lines = new ArrayList<>();
-    BiConsumer<String, Stream<String>> addLine =
-        (label, texts) -> {
-          List<String> items = texts.distinct().toList();
-          int shownCount = isComplete ? items.size() : Math.min(items.size(), MAX_LISTED_REMARKS);
-          if (!items.isEmpty()) {
-            lines.add(
-                label
-                    + String.join("; ", items.subList(0, shownCount))
-                    + (shownCount < items.size()
-                        ? "; and " + (items.size() - shownCount) + " more"
-                        : ""));
-          }
-        };
-    addLine.accept(
-        "new: ",
-        description().remarks().stream()
-            .sorted(Comparator.comparing(UpdateRemark::kind))
-            .map(UpdateRemark::describe));
-    addLine.accept(
-        "yanked: ",
-        wheels.stream().flatMap(wheel -> wheel.result().publication().yankReason().stream()));
-    List<VerificationFinding> notes =
-        files().stream()
-            .filter(file -> file.reason().isNamedInReport())
-            .flatMap(file -> file.finding().stream())
-            .distinct()
-            .toList();
-    if (!isComplete && !notes.isEmpty()) {
-      lines.add(
-          "note: "
-              + VerificationFindingFormatter.formatHeadline(notes.getFirst())
-              + VerificationMessageFormatter.formatMoreFilesSuffix(notes.size() - 1));
-    }
-    addLine.accept(
-        "accepted: ",
-        wheels.stream()
-            .flatMap(wheel -> wheel.repositoryDecision().stream())
-            .flatMap(decision ->
-                Stream.concat(
-                    decision.violations().acceptedViolations().values().stream()
-                        .map(AcceptedFinding::reason),
-                    decision.allowEntries().stream().map(VerificationConfig.AllowEntry::reason))));
-    return lines;
+  /// Returns the reasons of the user's decisions that apply to the update.
+  List<String> listAcceptanceReasons() {
+    return wheels.stream()
+        .flatMap(wheel -> wheel.repositoryDecision().stream())
+        .flatMap(decision ->
+            Stream.concat(
+                decision.violations().acceptedViolations().values().stream()
+                    .map(AcceptedFinding::reason),
+                decision.allowEntries().stream().map(VerificationConfig.AllowEntry::reason)))
+        .distinct()
+        .toList();
   }
 
   /// Returns a finding that shows how its file differs from the previous release, if that has it.
@@ -338,10 +318,10 @@ public record UpdateRow(
 
   /// Returns the entries of `asaman-accepted.toml` that let the update pass.
   List<AcceptedFinding> suggestEntries(String reason) {
-    return AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
-            stops.stream().flatMap(stop -> stop.wheels().stream()).toList())
-        .stream()
-        .map(violation -> violation.toAcceptedFinding(ProjectName.of(name()), reason))
-        .toList();
+    return VerificationPolicyViolation.acceptAll(
+        ProjectName.of(name()),
+        AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+            stops.stream().flatMap(stop -> stop.wheels().stream()).toList()),
+        reason);
   }
 }

@@ -12,6 +12,7 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -122,7 +123,22 @@ public record VerificationReport(
         .map(UpdateRow::firstResult);
   }
 
-  boolean isReview() {
+  /// A review without a stop has at most five lines beside its rows, and a hint gives way first.
+  boolean hasRoomForHint() {
+    return !isReview()
+        || !passes()
+        || (summaryLines.isEmpty() && UpdateSummary.of(run.results()).createWarning().isEmpty());
+  }
+
+  List<Hint> listHintsOfStops() {
+    return updates.stream()
+        .flatMap(row -> row.stops().stream())
+        .flatMap(stop -> hintsFor(stop).stream())
+        .distinct()
+        .toList();
+  }
+
+  public boolean isReview() {
     return command.subcommand() == VerifyCommandLine.Subcommand.REVIEW;
   }
 

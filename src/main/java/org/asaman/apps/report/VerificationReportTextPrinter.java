@@ -5,23 +5,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
 ///
-/// @param showsEntries whether each stopped update gets its entries for `asaman-accepted.toml`
+/// @param showsEntries whether to print the entries that accept the stopped updates in
+///   `asaman-accepted.toml`
 public record VerificationReportTextPrinter(
     TextReportSink output, boolean quiet, boolean verbose, boolean showsEntries) {
   private static final String INDENT = "  ";
@@ -31,6 +29,10 @@ public record VerificationReportTextPrinter(
   private static final int MAX_LOW_RISK_FILES = 3;
   private static final int MAX_HIGH_RISK_FILES = 10;
   private static final int MAX_LISTED_COMMITS = 5;
+  private static final int MAX_VERBOSE_ROW_LINES = 60;
+
+  /// The width of a review, and of the rows of updates in any report.
+  public static final int MAX_ROW_WIDTH = 80;
 
   public VerificationReportTextPrinter(TextReportSink output, boolean quiet, boolean verbose) {
     this(output, quiet, verbose, /* showsEntries= */ false);
@@ -86,14 +88,14 @@ public record VerificationReportTextPrinter(
         .ifPresent(line ->
             printProse(
                 ("%-" + labelWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
+    printHintsOfStops(report);
     if (!quiet) {
       printGeneralHints(report);
     }
+    printEntries(report);
     if (verbose) {
       if (report.isReview()) {
-        new ReviewSummaryFormatter(report.run())
-            .listWheels()
-            .forEach(name -> printProse("read " + name));
+        new ReviewSummaryFormatter(report.run()).listReadFiles().forEach(this::printProse);
       }
       SkippedPackagesFormatter.describeSkippedItems(report.coverage())
           .forEach((reason, description) -> {
@@ -106,41 +108,12 @@ public record VerificationReportTextPrinter(
   }
 
   /// Prints the rows, and only those hints that do not suggest `asaman verify`.
-  ///
-  /// @param terminalWidth empty if the output is a file or a pipe
-  public void printUpdatesOfSync(VerificationReport report, OptionalInt terminalWidth) {
-    if (verbose || UpdateRow.count(report.updates(), UpdateOutcome.STOPPED) > 0) {
-      printUpdates(report);
-    } else {
-      printOneLineEach(report.updates(), terminalWidth);
-    }
+  public void printUpdatesOfSync(VerificationReport report) {
+    printUpdates(report);
+    printHintsOfStops(report);
     report.diffHint().ifPresent(output.hint());
     VerificationFailureHints.suggestRepositorySettings(report).forEach(output.hint());
-  }
-
-  /// Prints each update with its remarks on one line. In a narrow terminal, the size of the change
-  /// gives way, and remarks that do not fit go below their row.
-  private void printOneLineEach(List<UpdateRow> rows, OptionalInt terminalWidth) {
-    int width = terminalWidth.orElse(Integer.MAX_VALUE);
-    UpdateTable table =
-        UpdateTable.fitOnOneLine(rows.stream().map(UpdateRow::cells).toList(), width);
-    for (UpdateRow row : rows) {
-      String remarks = String.join("; ", row.formatRemarks(/* isComplete= */ false));
-      Optional<String> line = table.formatOneLine(row.cells(), remarks);
-      if (line.isPresent()) {
-        printVerbatim(line.get());
-      } else {
-        table
-            .formatOneLine(row.cells(), "")
-            .map(List::of)
-            .orElseGet(() -> table.format(row.cells()))
-            .forEach(this::printVerbatim);
-        if (!remarks.isEmpty()) {
-          printProse(INDENT + remarks);
-        }
-      }
-    }
-    printProse(UpdateRow.formatTotals(rows));
+    printEntries(report);
   }
 
   /// Prints a row for each update, and their totals. If `quiet`, prints only the stopped ones.
@@ -152,22 +125,20 @@ public record VerificationReportTextPrinter(
     if (rows.isEmpty()) {
       return;
     }
-    UpdateTable table =
-        UpdateTable.fit(rows.stream().map(UpdateRow::cells).toList(), output.width());
-    AcceptedEntryHints entryHints = new AcceptedEntryHints();
+    int width = Math.min(output.width(), MAX_ROW_WIDTH);
+    UpdateTable table = UpdateTable.fit(rows.stream().map(UpdateRow::cells).toList(), width);
     for (UpdateRow row : rows) {
-      table.format(row.cells()).forEach(this::printVerbatim);
-      row.stops().forEach(stop -> printStop(report, row, stop));
-      row.formatRemarks(verbose).forEach(line -> printProse(INDENT + line));
+      printVerbatim(table.format(row.cells()));
+      new UpdateDetailFormatter(
+              report,
+              row,
+              width,
+              verbose ? MAX_VERBOSE_ROW_LINES : UpdateDetailFormatter.SHORT_LINES)
+          .format()
+          .forEach(this::printVerbatim);
       if (verbose) {
+        row.listAcceptanceReasons().forEach(reason -> printProse(INDENT + "accepted: " + reason));
         UpdatedFilesFormatter.formatLines(row.files()).forEach(line -> printProse(INDENT + line));
-      }
-      row.stops().stream()
-          .flatMap(stop -> report.hintsFor(stop).stream())
-          .distinct()
-          .forEach(output.hint());
-      if (showsEntries) {
-        entryHints.forUpdate(row, report).ifPresent(output.hint());
       }
     }
     if (!quiet) {
@@ -175,11 +146,14 @@ public record VerificationReportTextPrinter(
     }
   }
 
-  private void printStop(VerificationReport report, UpdateRow row, WheelsWithSameFindings stop) {
-    if (!stop.messageDescribesFirstFinding()) {
-      printProse(INDENT + stop.message().summary());
+  private void printHintsOfStops(VerificationReport report) {
+    report.listHintsOfStops().forEach(output.hint());
+  }
+
+  private void printEntries(VerificationReport report) {
+    if (showsEntries) {
+      AcceptedEntryHints.forReport(report).forEach(output.hint());
     }
-    printDetails(report, stop, Optional.of(row));
   }
 
   private void printParagraph(String line) {
@@ -204,12 +178,10 @@ public record VerificationReportTextPrinter(
       printVerbatim(heading.stripTrailing());
       printProse(INDENT + message.summary());
     }
-    printDetails(report, group, Optional.empty());
+    printDetails(report, group);
   }
 
-  /// @param row the update that the failure belongs to, if it is printed below a row
-  private void printDetails(
-      VerificationReport report, WheelsWithSameFindings group, Optional<UpdateRow> row) {
+  private void printDetails(VerificationReport report, WheelsWithSameFindings group) {
     Message message = group.message();
     message.causes().forEach(cause -> printProse(INDENT + "cause: " + cause));
     // After a cause, the end of a log is enough. `--verbose` shows the rest among the details.
@@ -218,50 +190,37 @@ public record VerificationReportTextPrinter(
     message.output().stream().skip(skippedLines).forEach(line -> printProse(INDENT + "| " + line));
     message.details().forEach(detail -> printProse(INDENT + detail));
     if (report.hasOtherWheelsInRelease(group.artifact()) && !group.formatFileNames().isEmpty()) {
-      List<String> archives =
-          row.stream()
-              .flatMap(update -> update.files().stream())
-              .filter(file -> file.outcome() == UpdateOutcome.STOPPED)
-              .map(UpdatedFile::archive)
-              .distinct()
-              .toList();
-      printProse(
-          INDENT
-              + "in "
-              + (archives.isEmpty()
-                  ? group.formatFileNames()
-                  : ProblemFormatter.abbreviateList(archives, 2)));
+      printProse(INDENT + "in " + group.formatFileNames());
     }
-    printFindings(group, row);
+    printFindings(group);
     group.formatBuildHookNote().ifPresent(note -> printProse(INDENT + note));
-    row.map(update -> update.source().map(source -> "repository: " + source.repositoryUrl()))
-        .orElseGet(group::formatRepositoryAndCommit)
-        .ifPresent(source -> printProse(INDENT + source));
+    group.formatRepositoryAndCommit().ifPresent(source -> printProse(INDENT + source));
   }
 
   private void printGeneralHints(VerificationReport report) {
     VerificationFailureHints advice = VerificationFailureHints.forReport(report);
-    List<Hint> hints = new ArrayList<>(report.diffHint().stream().toList());
+    List<Hint> hints =
+        new ArrayList<>(report.diffHint().filter(_ -> report.hasRoomForHint()).stream().toList());
     hints.addAll(advice.fixes());
     if (!verbose && report.failures().stream().anyMatch(group -> !group.findings().isEmpty())) {
       hints.add(Hint.of("to see every difference, pass `-v`"));
     }
     advice.acceptHint().ifPresent(hints::add);
-    if (!advice.ruleIds().isEmpty()) {
+    if (!advice.ruleIds().isEmpty() && !report.isReview()) {
       hints.add(
           Hint.of(
               "read more in asaman's manual: "
                   + FindingTypeDocumentation.formatManualLinks(advice.ruleIds())));
     }
-    if (!hints.isEmpty() && !report.failures().isEmpty()) {
+    if (!hints.isEmpty() && !report.failures().isEmpty() && !report.isReview()) {
       printProse("");
     }
     hints.forEach(output.hint());
   }
 
   /// Prints the group's most severe findings, followed by a count of the rest.
-  private void printFindings(WheelsWithSameFindings group, Optional<UpdateRow> row) {
-    boolean hasPrintedHeadline = group.messageDescribesFirstFinding() && row.isEmpty();
+  private void printFindings(WheelsWithSameFindings group) {
+    boolean hasPrintedHeadline = group.messageDescribesFirstFinding();
     List<VerificationFinding> findings = group.findings();
     List<List<VerificationFinding>> findingGroups =
         VerificationFindingFormatter.groupByDirectory(findings);
@@ -277,11 +236,9 @@ public record VerificationReportTextPrinter(
         printProse(INDENT + VerificationFindingFormatter.formatHeadline(similarFindings));
       }
       if (shownCount == 0 || firstFinding.executionRisk() != FileExecutionRisk.DATA) {
-        Optional<VerificationFinding> change =
-            row.flatMap(update -> update.compareWithPrevious(firstFinding));
         VerificationFindingFormatter.formatPreview(
-                change.orElse(firstFinding),
-                change.isPresent() ? row.orElseThrow().versionLabels() : group.diffLabels(),
+                firstFinding,
+                group.diffLabels(),
                 shownCount == 0 || VerificationFindingFormatter.isHighRisk(firstFinding)
                     ? MAX_PREVIEW_LINES
                     : 1)

@@ -27,8 +27,12 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param repository the repository URL in the signing certificate, or else one derived from the
 ///   publisher
 /// @param commit the commit that triggered the publishing workflow
+/// @param workflow the file of that workflow, such as `release.yml`
 public record PublisherAttestation(
-    String publisher, Optional<String> repository, Optional<String> commit) {
+    String publisher,
+    Optional<String> repository,
+    Optional<String> commit,
+    Optional<String> workflow) {
   // The OIDs of Sigstore's certificate extensions "Source Repository URI" and "Source Repository
   // Digest".
   private static final String REPOSITORY_OID = "1.3.6.1.4.1.57264.1.12";
@@ -118,7 +122,12 @@ public record PublisherAttestation(
                 .map(name -> "https://" + name.replace(" ", ".com/"))),
         certifiedRepository
             .flatMap(_ -> readExtension(certificate.orElseThrow(), COMMIT_OID))
-            .filter(commitId -> commitId.matches("[0-9a-f]{40}|[0-9a-f]{64}")));
+            .filter(commitId -> commitId.matches("[0-9a-f]{40}|[0-9a-f]{64}")),
+        // GitHub's publishers have the first field, and GitLab's the second.
+        Stream.of("workflow", "workflow_filepath")
+            .map(field -> bundle.path("publisher").path(field).asString(""))
+            .filter(name -> !name.isEmpty())
+            .findFirst());
   }
 
   private static Optional<X509Certificate> parseCertificate(String base64) {

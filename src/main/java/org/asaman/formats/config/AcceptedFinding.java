@@ -2,6 +2,7 @@ package org.asaman.formats.config;
 
 import java.util.Locale;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 
 /// A problem that `asaman verify` reported and the user chose to accept. Each one is an entry in
 /// `asaman-accepted.toml`.
@@ -30,8 +31,8 @@ public record AcceptedFinding(
     }
   }
 
-  /// What the user told `asaman verify` to tolerate: a file, a path pattern, or a failure such as a
-  /// missing sdist.
+  /// What the user told `asaman verify` to tolerate: a file, a path pattern, a failure such as a
+  /// missing sdist, or a whole release.
   public sealed interface Subject {}
 
   /// A file that failed verification, but that the user has accepted. The acceptance applies only
@@ -45,6 +46,11 @@ public record AcceptedFinding(
 
   /// A glob pattern for files whose differences the user has accepted, whatever the files contain.
   public record Paths(PathGlob pattern) implements Subject {}
+
+  /// A release that the user has accepted as an update, whatever stops it.
+  ///
+  /// @param files the SHA-256 of the list of the locked files' hashes
+  public record LockedRelease(Version version, String files) implements Subject {}
 
   /// A cause of failed verification that the user has accepted.
   ///
@@ -60,13 +66,13 @@ public record AcceptedFinding(
     }
   }
 
-  /// Returns a short label for what the user accepted: a file path, a path pattern, or a kind of
-  /// failure such as `no-sdist`.
+  /// Returns a short label for what the user accepted: such as a file path or `no-sdist`.
   public String describeSubject() {
     return switch (subject) {
       case File file -> file.path();
       case Paths(PathGlob pattern) -> "any content in " + pattern;
       case Cause cause -> cause.toString();
+      case LockedRelease release -> "release " + release.version();
     };
   }
 }

@@ -24,6 +24,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlValueFormatter;
 
@@ -190,6 +191,17 @@ public final class AcceptedFindingsFile {
   }
 
   private static AcceptedFinding parseFinding(ProjectName name, TomlTableReader table) {
+    if (table.has("release")) {
+      table.rejectUnknownKeys("release files reason");
+      return new AcceptedFinding(
+          name,
+          AcceptedFinding.Check.UPDATE,
+          new AcceptedFinding.LockedRelease(
+              table.parseRequired("release", Version::parse),
+              table.parseRequired("files", text -> parseHash(text, ""))),
+          "",
+          table.parseRequired("reason", VerificationConfigReader::validateReason));
+    }
     AcceptedFinding.Subject subject;
     if (table.has("cause")) {
       table.rejectUnknownKeys("cause detail sha256 check seen-in reason");
@@ -331,6 +343,11 @@ public final class AcceptedFindingsFile {
         fields.put("cause", id);
         fields.put("detail", detail);
         fields.put("sha256", sha256);
+      }
+      case AcceptedFinding.LockedRelease(Version version, String files) -> {
+        fields.remove("check");
+        fields.put("release", version.toString());
+        fields.put("files", files);
       }
     }
     fields.put("seen-in", finding.seenIn());

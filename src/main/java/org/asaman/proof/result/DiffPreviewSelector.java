@@ -3,6 +3,7 @@ package org.asaman.proof.result;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -125,9 +126,11 @@ public final class DiffPreviewSelector {
         skipFileHeader(
             finding.path(), finding.excerpt().map(FileTextExcerpt::lines).orElse(List.of()));
 
+    Predicate<String> isAddedLine = line -> addedLine.equals(Optional.of(line.strip()));
+    // The file's own copy of the line has its indentation.
     return Stream.concat(
-            addedLine.stream(),
-            bodyLines.stream().filter(line -> !addedLine.equals(Optional.of(line.strip()))))
+            bodyLines.stream().filter(isAddedLine).findFirst().or(() -> addedLine).stream(),
+            bodyLines.stream().filter(isAddedLine.negate()))
         .toList();
   }
 
@@ -137,7 +140,7 @@ public final class DiffPreviewSelector {
       case OTHER_CODE, ENTRY_POINTS, REQUIREMENTS, LESS ->
           findChangedLines(finding)
               .filter(line -> line.startsWith(diffPrefix))
-              .map(line -> line.substring(1).strip())
+              .map(line -> line.substring(1).stripTrailing())
               .toList();
       default -> List.of();
     };

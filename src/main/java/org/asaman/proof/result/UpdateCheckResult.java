@@ -3,6 +3,7 @@ package org.asaman.proof.result;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
@@ -16,6 +17,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 /// @param lostAttestation present if the previous release had an attestation that this one lacks
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
 /// @param coversQuickCheck whether this result decides in place of the quick check
+/// @param lockedRelease what the user accepts to let the update pass; empty if nothing was read
 public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
@@ -24,7 +26,8 @@ public record UpdateCheckResult(
     Optional<VerificationFinding> lostAttestation,
     boolean sourceDiffers,
     boolean coversQuickCheck,
-    UpdateDescription description) {
+    UpdateDescription description,
+    Optional<AcceptedFinding.LockedRelease> lockedRelease) {
 
   /// Returns the result for an update that failed before the update check could read it.
   public static UpdateCheckResult ofUnread(Optional<Version> previous) {
@@ -37,7 +40,8 @@ public record UpdateCheckResult(
         Optional.empty(),
         /* sourceDiffers= */ false,
         /* coversQuickCheck= */ false,
-        UpdateDescription.ofUnread(previous.isEmpty()));
+        UpdateDescription.ofUnread(previous.isEmpty()),
+        Optional.empty());
   }
 
   public UpdateCheckResult withChanges(GitRepositoryCheckResult newChanges) {
@@ -49,7 +53,8 @@ public record UpdateCheckResult(
         lostAttestation,
         sourceDiffers,
         coversQuickCheck,
-        description);
+        description,
+        lockedRelease);
   }
 
   /// Returns a copy that decides in place of the quick check, if it has read the release.
@@ -62,7 +67,8 @@ public record UpdateCheckResult(
         lostAttestation,
         sourceDiffers,
         !files.isEmpty(),
-        description);
+        description,
+        lockedRelease);
   }
 
   /// Whether a code host did not answer, so that a later run may be able to check more.
@@ -107,7 +113,8 @@ public record UpdateCheckResult(
         lostAttestation.or(other::lostAttestation),
         sourceDiffers || other.sourceDiffers,
         coversQuickCheck || other.coversQuickCheck,
-        description.merge(other.description));
+        description.merge(other.description),
+        lockedRelease.or(other::lockedRelease));
   }
 
   private static <T> List<T> union(List<T> first, List<T> second) {

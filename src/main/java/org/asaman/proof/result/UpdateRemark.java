@@ -5,13 +5,20 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// Something about an update that a reviewer should know, but that never stops the update.
 ///
-/// @param subject a path or a name, as each [Kind] says. It comes from the package and is untrusted
+/// @param subject a path, a name or an age, as each [Kind] says. It comes from the package and is
+///   untrusted
 public record UpdateRemark(Kind kind, String subject) {
   /// The kinds of remark, most important first.
   public enum Kind {
+    RECENT("released %s ago"),
+    MOVED("moved to %s"),
+    TEST_PROCESS("a test starts a process in %s"),
+    TEST_CONNECTION("a test opens a connection in %s"),
+    TEST_DECODED_CODE("a test runs decoded code in %s"),
     UNREADABLE_MODULE("unreadable module %s"),
     LOST_ATTESTATION("no attestation of %s any more"),
     OTHER_PUBLISHER("publisher %s"),
+    OTHER_WORKFLOW("publishing workflow %s"),
     LOST_SDIST("no source distribution, which %s had"),
     FIRST_NETWORK_USE("first use of the network in %s"),
     FIRST_PROCESS_USE("first use of processes in %s"),

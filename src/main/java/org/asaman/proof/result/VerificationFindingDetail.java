@@ -1,5 +1,6 @@
 package org.asaman.proof.result;
 
+import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.CodedReason;
 
@@ -35,7 +36,20 @@ public sealed interface VerificationFindingDetail {
   ///
   /// @param line the number of the line in the finding's file, starting at 1
   /// @param code that line, shortened and escaped for display
-  record NewBehavior(String text, int line, String code) implements VerificationFindingDetail {}
+  /// @param way the statement that leads to the watched call, if it is another line, and that call
+  /// @param functions the names of the first functions between the two
+  /// @param change a sentence on what differs from the old release
+  record NewBehavior(
+      String text,
+      int line,
+      String code,
+      List<SourceLine> way,
+      List<String> functions,
+      String change)
+      implements VerificationFindingDetail {}
+
+  /// @param code the line, shortened and escaped for display
+  record SourceLine(String path, int number, String code) {}
 
   /// The name of a trusted third party that rebuilt the wheel and got a different file.
   record BuilderName(String text) implements VerificationFindingDetail {}

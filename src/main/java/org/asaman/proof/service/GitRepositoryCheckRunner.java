@@ -206,7 +206,6 @@ final class GitRepositoryCheckRunner {
               release,
               file,
               fetcher.store().verifiedPath(archiveDigest),
-              Optional.empty(),
               (_, files, commit, projectDirectory) -> {
                 ReleaseToCommitComparer.ComparisonResult fileComparison =
                     ReleaseToCommitComparer.compare(

@@ -153,12 +153,16 @@ record PublishedUpdateCheck(
         .forEachOrdered(wheel ->
             updates.add(
                 factory.ofWheel(
-                    wheel, replaced, updates.isEmpty() ? otherFiles : OtherFiles.NONE)));
+                    wheel,
+                    dependency.hashes(),
+                    replaced,
+                    updates.isEmpty() ? otherFiles : OtherFiles.NONE)));
     for (DistributionFile sdist : files.sdists()) {
       updates.add(
           factory.ofSdist(
               dependency.release(),
               sdist,
+              dependency.hashes(),
               replaced,
               replaced.stream().allMatch(old -> selector.buildsSdist(old, dependency)),
               updates.isEmpty() ? otherFiles : OtherFiles.NONE));

@@ -30,6 +30,7 @@ record PublishedUpdateFactory(
 
   PackageUpdate ofWheel(
       WheelToVerify.Published wheel,
+      List<Hash> lockedHashes,
       Optional<DependencyToVerify> replaced,
       PackageUpdate.OtherFiles otherFiles) {
     return new PackageUpdate(
@@ -37,6 +38,7 @@ record PublishedUpdateFactory(
         fetcher.store().verifiedPath(fetcher.download(wheel)),
         PackageUpdate.WheelOrigin.PUBLISHED,
         fetcher.findSdistOrWheel(wheel),
+        lockedHashes,
         PackageHistory.withoutRecord(
             replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
         UpdateBuild.NONE,
@@ -48,6 +50,7 @@ record PublishedUpdateFactory(
   PackageUpdate ofSdist(
       Release release,
       DistributionFile sdist,
+      List<Hash> lockedHashes,
       Optional<DependencyToVerify> replaced,
       boolean trustsOldSdist,
       PackageUpdate.OtherFiles otherFiles) {
@@ -62,6 +65,7 @@ record PublishedUpdateFactory(
         fetcher.store().verifiedPath(fetcher.findOrDownload(release.name(), sdist)),
         PackageUpdate.WheelOrigin.UNBUILT,
         sdist,
+        lockedHashes,
         new PackageHistory(
             replaced.map(old -> toReplaced(old, Optional.empty())),
             Optional.empty(),

@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerifyCommandLine;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.RemoteServerOptions;
@@ -259,7 +261,8 @@ public final class ReviewCommand extends AbstractCliCommand {
         runWithBuildService(
             commonOptions,
             (buildService, progress) -> {
-              UpdateReviewService service = new UpdateReviewService(buildService, progress);
+              UpdateReviewService service =
+                  new UpdateReviewService(buildService, event -> showProgress(event, progress));
               List<ProjectReview> results = new ArrayList<>();
               if (main.isPresent()) {
                 results.add(
@@ -321,6 +324,17 @@ public final class ReviewCommand extends AbstractCliCommand {
         commonOptions,
         reportWriter);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /// Leaves downloads and notes to the progress display and `-v`, as no reviewer acts on them.
+  private void showProgress(ProgressEvent event, ProgressDisplay progress) {
+    if (event instanceof ProgressEvent.Note) {
+      progress.onEvent(new ProgressEvent.VerboseMessage(event));
+    } else if (event instanceof ProgressEvent.Download && !commonOptions.verbose) {
+      progress.onEventQuietly(event);
+    } else {
+      progress.onEvent(event);
+    }
   }
 
   /// Whether a file of the repository is bad, such as an empty one. A bad file of the cache is an

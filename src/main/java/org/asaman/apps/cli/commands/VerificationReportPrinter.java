@@ -54,7 +54,9 @@ final class VerificationReportPrinter {
     }
     report.warnings().forEach(console::warning);
     new VerificationReportTextPrinter(
-            console.resultReportOutput(),
+            report.isReview()
+                ? console.resultReportOutput(VerificationReportTextPrinter.MAX_ROW_WIDTH)
+                : console.resultReportOutput(),
             commonOptions.quiet,
             commonOptions.verbose,
             console.isCi())

@@ -60,9 +60,7 @@ public final class AcceptFindingsPrompt {
     }
 
     public List<AcceptedFinding> acceptAll(String reason) {
-      return unacceptedViolations.stream()
-          .map(violation -> violation.toAcceptedFinding(name, reason))
-          .toList();
+      return VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason);
     }
 
     /// A pattern accepts any content in later releases. An update gets no suggestion, because its
@@ -185,8 +183,8 @@ public final class AcceptFindingsPrompt {
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     promptForReason()
         .ifPresent(reason -> {
-          unacceptedViolations.forEach(
-              violation -> acceptedFindings.add(violation.toAcceptedFinding(name, reason)));
+          acceptedFindings.addAll(
+              VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason));
           unacceptedViolations.clear();
           otherPackages.forEach(
               otherPackage -> acceptedFindings.addAll(otherPackage.acceptAll(reason)));

@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
@@ -206,17 +205,14 @@ public final class Console {
     resultPrinter().hint(hint);
   }
 
-  /// Returns the width of the terminal that shows the command's result; empty for a file or pipe.
-  OptionalInt resultTerminalWidth() {
-    return IntStream.of(
-            queryTerminalWidth(isStdoutReserved ? SystemStream.Error : SystemStream.Output))
-        .filter(width -> width > 0)
-        .findFirst();
-  }
-
   /// Returns an output that prints a text report as the command's result.
   public TextReportSink resultReportOutput() {
     return resultPrinter().toReportOutput();
+  }
+
+  /// Like [#resultReportOutput()], but wraps at `maxWidth` at the latest.
+  public TextReportSink resultReportOutput(int maxWidth) {
+    return resultPrinter().toReportOutput(maxWidth);
   }
 
   /// Prints a line to standard error, without a prefix such as `error:`.

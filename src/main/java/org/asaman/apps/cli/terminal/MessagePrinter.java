@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.apps.report.LineWrapper;
 import org.asaman.apps.report.TextReportSink;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -53,8 +54,12 @@ public record MessagePrinter(
   /// Returns callbacks that print a text report through this printer. Sentences are wrapped at 100
   /// columns, or at the terminal's width if that is smaller.
   TextReportSink toReportOutput() {
+    return toReportOutput(MAX_REPORT_WIDTH);
+  }
+
+  TextReportSink toReportOutput(int maxWidth) {
     int columns = terminalWidth.getAsInt();
-    int width = columns > 0 ? Math.min(columns, MAX_REPORT_WIDTH) : MAX_REPORT_WIDTH;
+    int width = columns > 0 ? Math.min(columns, maxWidth) : maxWidth;
     MessagePrinter printer =
         new MessagePrinter(out, () -> width, allowsColours && columns > 0, isSyncedProject);
     return new TextReportSink(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.asaman.apps.report.LineWrapper;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.SyncReport;

@@ -44,7 +44,7 @@ public record SyncUpdatePrinter(
             UnixFileOwnership.readConfigBeside(settings).orDefaultIfFileMissing().settingsFile(),
             VerifyCommandLine.forProject(AcceptedFindingsFile.pathFor(settings), diffOptions));
     new VerificationReportTextPrinter(output, /* quiet= */ false, verbose, console.isCi())
-        .printUpdatesOfSync(report, console.resultTerminalWidth());
+        .printUpdatesOfSync(report);
   }
 
   public void printStopped(VerificationRunResult updates) {

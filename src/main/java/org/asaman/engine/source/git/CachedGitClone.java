@@ -91,9 +91,9 @@ public final class CachedGitClone implements AutoCloseable {
     return client.listRefs();
   }
 
-  /// Whether the repository's server redirects it to `other`, as it does after a rename.
-  public boolean leadsTo(GitRemote other) {
-    return client.leadsTo(other);
+  /// Asks the repository's server how it relates to `other`.
+  public RepositoryRelation relateTo(GitRemote other) {
+    return client.relateTo(other);
   }
 
   /// Fetches the recent commits of the given branches or tags. Older ancestors are fetched on

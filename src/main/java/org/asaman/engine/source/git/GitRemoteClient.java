@@ -102,12 +102,38 @@ final class GitRemoteClient implements AutoCloseable {
         isUserClone);
   }
 
-  /// Whether the repository's server redirects it to `other`, or this machine maps both to one
-  /// place. This never contacts `other`, whose owner could redirect it anywhere.
-  boolean leadsTo(GitRemote other) {
+  /// Asks the repository's server where the repository is now. This never contacts `other`, whose
+  /// owner could redirect it anywhere.
+  RepositoryRelation relateTo(GitRemote other) {
     String target = normalizeLocation(applyInsteadOf(other.url()));
+    String original = normalizeLocation(applyInsteadOf(remote.url()));
     GitRefs _ = listRefs();
-    return normalizeLocation(effectiveUrl()).equals(target);
+    String current = normalizeLocation(effectiveUrl());
+    if (!current.equals(target) && isHttp()) {
+      current = findPageRedirect().orElse(current);
+    }
+    if (current.equals(target)) {
+      return RepositoryRelation.SAME;
+    }
+    // Anybody may have taken the name of an owner that the repository has left.
+    return RepositoryRelation.findOwner(current).equals(RepositoryRelation.findOwner(original))
+        ? RepositoryRelation.ofNames(remote, other)
+        : RepositoryRelation.UNRELATED;
+  }
+
+  /// GitHub and GitLab serve git under a repository's former name, and redirect only its web page.
+  private Optional<String> findPageRedirect() {
+    GitServerResponse response = fetchPage(remoteUrl.replaceFirst("(\\.git)?/?$", "/"));
+    if (response.kind() == Kind.THROTTLED || response.kind() == Kind.BUSY) {
+      throw toException(response);
+    }
+    return response
+        .header("location")
+        .filter(_ -> response.kind() == Kind.MOVED)
+        .map(url -> url.replaceFirst("/?(\\?.*)?$", ""))
+        .map(url -> url.matches("/[^/].*") ? serverUrl() + url.substring(1) : url)
+        .filter(url -> url.matches("https?://.*"))
+        .map(url -> normalizeLocation(applyInsteadOf(url)));
   }
 
   private static String normalizeLocation(String url) {
@@ -461,11 +487,12 @@ final class GitRemoteClient implements AutoCloseable {
   private Kind probeWebPage() {
     while (!isKnownPublic() && onGitHub) {
       String repositoryUrl = remoteUrl.replaceFirst("(\\.git)?/?$", "");
-      GitServerResponse response = fetchProbePage(repositoryUrl);
+      GitServerResponse response = fetchPage(repositoryUrl + PROBE_PAGE_PATH);
       if (response.kind() == Kind.MOVED && isRenameRedirect(response)) {
         followRedirect(response, PROBE_PAGE_PATH);
       } else if (response.kind() == Kind.DONE || response.kind() == Kind.PAGE) {
-        Kind nonexistentPageKind = fetchProbePage(repositoryUrl + "-" + UUID.randomUUID()).kind();
+        Kind nonexistentPageKind =
+            fetchPage(repositoryUrl + "-" + UUID.randomUUID() + PROBE_PAGE_PATH).kind();
         if (nonexistentPageKind != Kind.NOT_FOUND) {
           return nonexistentPageKind;
         }
@@ -484,13 +511,12 @@ final class GitRemoteClient implements AutoCloseable {
         .isPresent();
   }
 
-  /// Requests the repository's web page through git, so that git's proxy and certificate settings
-  /// apply.
+  /// Requests a web page through git, so that git's proxy and certificate settings apply.
   ///
   /// Git appends `/info/refs` to every URL. Ending the URL with `?` turns that suffix into a
   /// harmless query string.
-  private GitServerResponse fetchProbePage(String repositoryUrl) {
-    GitRunner git = prepareAnonymous(repositoryUrl + PROBE_PAGE_PATH + "?");
+  private GitServerResponse fetchPage(String url) {
+    GitRunner git = prepareAnonymous(url + "?");
     try {
       return new GitServerResponse(
           (watchdog == null ? git : git.withTimeout(watchdog.remainingTime()))

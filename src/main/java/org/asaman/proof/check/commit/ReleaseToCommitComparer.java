@@ -44,6 +44,8 @@ public final class ReleaseToCommitComparer {
   /// @param ruleNames the name of the rule that explains a file's difference, by path
   /// @param layout where the commit's build settings install each file
   /// @param declaredVersion the version in those settings
+  /// @param declaresProject whether those settings have the release's name, outside a test or
+  ///   sample
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
@@ -54,6 +56,7 @@ public final class ReleaseToCommitComparer {
       Map<String, String> ruleNames,
       PredictedWheelContents layout,
       Optional<String> declaredVersion,
+      boolean declaresProject,
       UnexplainedFiles unexplainedFiles) {
     /// Whether anything differs, including files that only seem to be unused.
     public boolean hasDifferences() {

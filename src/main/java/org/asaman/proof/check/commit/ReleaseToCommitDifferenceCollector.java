@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
@@ -116,6 +117,8 @@ final class ReleaseToCommitDifferenceCollector {
         Map.copyOf(ruleNames),
         project.predictedContents(),
         project.metadata().version(),
+        project.declaresReleaseName()
+            && !TestFiles.isTestOrSample(commitFiles.projectDirectory() + "/"),
         UnexplainedFiles.of(
             releaseFiles,
             commitFiles,

@@ -1,5 +1,7 @@
 package org.asaman.proof.check.repository;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
@@ -24,6 +27,7 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.git.GitRetryPolicy;
+import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -35,6 +39,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
+import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
@@ -120,14 +125,8 @@ public final class GitRepositoryCheck {
   ///
   /// @param file the index entry of the release's sdist, or of a wheel if there is no sdist
   /// @param archive the downloaded copy of `file`
-  /// @param chosenRepositories the repositories to try; empty to take them from the settings or the
-  ///   release, and to compare them with those of earlier releases
   public GitRepositoryCheckResult check(
-      Release release,
-      DistributionFile file,
-      Path archive,
-      Optional<List<DeclaredSourceRepository>> chosenRepositories,
-      FileComparison comparison)
+      Release release, DistributionFile file, Path archive, FileComparison comparison)
       throws InterruptedException {
     SdistOrWheelWithGitBlobIds files;
     try {
@@ -137,13 +136,25 @@ public final class GitRepositoryCheck {
           ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
     try (files) {
-      CheckRequest request =
+      return check(
           new CheckRequest(
-              release, file.uploadTime(), chosenRepositories.isEmpty(), files, comparison);
-      return chosenRepositories.isEmpty()
-          ? check(request, file)
-          : checkInOrder(chosenRepositories.get(), request, _ -> {});
+              release, file.uploadTime(), /* checksHistory= */ true, files, comparison),
+          file);
     }
+  }
+
+  /// Compares an open archive with repositories that the caller has chosen.
+  public GitRepositoryCheckResult checkIn(
+      List<DeclaredSourceRepository> repositories,
+      Release release,
+      DistributionFile file,
+      SdistOrWheelWithGitBlobIds files,
+      FileComparison comparison)
+      throws InterruptedException {
+    return checkInOrder(
+        repositories,
+        new CheckRequest(release, file.uploadTime(), /* checksHistory= */ false, files, comparison),
+        _ -> {});
   }
 
   private GitRepositoryCheckResult check(CheckRequest request, DistributionFile file)
@@ -176,15 +187,13 @@ public final class GitRepositoryCheck {
   public Optional<BranchCommitMatcher.Match> findBranchCommit(
       Release release,
       DistributionFile file,
-      Path archive,
+      SdistOrWheelWithGitBlobIds files,
       GitRemote remote,
       GitRepositoryCheckResult original,
       Optional<ReleaseBaseline> baseline,
       FileComparison comparison)
       throws InterruptedException {
-    try (SdistOrWheelWithGitBlobIds files =
-            SdistOrWheelWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
-        CachedGitClone gitClone = cloneCache.open(remote)) {
+    try (CachedGitClone gitClone = cloneCache.open(remote)) {
       CheckRequest request =
           new CheckRequest(
               release, file.uploadTime(), /* checksHistory= */ false, files, comparison);
@@ -236,17 +245,50 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Whether the host of `remote` redirects it to `target`. A missing repository leads nowhere.
+  /// Asks the host of `remote` how it relates to `target`. A missing repository has only its name.
   ///
   /// @throws AsamanException if the host does not answer
-  public boolean leadsTo(GitRemote remote, GitRemote target) {
+  public RepositoryRelation relate(GitRemote remote, GitRemote target) {
     try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      return gitClone.leadsTo(target);
+      return gitClone.relateTo(target);
     } catch (AsamanException e) {
       if (remote.isNotFoundError(e)) {
-        return false;
+        return RepositoryRelation.ofNames(remote, target);
       }
       throw e;
+    }
+  }
+
+  /// Whether the release has a tag, and its commit has that file's content at no path. Returns
+  /// false in doubt, as for a commit with a submodule.
+  public boolean isMissingFromTag(GitRemote remote, Release release, FileTree files, String path) {
+    try (CachedGitClone gitClone = cloneCache.open(remote);
+        InputStream content = files.open(path)) {
+      List<GitRefs.Ref> tags =
+          new ReleaseGitTagMatcher(release).findMatchingTags(gitClone.refs().tags());
+      if (tags.size() != 1) {
+        return false;
+      }
+      String commitId = tags.getFirst().commit();
+      if (gitClone.findCommit(commitId).isEmpty()) {
+        gitClone.fetchHistory(tags);
+      }
+      String blobId = GitBlobId.compute(commitId, files.fingerprint(path).size(), content);
+      Optional<GitCommit> commit = gitClone.findCommit(commitId);
+      List<GitCommitTree.Entry> candidates = new ArrayList<>();
+      commit.ifPresent(found ->
+          gitClone
+              .openTree(found, Optional.empty())
+              .walk(
+                  "",
+                  entry -> {
+                    if (!entry.isBlob() || entry.id().equals(blobId)) {
+                      candidates.add(entry);
+                    }
+                  }));
+      return commit.isPresent() && candidates.isEmpty();
+    } catch (AsamanException | IOException _) {
+      return false;
     }
   }
 

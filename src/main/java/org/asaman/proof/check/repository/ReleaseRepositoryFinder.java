@@ -93,9 +93,17 @@ public record ReleaseRepositoryFinder(
   /// Returns the repositories that a file's own attestation and metadata name. A malformed file
   /// names none.
   public RepositoryClaims readClaims(ProjectName project, DistributionFile file) {
+    return readClaims(project, file, () -> fetchMetadata(project, file));
+  }
+
+  /// @param metadata reads the file's `METADATA` or `PKG-INFO`
+  public RepositoryClaims readClaims(
+      ProjectName project, DistributionFile file, Supplier<byte[]> metadata) {
     return readUnlessMalformed(() ->
         RepositoryClaims.read(
-            index.fetchAttestation(file, _ -> {}), loadUrlFields(project, file), allowedHosts));
+            index.fetchAttestation(file, _ -> {}),
+            loadUrlFields(project, file, metadata),
+            allowedHosts));
   }
 
   private static RepositoryClaims readUnlessMalformed(Supplier<RepositoryClaims> reader) {
@@ -120,6 +128,11 @@ public record ReleaseRepositoryFinder(
   /// Returns a distribution's `Project-URL`, `Home-page` and `Download-URL` metadata fields. The
   /// result is cached.
   PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
+    return loadUrlFields(project, file, () -> fetchMetadata(project, file));
+  }
+
+  private PackageMetadataHeaders loadUrlFields(
+      ProjectName project, DistributionFile file, Supplier<byte[]> metadata) {
     Optional<Digest> cacheKey =
         file.sha256()
             .map(hash -> Digest.ofUtf8("links of a release 4 " + hash + allowedHosts.extraHosts()));
@@ -127,7 +140,7 @@ public record ReleaseRepositoryFinder(
         cacheKey
             .flatMap(store::findValue)
             .orElseGet(() -> {
-              byte[] fields = extractUrlFields(project, fetchMetadata(project, file));
+              byte[] fields = extractUrlFields(project, metadata.get());
               cacheKey.ifPresent(digest -> store.putValue(digest, fields));
               return fields;
             }));

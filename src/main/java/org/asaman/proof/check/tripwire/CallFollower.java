@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
@@ -37,10 +38,12 @@ final class CallFollower {
   /// More than Python's own default limit of 1,000 functions.
   private static final int MAX_CALL_DEPTH = 3000;
 
-  /// How many functions deep calls are followed once the simulator [is shallow][#isShallow].
+  /// How many functions deep calls are followed if the simulator [is shallow][#isShallow].
   private static final int MAX_SHALLOW_DEPTH = 3;
 
-  private static final int MAX_DEEP_STEPS = 500_000;
+  /// How many syntax nodes one call of a module may visit before it is followed no deeper.
+  private static final int MAX_DEEP_STEPS = 200_000;
+
   private static final int MAX_RECURSION = 3;
   private static final int MAX_BASES = 200;
   private static final int MAX_SEPARATE_CALLS = 3;
@@ -50,6 +53,8 @@ final class CallFollower {
   /// Keywords whose values do not change what a process or a connection does.
   private static final Set<String> INCIDENTAL_KEYWORDS =
       Set.of("stdout", "stderr", "encoding", "errors", "timeout");
+
+  private static final Pattern URL_PART_PATTERN = Pattern.compile("(?i):|//|http|ftp");
 
   private final ImportSimulator simulator;
   private final Map<Invocation, Trace> traces = new HashMap<>();
@@ -61,6 +66,7 @@ final class CallFollower {
   private final Map<List<String>, String> textHashes = new HashMap<>();
   private int callDepth;
   private int functionDepth;
+  private long deepStepLimit;
 
   private record Definition(PackageModule module, int offset, int depth) {}
 
@@ -305,14 +311,19 @@ final class CallFollower {
   /// unless the texts matter.
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
+    if (functionDepth == 0) {
+      deepStepLimit = simulator.steps + MAX_DEEP_STEPS;
+    }
     CallHistory history =
         histories.computeIfAbsent(
             new Definition(module, function.offset(), findDepthKey()), _ -> new CallHistory());
     if (history.activeCalls >= MAX_RECURSION) {
       return NONE;
     }
-    if (isShallow() && functionDepth >= MAX_SHALLOW_DEPTH) {
-      if (!simulator.visitsAllCode) {
+    if (isShallow()
+        && functionDepth >= MAX_SHALLOW_DEPTH
+        && (simulator.visitsAllCode || isOverBudget() || !simulator.isTest(module))) {
+      if (!simulator.visitsAllCode && (!simulator.importsTests || simulator.isTest(module))) {
         simulator.skipCodeOf(module);
       }
       return NONE;
@@ -341,6 +352,7 @@ final class CallFollower {
     history.activeCalls--;
     simulator.steps += trace.effects.size() + trace.imports.size();
     simulator.trace.include(trace, offset);
+    simulator.trace.addCallee(node.text(), trace);
     return trace.result;
   }
 
@@ -376,10 +388,14 @@ final class CallFollower {
     return new Invocation(function, parameters, findDepthKey());
   }
 
-  /// Whether to follow only a few calls in a row. The imports of a large package reach most of its
+  /// Whether to follow only a few calls in a row. The tests of a large package reach most of its
   /// functions, and so does a search that starts at every function.
   private boolean isShallow() {
-    return simulator.visitsAllCode || simulator.steps > MAX_DEEP_STEPS;
+    return simulator.visitsAllCode || simulator.importsTests || isOverBudget();
+  }
+
+  private boolean isOverBudget() {
+    return simulator.steps > deepStepLimit;
   }
 
   /// Tells apart the calls whose results differ only because the depth is limited.
@@ -428,6 +444,7 @@ final class CallFollower {
           addEffect(
               isProcess ? Effect.Kind.PROCESS : Effect.Kind.CONNECTION,
               inputs.texts(),
+              name.startsWith("urllib.request.") && !mayBeUrl(inputs),
               scope,
               offset);
         }
@@ -505,6 +522,11 @@ final class CallFollower {
     };
   }
 
+  private static boolean mayBeUrl(PossibleValues values) {
+    return !values.select(Decoded.class).isEmpty()
+        || values.texts().stream().anyMatch(URL_PART_PATTERN.asPredicate());
+  }
+
   /// Whether the name is that of a codec such as `rot13`, and not of an encoding such as UTF-8.
   private static boolean isDisguise(String codec) {
     return codec.matches("(?i)(rot.?13|base.?64|hex|zlib|zip|bz2|uu|unicode.escape)(.codec)?");
@@ -534,7 +556,7 @@ final class CallFollower {
   private void runDecoded(PossibleValues code, Scope scope, int offset) {
     List<String> origins = code.select(Decoded.class).stream().map(Decoded::origin).toList();
     if (!origins.isEmpty()) {
-      addEffect(Effect.Kind.DECODED_CODE, origins, scope, offset);
+      addEffect(Effect.Kind.DECODED_CODE, origins, /* lacksUrl= */ false, scope, offset);
     }
   }
 
@@ -567,7 +589,8 @@ final class CallFollower {
     return result;
   }
 
-  private void addEffect(Effect.Kind kind, List<String> inputs, Scope scope, int offset) {
+  private void addEffect(
+      Effect.Kind kind, List<String> inputs, boolean lacksUrl, Scope scope, int offset) {
     int place = literalOffsets.getOrDefault(scope.module, offset);
     // Separators such as `/` say nothing about a call, and come from any helper.
     List<String> words =
@@ -575,6 +598,6 @@ final class CallFollower {
             .filter(input -> input.codePoints().anyMatch(Character::isLetterOrDigit))
             .sorted()
             .toList();
-    simulator.trace.addEffect(new Effect(kind, scope.module.path, place, words), offset);
+    simulator.trace.addEffect(new Effect(kind, scope.module.path, place, words, lacksUrl), offset);
   }
 }

@@ -2,16 +2,22 @@ package org.asaman.proof.check.tripwire;
 
 import static org.asaman.proof.check.tripwire.PossibleValues.NONE;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
@@ -26,6 +32,7 @@ final class ImportSimulator {
   private static final int MAX_STEPS_PER_RELEASE = 20_000_000;
   private static final int MAX_CHARS_PER_RELEASE = 512 << 20;
   private static final int MAX_OCCURRENCES = 10_000;
+  private static final int MAX_LISTED_FUNCTIONS = 6;
 
   final CodeWalker walker = new CodeWalker(this);
   final CallFollower calls = new CallFollower(this);
@@ -36,6 +43,9 @@ final class ImportSimulator {
   /// Whether all code counts, and not only what an import runs. Only decoded code matters then.
   boolean visitsAllCode;
 
+  /// Whether only tests are left to import.
+  boolean importsTests;
+
   long steps;
 
   private final ReleaseBehavior behavior;
@@ -43,15 +53,26 @@ final class ImportSimulator {
   private final Map<String, PackageModule> modulesByName = new HashMap<>();
   private final Set<String> moduleAndPackageNames = new HashSet<>();
   private final Set<PackageModule> started = new HashSet<>();
+  private final Set<String> listedDirectories = new HashSet<>();
   private final List<PackageModule> decodingModules = new ArrayList<>();
+
+  /// The modules that some loaded module may import, even from a function that no import runs.
+  private final Deque<PackageModule> mentioned = new ArrayDeque<>();
+
   private String currentPath = "";
   private long stepLimit;
   private long chars;
+
+  private record Callee(String name, Trace trace) {}
 
   /// What some code does. Each entry has the offsets of the calls or the `import` that lead to it.
   static final class Trace {
     final Map<Effect, Set<Integer>> effects = new LinkedHashMap<>();
     final Map<PackageModule, Integer> imports = new LinkedHashMap<>();
+
+    /// The first function that this code calls on its way to each effect.
+    final Map<Effect, Callee> callees = new HashMap<>();
+
     PossibleValues result = NONE;
 
     /// Whether the code looks something up by a name that a caller may pass to it.
@@ -59,6 +80,23 @@ final class ImportSimulator {
 
     void addEffect(Effect effect, int offset) {
       effects.computeIfAbsent(effect, _ -> new TreeSet<>()).add(offset);
+    }
+
+    void addCallee(String name, Trace callee) {
+      callee
+          .effects
+          .keySet()
+          .forEach(effect -> callees.putIfAbsent(effect, new Callee(name, callee)));
+    }
+
+    /// Returns the first functions on the way to the effect. Recursion can make that way endless.
+    List<String> listFunctions(Effect effect) {
+      return Stream.iterate(
+              callees.get(effect), Objects::nonNull, callee -> callee.trace().callees.get(effect))
+          .limit(MAX_LISTED_FUNCTIONS)
+          .map(Callee::name)
+          .distinct()
+          .toList();
     }
 
     /// Adds what the code that is called at the offset does.
@@ -85,13 +123,31 @@ final class ImportSimulator {
     }
   }
 
-  ReleaseBehavior run() {
-    modules.forEach(this::load);
+  /// @param isUnchanged tests whether both releases have a file. No unchanged test is imported for
+  ///   its own sake
+  ReleaseBehavior run(Predicate<String> isUnchanged) {
+    ShippedTests tests = new ShippedTests(behavior.files);
+    modules.stream().filter(module -> !tests.mayInclude(module)).forEach(mentioned::add);
+    tests.listDeclaredModules().forEach(name -> mentioned.addAll(findWithParents(name)));
+    while (!mentioned.isEmpty()) {
+      load(mentioned.remove());
+    }
+    modules.stream()
+        .filter(module -> !started.contains(module))
+        .forEach(module -> behavior.tests.add(module.path));
+    importsTests = true;
+    modules.stream()
+        .filter(module -> !started.contains(module) && !isUnchanged.test(module.path))
+        .toList()
+        .forEach(this::load);
     for (PackageModule module : modules) {
       // Only `python -m` runs a `__main__.py`, unless another module imports it.
       if (!module.name.isEmpty()
           && (!module.name.endsWith(".__main__") || behavior.importers.containsKey(module.path))) {
         behavior.names.put(module.path, module.name);
+        if (findWithParents(PackageModule.parentOf(module.name)).isEmpty()) {
+          behavior.topLevelPaths.add(module.path);
+        }
       }
     }
     behavior.occurrences.removeIf(occurrence ->
@@ -126,6 +182,13 @@ final class ImportSimulator {
     }
     ModuleMentions mentions = new ModuleMentions(tree.get());
     behavior.addUses(module.path, mentions.uses);
+    mentions.modules.forEach(name -> mentioned.addAll(findWithParents(module.resolve(name))));
+    if (mentions.listsModules
+        && listedDirectories.add(ArchiveMemberPaths.parentDirectory(module.path))) {
+      modules.stream()
+          .filter(other -> other.path.startsWith(ArchiveMemberPaths.parentDirectory(module.path)))
+          .forEach(mentioned::add);
+    }
     if (mentions.mayRunDecodedCode) {
       decodingModules.add(module);
     }
@@ -147,7 +210,8 @@ final class ImportSimulator {
     trace.effects.forEach((effect, offsets) ->
         offsets.forEach(offset -> {
           if (behavior.occurrences.size() < MAX_OCCURRENCES) {
-            behavior.occurrences.add(new Occurrence(effect, module.path, offset));
+            behavior.occurrences.add(
+                new Occurrence(effect, module.path, offset, trace.listFunctions(effect)));
           } else {
             skipCodeOf(module);
           }
@@ -157,6 +221,10 @@ final class ImportSimulator {
     trace = outerTrace;
     currentPath = outerPath;
     stepLimit = steps + outerStepsLeft;
+  }
+
+  boolean isTest(PackageModule module) {
+    return behavior.tests.contains(module.path);
   }
 
   boolean hasStepsLeft() {

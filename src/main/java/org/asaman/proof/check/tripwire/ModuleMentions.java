@@ -2,6 +2,7 @@ package org.asaman.proof.check.tripwire;
 
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,7 +14,9 @@ import org.asaman.proof.result.UpdateRemark;
 /// What a module names anywhere in its code, whether or not that code runs.
 final class ModuleMentions {
   private static final int MAX_NAME_CHARS = 20;
+  private static final int MAX_MODULE_CHARS = 200;
   private static final Map<String, UpdateRemark.Kind> USES_BY_MODULE = new HashMap<>();
+  private static final Set<String> LISTING_FUNCTIONS = Set.of("iter_modules", "walk_packages");
   private static final Set<String> DECODING_NAMES =
       Stream.concat(
               WatchedApi.RUN_CODE.functionNames(),
@@ -37,6 +40,12 @@ final class ModuleMentions {
   /// Whether the module names a decoder, or a function such as `exec`.
   boolean mayRunDecodedCode;
 
+  /// The names that the module imports anywhere, and its literals that may name a test.
+  final Set<String> modules = new LinkedHashSet<>();
+
+  /// Whether the module may import whatever it finds in a directory, as a loader of plugins does.
+  boolean listsModules;
+
   private final Map<String, String> importedNames = new HashMap<>();
 
   ModuleMentions(PythonAstNode module) {
@@ -49,6 +58,11 @@ final class ModuleMentions {
   }
 
   private void visit(PythonAstNode node) {
+    if (node.kind() == Kind.STRING
+        && node.text().length() <= MAX_MODULE_CHARS
+        && node.text().contains("test")) {
+      modules.add(node.text().split(":", 2)[0]);
+    }
     switch (node.kind()) {
       case NAME, STRING ->
           mayRunDecodedCode |=
@@ -56,10 +70,15 @@ final class ModuleMentions {
       case IMPORT -> {
         String name = node.child(0).text();
         importedNames.put(node.text(), name);
+        modules.add(name);
+        listsModules |=
+            name.startsWith("pkgutil.")
+                && LISTING_FUNCTIONS.contains(name.substring("pkgutil.".length()));
         mayRunDecodedCode |= DECODING_NAMES.contains(name.substring(name.lastIndexOf('.') + 1));
         addUse(name);
       }
       case ATTRIBUTE -> {
+        listsModules |= LISTING_FUNCTIONS.contains(node.text());
         // Many classes have a method `eval` or `exec`.
         mayRunDecodedCode |=
             DECODING_NAMES.contains(node.text())

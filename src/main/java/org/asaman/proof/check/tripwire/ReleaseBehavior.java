@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.python.PythonParser;
@@ -39,6 +40,11 @@ final class ReleaseBehavior {
   /// For each module, the modules that import it, with the offset of the statement that does so.
   final Map<String, Map<String, Integer>> importers = new HashMap<>();
 
+  final Set<String> topLevelPaths = new HashSet<>();
+
+  /// The modules that only a test runner imports.
+  final Set<String> tests = new HashSet<>();
+
   /// The modules that could not be parsed, or whose calls were too many to follow.
   final SortedSet<String> unreadable = new TreeSet<>();
 
@@ -48,15 +54,16 @@ final class ReleaseBehavior {
   /// An effect, and the module whose own statements lead to it.
   ///
   /// @param offset the index of the call in that module
-  record Occurrence(Effect effect, String module, int offset) {}
+  /// @param functions the names of the first functions between that call and the effect
+  record Occurrence(Effect effect, String module, int offset, List<String> functions) {}
 
   /// Creates the behavior of a release that does nothing, for the simulator to fill in.
   ReleaseBehavior(FileTree files) {
     this.files = files;
   }
 
-  static ReleaseBehavior of(FileTree files) {
-    return withLargeStack(() -> new ImportSimulator(files).run());
+  static ReleaseBehavior of(FileTree files, Predicate<String> isUnchanged) {
+    return withLargeStack(() -> new ImportSimulator(files).run(isUnchanged));
   }
 
   /// Runs code that parses modules, which may be nested too deeply for a normal thread.
@@ -81,8 +88,18 @@ final class ReleaseBehavior {
     importers.computeIfAbsent(imported, _ -> new LinkedHashMap<>()).putIfAbsent(importer, offset);
   }
 
-  /// Returns the importable modules whose import has one of the effects. Each maps to the offset of
-  /// its call or `import` that leads there.
+  /// Whether importing the module is the user's own choice: it has a parent, and no importer.
+  boolean isLeaf(String path) {
+    return !isTopLevel(path) && tests.containsAll(importers.getOrDefault(path, Map.of()).keySet());
+  }
+
+  /// Whether the module has no parent with code, as `demo` or `google.cloud.storage`.
+  boolean isTopLevel(String path) {
+    return topLevelPaths.contains(path);
+  }
+
+  /// Returns the importable modules whose import has one of the effects, apart from the tests that
+  /// only import them. Each maps to the offset of its call or `import` that leads there.
   Map<String, Integer> findTriggers(Collection<Occurrence> effects) {
     Map<String, Integer> triggers = new LinkedHashMap<>();
     effects.forEach(effect -> triggers.putIfAbsent(effect.module(), effect.offset()));
@@ -92,7 +109,7 @@ final class ReleaseBehavior {
       importers
           .getOrDefault(pending.remove(), Map.of())
           .forEach((importer, offset) -> {
-            if (names.containsKey(importer) && seen.add(importer)) {
+            if (names.containsKey(importer) && !tests.contains(importer) && seen.add(importer)) {
               triggers.put(importer, offset);
               pending.add(importer);
             }

@@ -1,6 +1,6 @@
 package org.asaman.proof.check.update;
 
-import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,9 @@ import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
@@ -21,7 +23,6 @@ import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
-import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
@@ -35,7 +36,6 @@ record CommitComparison(
     Supplier<GitRepositoryCheck> repositories,
     Release release,
     DistributionFile file,
-    Path archive,
     RepositoryClaims candidates,
     GitRepositoryCheckResult result,
     Map<List<String>, ComparedCommit> byCommit) {
@@ -43,14 +43,10 @@ record CommitComparison(
   record ComparedCommit(ComparisonResult differences, Optional<String> tag) {}
 
   static CommitComparison of(
-      Supplier<GitRepositoryCheck> repositories,
-      PublishedDistributionFetcher fetcher,
-      Release release,
-      DistributionFile file,
-      RepositoryClaims candidates)
+      ReleaseArchives archives, Release release, DistributionFile file, RepositoryClaims candidates)
       throws InterruptedException {
-    Digest digest = fetcher.findOrDownload(release.name(), file);
-    Path archive = fetcher.store().verifiedPath(digest);
+    Supplier<GitRepositoryCheck> repositories = archives.resources().repositories();
+    Digest digest = archives.download(file);
     Map<List<String>, ComparedCommit> byCommit = new HashMap<>();
     GitRepositoryCheckResult result;
     try {
@@ -63,11 +59,11 @@ record CommitComparison(
                   candidates.disallowedUrl().orElse(""))
               : repositories
                   .get()
-                  .check(
+                  .checkIn(
+                      candidates.repositories(),
                       release,
                       file,
-                      archive,
-                      Optional.of(candidates.repositories()),
+                      archives.open(file),
                       (_, files, commit, directory) -> {
                         ComparisonResult comparison =
                             compareWithoutBuild(release, files, commit, directory);
@@ -80,12 +76,15 @@ record CommitComparison(
       result =
           GitRepositoryCheckResult.ofEarlyFailure(
               ProblemReason.UNREACHABLE, String.valueOf(e.getMessage()));
+    } catch (AsamanException e) {
+      result =
+          GitRepositoryCheckResult.ofEarlyFailure(
+              ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
     return new CommitComparison(
         repositories,
         release,
         file,
-        archive,
         candidates,
         result.withComparedFile(
             new GitRepositoryCheckResult.ComparedFile(file.filename(), digest.hash())),
@@ -102,7 +101,6 @@ record CommitComparison(
         repositories,
         update.release(),
         file,
-        update.wheel(),
         RepositoryClaims.NONE,
         failure.withComparedFile(
             new GitRepositoryCheckResult.ComparedFile(file.filename(), file.sha256().orElse(""))),
@@ -112,7 +110,8 @@ record CommitComparison(
   /// Switches to a commit on a branch that fits better, if there is one.
   ///
   /// @param baseline the release that this one replaces; empty if any commit may serve
-  CommitComparison orBranchCommit(Optional<ReleaseBaseline> baseline) throws InterruptedException {
+  CommitComparison orBranchCommit(ReleaseArchives archives, Optional<ReleaseBaseline> baseline)
+      throws InterruptedException {
     if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
       return this;
     }
@@ -121,7 +120,7 @@ record CommitComparison(
         .findBranchCommit(
             release,
             file,
-            archive,
+            archives.open(file),
             remote(),
             result,
             baseline,
@@ -131,7 +130,6 @@ record CommitComparison(
                 repositories,
                 release,
                 file,
-                archive,
                 candidates,
                 match.result(),
                 Map.of(
@@ -154,6 +152,10 @@ record CommitComparison(
 
   Optional<String> commitId() {
     return result.source().flatMap(GitRepositoryCheckResult.SourceRevision::commit);
+  }
+
+  Optional<Instant> readCommitTime() throws InterruptedException {
+    return readCommit((commit, _) -> commit.time());
   }
 
   /// Returns how the commit relates to that of the release which this one replaces.

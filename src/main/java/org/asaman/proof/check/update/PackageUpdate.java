@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.SdistUse;
@@ -12,6 +13,7 @@ import org.asaman.proof.input.SdistUse;
 /// A wheel that a project is about to install in place of an earlier one, or for the first time.
 ///
 /// @param source the release's sdist, or its wheel if it has no sdist
+/// @param lockedHashes all hashes that the lock has for the release, for any platform
 /// @param hiddenRequirements finds the new packages that only published metadata requires
 /// @param otherFiles what else the lock can install for this release
 public record PackageUpdate(
@@ -19,6 +21,7 @@ public record PackageUpdate(
     Path wheel,
     WheelOrigin origin,
     DistributionFile source,
+    List<Hash> lockedHashes,
     PackageHistory history,
     UpdateBuild build,
     HiddenRequirementFinder hiddenRequirements,

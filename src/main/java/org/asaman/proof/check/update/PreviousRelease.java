@@ -18,6 +18,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -50,12 +51,16 @@ final class PreviousRelease {
       new Lazy<>(this::loadRepositories);
   private final Supplier<RepositoryClaims> sourceClaims = new Lazy<>(this::loadSourceClaims);
   private final Supplier<List<DistributionFile>> files = new Lazy<>(this::listFiles);
+  private final Supplier<Optional<FileTree>> filesWithoutBuild =
+      new Lazy<>(this::loadFilesWithoutBuild);
   private final Supplier<SourceTree> sourceTree = new Lazy<>(this::loadSourceTree);
   private final Map<Boolean, Optional<ReleaseSource>> sources = new HashMap<>();
   private final Map<Boolean, Boolean> hadMachineCode = new HashMap<>();
   private final ReleaseArchives archives;
+  private final CommitComparisons comparisons;
 
-  PreviousRelease(PackageUpdate update, ReleaseArchives archives) {
+  PreviousRelease(PackageUpdate update, ReleaseArchives archives, CommitComparisons comparisons) {
+    this.comparisons = comparisons;
     this.update = update;
     this.archives = archives;
     this.resources = archives.resources();
@@ -292,13 +297,11 @@ final class PreviousRelease {
     return source.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            CommitComparison.of(
-                    resources.repositories(),
-                    resources.fetcher(),
-                    replaced.orElseThrow().release(),
-                    source.get(),
-                    repositories().orElse(RepositoryClaims.NONE))
-                .orBranchCommit(Optional.empty()));
+            comparisons.compare(
+                replaced.orElseThrow().release(),
+                source.get(),
+                repositories().orElse(RepositoryClaims.NONE),
+                Optional.empty()));
   }
 
   /// Returns this release as the point in the history that the update must not go back beyond.
@@ -308,6 +311,16 @@ final class PreviousRelease {
             old.release(),
             findSource().flatMap(DistributionFile::uploadTime),
             () -> compareWithCommit().flatMap(CommitComparison::commitId)));
+  }
+
+  /// Whether this release's commit is older than `time`. Its upload tells that too, without a
+  /// fetch, and even if its repository has gone.
+  boolean precedes(Instant time) throws InterruptedException {
+    if (findSource().flatMap(DistributionFile::uploadTime).filter(time::isAfter).isPresent()) {
+      return true;
+    }
+    Optional<CommitComparison> old = compareWithCommit();
+    return old.isPresent() && old.get().readCommitTime().filter(time::isAfter).isPresent();
   }
 
   /// Whether the user has gone back from this release, although the index still offers it.
@@ -342,6 +355,20 @@ final class PreviousRelease {
   /// Returns the files that the release installs.
   Optional<FileTreeWithRenamedPaths> installedFiles() {
     return openWheel().map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
+  }
+
+  /// Whether the release installs the same file. This builds nothing, and returns false in doubt.
+  boolean hasSameFile(FileTree newFiles, String path) {
+    return filesWithoutBuild
+        .get()
+        .filter(old -> old.hasFile(path) && newFiles.hasFile(path))
+        .filter(old -> old.fingerprint(path).equals(newFiles.fingerprint(path)))
+        .isPresent();
+  }
+
+  private Optional<FileTree> loadFilesWithoutBuild() {
+    return ExceptionTranslator.tryFind(this::openWheelWithoutBuild)
+        .map(old -> old.toInstalledLayout(replaced.orElseThrow().release()));
   }
 
   /// Returns the installed files or, if the release has no wheel, the same packages in its sdist.
@@ -400,6 +427,7 @@ final class PreviousRelease {
         usesCommit,
         _ ->
             replaced.isEmpty()
+                || (usesCommit && hadBinaryThatTagLacks())
                 || Stream.<Supplier<Optional<SdistOrWheelWithGitBlobIds>>>of(
                         this::openWheel, this::openPlatformWheel)
                     .flatMap(wheel -> wheel.get().stream())
@@ -409,6 +437,27 @@ final class PreviousRelease {
                         wheel.archive.files().paths().stream()
                             .filter(wheel.archive.files()::isMachineCode)
                             .anyMatch(path -> wheel.trace(path).fact() == Fact.DIFFERS)));
+  }
+
+  /// Answers the usual case of [#hadMachineCode] from the names of git's objects, without the
+  /// sdist.
+  private boolean hadBinaryThatTagLacks() {
+    Optional<SdistOrWheelWithGitBlobIds> archive =
+        openWheel().filter(SdistOrWheelWithGitBlobIds::isWheel);
+    Optional<String> binary =
+        archive.flatMap(wheel ->
+            wheel.files().paths().stream().filter(wheel.files()::isMachineCode).findFirst());
+    List<GitRemote> remotes = repositories().orElse(RepositoryClaims.NONE).remotes();
+    return binary.isPresent()
+        && remotes.size() == 1
+        && resources
+            .repositories()
+            .get()
+            .isMissingFromTag(
+                remotes.getFirst(),
+                replaced.orElseThrow().release(),
+                archive.orElseThrow().files(),
+                binary.get());
   }
 
   /// Opens a locked wheel for some platform, even if the project has not installed it.

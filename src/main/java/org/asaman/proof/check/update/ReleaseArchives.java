@@ -37,11 +37,15 @@ final class ReleaseArchives implements AutoCloseable {
   /// A file that cannot be read counts as gone, so it excuses nothing.
   Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
     try {
-      return Optional.of(open(file.filename(), resources.store().verifiedPath(download(file))));
+      return Optional.of(open(file));
     } catch (AsamanException e) {
       e.rethrowIfTransient();
       return Optional.empty();
     }
+  }
+
+  SdistOrWheelWithGitBlobIds open(DistributionFile file) {
+    return open(file.filename(), resources.store().verifiedPath(download(file)));
   }
 
   SdistOrWheelWithGitBlobIds open(String fileName, Path file) {
@@ -69,6 +73,14 @@ final class ReleaseArchives implements AutoCloseable {
       e.rethrowIfTransient();
       return Optional.empty();
     }
+  }
+
+  /// A release can have a hundred wheels, which share its sdist.
+  void closeWheels() {
+    openFiles.values().stream()
+        .filter(SdistOrWheelWithGitBlobIds::isWheel)
+        .forEach(SdistOrWheelWithGitBlobIds::close);
+    openFiles.values().removeIf(SdistOrWheelWithGitBlobIds::isWheel);
   }
 
   @Override

@@ -1,11 +1,13 @@
 package org.asaman.proof.check.update;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.check.update.RepositorySelector.Basis;
@@ -53,6 +55,18 @@ record RepositoryChanges(
         previous,
         update.history().isRecorded(),
         Optional.empty());
+  }
+
+  /// Whether the commit continues the project in another repository: it is on a branch, declares
+  /// the project, and is newer than the previous release's. The owner may also have an outdated
+  /// copy of the project, or other projects.
+  boolean continuesProject() throws InterruptedException {
+    if (current.result().source().flatMap(SourceRevision::branch).isEmpty()
+        || current.differences().filter(ComparisonResult::declaresProject).isEmpty()) {
+      return false;
+    }
+    Optional<Instant> time = current.readCommitTime();
+    return time.isPresent() && previous.precedes(time.get());
   }
 
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
@@ -112,7 +126,7 @@ record RepositoryChanges(
   boolean isConfirmed() {
     return switch (selection.basis()) {
       case SETTINGS -> true;
-      case PREVIOUS_RELEASE ->
+      case PREVIOUS_RELEASE, SAME_OWNER ->
           findUnconfirmedRepository().isEmpty() && previous.confirms(selection.candidates());
       // The user must accept a change.
       case UPDATE -> selection.change().isPresent();
@@ -159,7 +173,8 @@ record RepositoryChanges(
     boolean isUnconfirmed =
         switch (selection.basis()) {
           case SETTINGS -> false;
-          case PREVIOUS_RELEASE -> previous.evidence() == RepositoryEvidence.UNCONFIRMED;
+          case PREVIOUS_RELEASE, SAME_OWNER ->
+              previous.evidence() == RepositoryEvidence.UNCONFIRMED;
           case UPDATE ->
               previous.version().isPresent()
                   && selection.change().isEmpty()

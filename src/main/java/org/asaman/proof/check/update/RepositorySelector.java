@@ -4,8 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
@@ -18,20 +20,29 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// Chooses the repository that an update is compared with: the one in the settings, or else the
-/// previous release's, followed through its host's redirects. The update's own URL counts only
-/// after the user accepts the move, or if the package had no repository.
+/// previous release's, followed through renames. The update's own URL counts only if it has the
+/// same owner, if the user accepts the move, or if the package had no repository.
 final class RepositorySelector {
   private final PackageUpdate update;
   private final PreviousRelease previous;
   private final UpdateCheck.Resources resources;
-  private final Map<List<GitRemote>, Boolean> redirects = new HashMap<>();
+  private final Map<List<GitRemote>, RepositoryRelation> relations = new HashMap<>();
   private boolean hasUnansweredRequest;
 
   /// @param candidates the repositories to compare the update with
   /// @param change the change of repository that the user must accept
-  record Selection(RepositoryClaims candidates, Basis basis, Optional<RepositoryProblem> change) {
+  /// @param move another repository of the same owner, which counts instead if its commit fits
+  record Selection(
+      RepositoryClaims candidates,
+      Basis basis,
+      Optional<RepositoryProblem> change,
+      Optional<Selection> move) {
     Selection(RepositoryClaims candidates, Basis basis) {
       this(candidates, basis, Optional.empty());
+    }
+
+    Selection(RepositoryClaims candidates, Basis basis, Optional<RepositoryProblem> change) {
+      this(candidates, basis, change, Optional.empty());
     }
   }
 
@@ -39,6 +50,8 @@ final class RepositorySelector {
   enum Basis {
     SETTINGS,
     PREVIOUS_RELEASE,
+    /// The update, among the repositories of the previous release's owner.
+    SAME_OWNER,
     UPDATE
   }
 
@@ -49,13 +62,17 @@ final class RepositorySelector {
     this.resources = resources;
   }
 
-  Selection select(SdistOrWheelWithGitBlobIds wheel) {
+  /// @param source opens the update's sdist
+  Selection select(SdistOrWheelWithGitBlobIds wheel, Supplier<SdistOrWheelWithGitBlobIds> source) {
     ProjectName name = update.name().name();
     RepositoryClaims configured = resources.findConfigured(name);
     if (!configured.isEmpty()) {
       return new Selection(configured, Basis.SETTINGS);
     }
-    RepositoryClaims declared = resources.claimReader().readClaims(name, update.source());
+    RepositoryClaims declared =
+        resources
+            .claimReader()
+            .readClaims(name, update.source(), () -> source.get().readMetadataBytes());
     Selection selection =
         previous.version().isEmpty()
             ? new Selection(declared, Basis.UPDATE)
@@ -132,7 +149,31 @@ final class RepositorySelector {
     }
     boolean isComparedUrl =
         declared.remotes().stream().map(GitRemote::toString).findFirst().equals(newUrl);
-    return stop(declared, ProblemReason.OTHER_REPOSITORY, isComparedUrl ? detail : fullDetail);
+    return new Selection(
+        declared,
+        Basis.UPDATE,
+        Optional.of(
+            new RepositoryProblem(
+                ProblemReason.OTHER_REPOSITORY, isComparedUrl ? detail : fullDetail)),
+        findMove(expected, declared, declaredByWheel));
+  }
+
+  /// Selects the update's only new repository, if the previous release's owner has it. Somebody who
+  /// can only upload cannot create a repository there.
+  private Optional<Selection> findMove(
+      RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
+    return declared.repositories().stream()
+        .filter(claim -> !wasNamedBefore(claim.remote(), expected))
+        .findFirst()
+        .filter(claim ->
+            expected.remotes().stream()
+                .anyMatch(old -> relate(old, claim.remote()) == RepositoryRelation.SAME_OWNER))
+        .map(claim -> RepositoryClaims.of(List.of(claim)))
+        .filter(moved ->
+            Stream.concat(declared.remotes().stream(), declaredByWheel.remotes().stream())
+                .allMatch(remote -> moved.has(remote) || wasNamedBefore(remote, expected)))
+        .filter(moved -> !isDroppedByWheel(moved, declared, declaredByWheel))
+        .map(moved -> new Selection(moved, Basis.SAME_OWNER));
   }
 
   /// The next update trusts the repository that this one names, unless the project records who
@@ -220,14 +261,18 @@ final class RepositorySelector {
   }
 
   private boolean redirects(GitRemote old, GitRemote target) {
-    return redirects.computeIfAbsent(
+    return relate(old, target) == RepositoryRelation.SAME;
+  }
+
+  private RepositoryRelation relate(GitRemote old, GitRemote target) {
+    return relations.computeIfAbsent(
         List.of(old, target),
         _ -> {
           try {
-            return resources.repositories().get().leadsTo(old, target);
+            return resources.repositories().get().relate(old, target);
           } catch (AsamanException | MachineSetupException _) {
             hasUnansweredRequest = true;
-            return false;
+            return RepositoryRelation.UNRELATED;
           }
         });
   }

@@ -1,15 +1,14 @@
 package org.asaman.proof.check.update;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,10 +17,11 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
@@ -37,6 +37,7 @@ import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.tripwire.Tripwire;
+import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -45,6 +46,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
@@ -95,7 +97,11 @@ public final class UpdateCheck {
     }
   }
 
-  private record SourceAndRepositories(DistributionFile source, RepositoryClaims repositories) {}
+  /// What the wheels of one release share.
+  private record ReleaseState(
+      ReleaseArchives archives,
+      CommitComparisons comparisons,
+      Supplier<AcceptedFinding.LockedRelease> lockedRelease) {}
 
   public UpdateCheck(Resources resources) {
     this.resources = resources;
@@ -124,21 +130,27 @@ public final class UpdateCheck {
       throws InterruptedException {
     String subject = wheels.getFirst().release().displayName();
     listener.onEvent(new ProgressEvent.Phase(subject, "compare"));
-    Map<SourceAndRepositories, CommitComparison> comparisons = new HashMap<>();
     List<UpdateCheckResult> results = new ArrayList<>();
-    for (PackageUpdate wheel : wheels) {
-      results.add(check(wheel, comparisons));
+    try (ReleaseArchives archives =
+        new ReleaseArchives(wheels.getFirst().name().name(), resources)) {
+      ReleaseState shared =
+          new ReleaseState(
+              archives,
+              new CommitComparisons(archives),
+              new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index())));
+      for (PackageUpdate wheel : wheels) {
+        results.add(check(wheel, shared));
+        archives.closeWheels();
+      }
     }
     listener.onEvent(new ProgressEvent.Waiting(subject));
     return results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
   }
 
-  /// @param comparisons the comparisons of the release's sdist, which its wheels share
-  private UpdateCheckResult check(
-      PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons)
+  private UpdateCheckResult check(PackageUpdate update, ReleaseState shared)
       throws InterruptedException {
     try {
-      return compare(update, comparisons);
+      return compare(update, shared);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       // One broken file must not end the check of the other updates.
       Problem problem = VerificationErrorClassification.toReleaseProblem(update.release(), e);
@@ -153,53 +165,58 @@ public final class UpdateCheck {
     }
   }
 
-  private UpdateCheckResult compare(
-      PackageUpdate update, Map<SourceAndRepositories, CommitComparison> comparisons)
+  private UpdateCheckResult compare(PackageUpdate update, ReleaseState shared)
       throws InterruptedException {
-    try (ReleaseArchives archives = new ReleaseArchives(update.name().name(), resources)) {
-      PreviousRelease previous = new PreviousRelease(update, archives);
-      SdistOrWheelWithGitBlobIds wheel = archives.open(update.fileName(), update.wheel());
-      Tripwire tripwire =
-          new Tripwire(update.release(), wheel.toInstalledLayout(update.name().release()));
-      RepositoryChanges repository = findCommit(update, wheel, previous, archives, comparisons);
-      ReleaseSource source =
-          new ReleaseSource(
-              update.release(),
-              Optional.of(repository.current()),
-              Optional.of(update.source())
-                  .filter(file ->
-                      !file.isWheel()
-                          && (!update.ignoresSdist()
-                              || repository.current().differences().isPresent())),
-              Pattern.quote(previous.version().orElse(update.release().version()).toString()),
-              archives);
-      FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);
-      List<FileFacts> facts =
-          new ArrayList<>(
-              new UpdateEvidence(
-                      update,
-                      tracer,
-                      previous,
-                      tripwire.findUnreadableModules(previous::toTripwireBaseline),
-                      !source.hasCommit() || repository.isConfirmed())
-                  .collect());
-      facts.addAll(describeNewBehavior(update, tripwire, tracer, previous));
-      facts.addAll(describeUnreadArchives(update.otherFiles()));
-      List<UpdatedFile> files = facts.stream().map(FileFacts::decide).toList();
-      UpdateFindings findings = new UpdateFindings(update, tracer, previous, files);
-      GitRepositoryCheckResult changes = findings.addTo(repository);
-      return new UpdateCheckResult(
-          previous.version(),
-          changes,
-          repository.findObstacle(),
-          files,
-          findings.findLostAttestation(),
-          repository.isSourceUnread()
-              || source.differences().stream().anyMatch(ComparisonResult::hasDifferences),
-          /* coversQuickCheck= */ false,
-          new UpdateDescriber(update, tracer, tripwire, previous, files)
-              .describe(changes, repository.current()));
-    }
+    ReleaseArchives archives = shared.archives();
+    PreviousRelease previous = new PreviousRelease(update, archives, shared.comparisons());
+    SdistOrWheelWithGitBlobIds wheel = archives.open(update.fileName(), update.wheel());
+    FileTree installed = wheel.toInstalledLayout(update.name().release());
+    Tripwire tripwire =
+        new Tripwire(
+            update.release(),
+            installed,
+            () -> previous.toTripwireBaseline(installed),
+            path -> previous.hasSameFile(installed, path));
+    RepositoryChanges repository = findCommit(update, wheel, previous, shared);
+    ReleaseSource source =
+        new ReleaseSource(
+            update.release(),
+            Optional.of(repository.current()),
+            Optional.of(update.source())
+                .filter(file ->
+                    !file.isWheel()
+                        && (!update.ignoresSdist()
+                            || repository.current().differences().isPresent())),
+            Pattern.quote(previous.version().orElse(update.release().version()).toString()),
+            archives);
+    FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);
+    List<FileFacts> facts =
+        new ArrayList<>(
+            new UpdateEvidence(
+                    update,
+                    tracer,
+                    previous,
+                    tripwire.findUnreadableModules(),
+                    !source.hasCommit() || repository.isConfirmed())
+                .collect());
+    Predicate<String> isCommitted = findCommittedFiles(facts, tracer)::contains;
+    facts.addAll(describeNewBehavior(update, tripwire, tracer, isCommitted));
+    facts.addAll(describeUnreadArchives(update.otherFiles()));
+    List<UpdatedFile> files = facts.stream().map(FileFacts::decide).toList();
+    UpdateFindings findings = new UpdateFindings(update, tracer, previous, files);
+    GitRepositoryCheckResult changes = findings.addTo(repository);
+    return new UpdateCheckResult(
+        previous.version(),
+        changes,
+        repository.findObstacle(),
+        files,
+        findings.findLostAttestation(),
+        repository.isSourceUnread()
+            || source.differences().stream().anyMatch(ComparisonResult::hasDifferences),
+        /* coversQuickCheck= */ false,
+        new UpdateDescriber(update, tracer, tripwire, previous, files)
+            .describe(changes, repository, tripwire.findCallsOfTests(isCommitted)),
+        Optional.of(shared.lockedRelease().get()));
   }
 
   /// Chooses the repository, and finds the commit there that fits the release best.
@@ -207,45 +224,60 @@ public final class UpdateCheck {
       PackageUpdate update,
       SdistOrWheelWithGitBlobIds wheel,
       PreviousRelease previous,
-      ReleaseArchives archives,
-      Map<SourceAndRepositories, CommitComparison> comparisons)
+      ReleaseState shared)
       throws InterruptedException {
     try {
-      Digest _ = archives.download(update.source());
+      Digest _ = shared.archives().download(update.source());
     } catch (AsamanException e) {
       e.rethrowIfTransient();
       return RepositoryChanges.ofUnreadable(update, previous, resources, e.problem());
     }
     RepositorySelector.Selection selection =
-        new RepositorySelector(update, previous, resources).select(wheel);
-    SourceAndRepositories key = new SourceAndRepositories(update.source(), selection.candidates());
-    if (!comparisons.containsKey(key)) {
-      comparisons.put(
-          key,
-          CommitComparison.of(
-                  resources.repositories(),
-                  resources.fetcher(),
-                  update.release(),
-                  update.source(),
-                  selection.candidates())
-              .orBranchCommit(previous.toBaseline()));
+        new RepositorySelector(update, previous, resources)
+            .select(wheel, () -> shared.archives().open(update.source()));
+    if (selection.move().isPresent()) {
+      RepositoryChanges moved =
+          compareIn(update, selection.move().get(), previous, shared.comparisons());
+      if (moved.continuesProject()) {
+        return moved;
+      }
     }
-    CommitComparison comparison = Objects.requireNonNull(comparisons.get(key));
+    return compareIn(update, selection, previous, shared.comparisons());
+  }
+
+  private static RepositoryChanges compareIn(
+      PackageUpdate update,
+      RepositorySelector.Selection selection,
+      PreviousRelease previous,
+      CommitComparisons comparisons)
+      throws InterruptedException {
+    CommitComparison comparison =
+        comparisons.compare(
+            update.release(), update.source(), selection.candidates(), previous.toBaseline());
     return new RepositoryChanges(
         selection, comparison, previous, update.history().isRecorded(), comparison.findOutage());
+  }
+
+  /// Returns the installed paths of the files that the commit of a confirmed repository gives.
+  private static Set<String> findCommittedFiles(List<FileFacts> files, FileTracer tracer) {
+    return files.stream()
+        .filter(file -> file.archive().equals(tracer.archive.fileName()))
+        .filter(file -> file.reason() == UpdateReason.COMMIT || file.reason() == UpdateReason.BUILT)
+        .flatMap(file -> tracer.findInstalledPath(file.path()).stream())
+        .collect(Collectors.toSet());
   }
 
   /// Describes the tripwire's stops, apart from those that the user's own patches cause. Each needs
   /// a decision of its own, so it stands beside the other facts on its file.
   private static List<FileFacts> describeNewBehavior(
-      PackageUpdate update, Tripwire tripwire, FileTracer tracer, PreviousRelease previous) {
-    List<VerificationFinding> stops = tripwire.findStops(previous::toTripwireBaseline);
+      PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
+    List<VerificationFinding> stops = tripwire.findStops(isCommitted);
     if (!stops.isEmpty()
         && !update.build().patchedFiles().isEmpty()
         && tracer.source.sdist().isPresent()) {
       stops =
           tripwire.findStopsWithoutPatches(
-              previous::toTripwireBaseline,
+              isCommitted,
               tracer.source.sdist().orElseThrow().archive.files(),
               update.build().patchedFiles());
     }

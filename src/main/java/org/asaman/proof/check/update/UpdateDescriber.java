@@ -1,15 +1,22 @@
 package org.asaman.proof.check.update;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
@@ -44,11 +51,21 @@ record UpdateDescriber(
     PreviousRelease previous,
     List<UpdatedFile> verdicts) {
   private static final int MAX_DIFFS = 50;
+  private static final Duration MAX_REPORTED_AGE = Duration.ofDays(7);
+
+  /// Matches names such as `stable`, `release/next`, `2.x` and `maintenance/1.4`.
+  private static final Pattern RELEASE_BRANCH_PATTERN =
+      Pattern.compile(
+          "(?i)(.*[^a-z])?(releases?|rel|stable|maint|maintenance|lts)([^a-z].*)?|([a-z]*[-_/])?v?\\d+([-._](\\d+|x))*([-_/]?[a-z]*\\d*)?");
 
   /// What cannot be read of the old release counts as missing, so that more of the update is new.
   ///
   /// @param changes the update's findings, and the commit that it was compared with
-  UpdateDescription describe(GitRepositoryCheckResult changes, CommitComparison comparison) {
+  UpdateDescription describe(
+      GitRepositoryCheckResult changes,
+      RepositoryChanges repository,
+      List<UpdateRemark> callsOfTests) {
+    CommitComparison comparison = repository.current();
     FileTree current = tracer.installed;
     FileTree nothing = new FileTreeWithRenamedPaths(current, new TreeMap<>());
     Optional<SdistOrWheelWithGitBlobIds> old =
@@ -59,11 +76,16 @@ record UpdateDescriber(
             ? Optional.of(nothing)
             : oldFiles.or(
                 () -> ExceptionTranslator.tryFind(() -> previous.findPackagesInSdist(current)));
-    List<UpdateRemark> remarks =
-        new ArrayList<>(
-            ExceptionTranslator.tryGet(() -> tripwire.findRemarks(baseline.orElse(nothing)))
-                .orElseGet(() -> tripwire.findRemarks(nothing)));
+    List<UpdateRemark> remarks = new ArrayList<>(callsOfTests);
+    findAge().ifPresent(remarks::add);
+    if (repository.selection().basis() == RepositorySelector.Basis.SAME_OWNER) {
+      remarks.add(new UpdateRemark(Kind.MOVED, changes.source().orElseThrow().repositoryUrl()));
+    }
+    // All that a new package can do is new, so none of it is news.
     if (!isNewPackage()) {
+      remarks.addAll(
+          ExceptionTranslator.tryGet(() -> tripwire.findRemarks(baseline.orElse(nothing)))
+              .orElseGet(() -> tripwire.findRemarks(nothing)));
       if (tracer.archive.isWheel() && (old.isPresent() || baseline.isEmpty())) {
         remarks.addAll(
             ExceptionTranslator.tryGet(() -> findNewAbilities(old))
@@ -94,7 +116,37 @@ record UpdateDescriber(
         refs.flatMap(this::findPreviousCommit),
         oldFiles
             .flatMap(files -> ExceptionTranslator.tryGet(() -> computeDiffs(files)))
-            .orElse(Map.of()));
+            .orElse(Map.of()),
+        comparison.result().problems().stream()
+            .filter(problem -> problem.reason() == GitRepositoryCheckResult.ProblemReason.SUBMODULE)
+            .findFirst());
+  }
+
+  /// Dates the checked file, which may be younger than the rest of its release.
+  private Optional<UpdateRemark> findAge() {
+    return ExceptionTranslator.tryFind(() ->
+            tracer
+                .source
+                .resources()
+                .fetcher()
+                .index()
+                .listFilesFromAllIndexes(update.name().name())
+                .stream()
+                .filter(file ->
+                    file.filename().equals(update.fileName())
+                        && update.origin() == PackageUpdate.WheelOrigin.PUBLISHED)
+                .findFirst())
+        .orElse(update.source())
+        .uploadTime()
+        .map(time -> Duration.between(time, Instant.now()))
+        .filter(age -> age.compareTo(MAX_REPORTED_AGE) < 0)
+        .map(age ->
+            age.toHours() < 1
+                ? "less than an hour"
+                : age.toDays() < 2
+                    ? ProblemFormatter.pluralize(age.toHours(), "hour")
+                    : ProblemFormatter.pluralize(age.toDays(), "day"))
+        .map(age -> new UpdateRemark(Kind.RECENT, age));
   }
 
   private boolean isNewPackage() {
@@ -130,16 +182,23 @@ record UpdateDescriber(
   }
 
   private List<UpdateRemark> findNewAbilities(Optional<SdistOrWheelWithGitBlobIds> oldWheel) {
+    // Comparing the remarks leaves out an entry point that only has another target.
+    List<UpdateRemark> old = oldWheel.map(UpdateDescriber::listAbilities).orElse(List.of());
+    return listAbilities(tracer.archive).stream()
+        .filter(ability ->
+            ability.kind() == Kind.FIRST_MACHINE_CODE
+                ? old.stream().noneMatch(other -> other.kind() == ability.kind())
+                : !old.contains(ability))
+        .toList();
+  }
+
+  private static List<UpdateRemark> listAbilities(SdistOrWheelWithGitBlobIds wheel) {
     return RiskyWheelCapabilities.ofDeclarations(
-            update.name(), (WheelFileTree) tracer.archive.files())
-        .findAddedSince(
-            oldWheel.stream()
-                .map(old ->
-                    RiskyWheelCapabilities.ofDeclarations(
-                        WheelName.parse(old.fileName()), (WheelFileTree) old.files()))
-                .toList())
+            WheelName.parse(wheel.fileName()), (WheelFileTree) wheel.files())
+        .pathByCapability()
+        .entrySet()
         .stream()
-        .flatMap(entry -> toRemark(entry.getValue().reason(), entry.getKey()).stream())
+        .flatMap(entry -> toRemark(entry.getKey().reason(), entry.getValue()).stream())
         .toList();
   }
 
@@ -155,9 +214,26 @@ record UpdateDescriber(
           new RiskyPackageUpdateDetector(tracer.source.resources().fetcher())
               .findAttestationChange(update.source(), old)
               .flatMap(change -> toRemark(change.reason(), ""))
+              .or(() -> findOtherWorkflow(old))
               .ifPresent(remarks::add);
         });
     return remarks;
+  }
+
+  private Optional<UpdateRemark> findOtherWorkflow(DistributionFile old) {
+    Function<DistributionFile, Optional<String>> workflowOf =
+        file ->
+            tracer
+                .source
+                .resources()
+                .fetcher()
+                .index()
+                .fetchAttestation(file, _ -> {})
+                .flatMap(PublisherAttestation::workflow);
+    return workflowOf
+        .apply(old)
+        .flatMap(before -> workflowOf.apply(update.source()).filter(now -> !now.equals(before)))
+        .map(workflow -> new UpdateRemark(Kind.OTHER_WORKFLOW, workflow));
   }
 
   /// Returns empty for an ability that stops the update anyway, such as a startup file.
@@ -176,12 +252,13 @@ record UpdateDescriber(
         });
   }
 
-  /// Reports a commit that is on neither a main branch nor the branch of the previous release.
+  /// Reports a commit that is on no main branch, release branch or branch of the previous release.
   private Optional<UpdateRemark> findNewBranch(SourceRevision source, GitRefs refs) {
     return source
         .branch()
         .filter(
             branch -> refs.mainBranches().stream().noneMatch(main -> main.name().equals(branch)))
+        .filter(RELEASE_BRANCH_PATTERN.asMatchPredicate().negate())
         .filter(_ -> !findPreviousSource().flatMap(SourceRevision::branch).equals(source.branch()))
         .map(branch -> new UpdateRemark(Kind.NEW_BRANCH, branch));
   }

@@ -130,7 +130,15 @@ final class UpdateEvidence {
     String path = finding.path();
     boolean isBinary =
         tracer.archive.isWheel() && isMachineCode(path) && !finding.existsInReference();
-    facts.addAll(previousFiles.describe(finding));
+    // Changed machine code has no use for the old release's commit, which takes long to compare.
+    if (!isBinary
+        || !FileTracer.isAboutContent(finding)
+        || tracer
+            .findInstalledPath(path)
+            .filter(own -> previous.hasSameFile(tracer.installed, own))
+            .isPresent()) {
+      facts.addAll(previousFiles.describe(finding));
+    }
     Fact.MACHINE_CODE.addIf(isBinary && FileTracer.isAboutContent(finding), facts);
     Fact.HAD_MACHINE_CODE.addIf(isBinary && previous.hadMachineCode(source.hasCommit()), facts);
     // mypyc and Cython compile a module into an extension of the same name.

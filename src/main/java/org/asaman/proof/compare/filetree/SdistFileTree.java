@@ -1,5 +1,6 @@
 package org.asaman.proof.compare.filetree;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,8 +8,8 @@ import java.io.RandomAccessFile;
 import java.io.SequenceInputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.apache.commons.io.input.BoundedInputStream;
+import org.apache.commons.io.input.TeeInputStream;
+import org.apache.commons.io.output.CountingOutputStream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberPaths;
@@ -66,10 +70,52 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistFileTree read(String fileName, Path archive, DiskCacheStore tempFileStore) {
     SdistFileTree sdist = new SdistFileTree(fileName, archive, tempFileStore);
-    sdist.linkTargets.putAll(sdist.forEachFile(sdist::indexFile));
-    sdist.expandLinks();
-    sdist.expandLinks(); // The second call resolves links that point to other links.
+    sdist.addLinks(sdist.forEachFile(sdist::indexFile));
     return sdist;
+  }
+
+  /// Like [#read], but extracts the files in the same pass, for a caller that will read them all.
+  static SdistFileTree extract(String fileName, Path archive, DiskCacheStore tempFileStore) {
+    SdistFileTree sdist = new SdistFileTree(fileName, archive, tempFileStore);
+    try (CountingOutputStream out = sdist.createTempFile()) {
+      sdist.addLinks(
+          sdist.forEachFile((path, in) -> {
+            long offset = out.getByteCount();
+            sdist.indexFile(path, new TeeInputStream(in, out));
+            sdist.tempFileOffsets.putIfAbsent(sdist.fingerprint(path), offset);
+          }));
+      return sdist;
+    } catch (IOException e) {
+      sdist.close();
+      throw tempFileStore.ioError(e);
+    } catch (RuntimeException e) {
+      sdist.close();
+      throw e;
+    }
+  }
+
+  private void addLinks(Map<String, String> targets) {
+    linkTargets.putAll(targets);
+    expandLinks();
+    expandLinks(); // The second call resolves links that point to other links.
+  }
+
+  private CountingOutputStream createTempFile() throws IOException {
+    tempDirectory = tempFileStore.createTempFolder("sdist");
+    return new CountingOutputStream(
+        new BufferedOutputStream(Files.newOutputStream(tempDirectory.resolve("content")), 1 << 16));
+  }
+
+  /// Opens a file of any size. The tree must come from [#extract].
+  InputStream openExtracted(String path) throws IOException {
+    FileContentFingerprint fingerprint = fingerprint(path);
+    return BoundedInputStream.builder()
+        .setInputStream(
+            Channels.newInputStream(
+                FileChannel.open(extractToTempFileOnce())
+                    .position(Objects.requireNonNull(tempFileOffsets.get(fingerprint)))))
+        .setMaxCount(fingerprint.size())
+        .get();
   }
 
   /// Reads one regular file of an sdist, without hashing the others. Returns empty if the file is
@@ -142,22 +188,17 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
 
   private Path extractToTempFileOnce() throws IOException {
     if (tempDirectory == null) {
-      tempDirectory = tempFileStore.createTempFolder("sdist");
-      try (FileChannel out =
-          FileChannel.open(
-              tempDirectory.resolve("content"),
-              StandardOpenOption.CREATE,
-              StandardOpenOption.WRITE)) {
+      try (CountingOutputStream out = createTempFile()) {
         forEachFile((path, in) -> {
           FileContentFingerprint fingerprint = fingerprint(path);
           if (fingerprint.size() <= MAX_CONTENT_BYTES
-              && tempFileOffsets.putIfAbsent(fingerprint, out.position()) == null) {
-            in.transferTo(Channels.newOutputStream(out));
+              && tempFileOffsets.putIfAbsent(fingerprint, out.getByteCount()) == null) {
+            in.transferTo(out);
           }
         });
       }
     }
-    return tempDirectory.resolve("content");
+    return Objects.requireNonNull(tempDirectory).resolve("content");
   }
 
   private void indexFile(String path, InputStream in) throws IOException {

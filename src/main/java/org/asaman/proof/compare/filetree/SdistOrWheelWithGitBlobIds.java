@@ -47,7 +47,7 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
       WheelFileTree wheel = new WheelFileTree(fileName, archive);
       return new SdistOrWheelWithGitBlobIds(fileName, wheel, wheel::close);
     }
-    SdistFileTree sdist = SdistFileTree.read(fileName, archive, tempFileStore);
+    SdistFileTree sdist = SdistFileTree.extract(fileName, archive, tempFileStore);
     return new SdistOrWheelWithGitBlobIds(fileName, sdist, sdist::close);
   }
 
@@ -58,20 +58,14 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
 
   private BlobIdIndex buildIndex(String sampleObjectId) {
     Map<FileContentFingerprint, String> idsByFingerprint = new HashMap<>();
-    if (files instanceof SdistFileTree sdist) {
-      sdist.forEachFile((path, in) ->
-          idsByFingerprint.put(
-              files.fingerprint(path),
-              GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in)));
-    } else {
-      for (String path : files.paths()) {
-        try (InputStream in = files.open(path)) {
-          idsByFingerprint.put(
-              files.fingerprint(path),
-              GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in));
-        } catch (IOException e) {
-          throw AsamanException.unreadable(fileName, e);
-        }
+    for (String path : files.paths()) {
+      try (InputStream in =
+          files instanceof SdistFileTree sdist ? sdist.openExtracted(path) : files.open(path)) {
+        idsByFingerprint.put(
+            files.fingerprint(path),
+            GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in));
+      } catch (IOException e) {
+        throw AsamanException.unreadable(fileName, e);
       }
     }
     BlobIdIndex index = new BlobIdIndex(new TreeMap<>(), new HashMap<>());

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFinding.Check;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
@@ -52,6 +53,7 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
             seenKeys.add(
                 List.of(
                     violation.subject(),
+                    violation.release(),
                     violation.check().appliesTo(Check.QUICK) ? Check.QUICK : violation.check())))
         .toList();
   }
@@ -147,9 +149,15 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
                       .filter(repositoryResult -> repositoryResult.problems().isEmpty())
                       .isPresent();
           case UPDATE ->
-              !WheelName.tryParse(acceptedFinding.seenIn())
-                  .map(WheelName::release)
-                  .equals(wheel.artifact().release());
+              acceptedFinding.subject() instanceof AcceptedFinding.LockedRelease(Version version, _)
+                  ? wheel
+                      .artifact()
+                      .release()
+                      .filter(release -> !release.withoutLocal().version().equals(version))
+                      .isPresent()
+                  : !WheelName.tryParse(acceptedFinding.seenIn())
+                      .map(WheelName::release)
+                      .equals(wheel.artifact().release());
         };
   }
 }

@@ -67,7 +67,8 @@ final class UpdatePolicy {
                 wheel,
                 release,
                 changes.withAddedFindings(lostAttestation),
-                changes.isUnreachable()));
+                changes.isUnreachable(),
+                update.lockedRelease()));
   }
 
   /// Returns the final verdict on each file, worst first.
@@ -77,8 +78,16 @@ final class UpdatePolicy {
       Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> decision) {
     // Only an `allow` entry for the whole release lets an update pass with a stopped file.
     boolean passes = decision.stream().noneMatch(VerificationPolicyDecision::fails);
+    boolean isReleaseAccepted =
+        decision.stream()
+            .flatMap(made -> made.violations().acceptedViolations().values().stream())
+            .anyMatch(entry -> entry.subject() instanceof AcceptedFinding.LockedRelease);
     return UpdatedFile.keepWorst(
         applyDecisions()
+            .map(file ->
+                isReleaseAccepted && file.outcome() == UpdateOutcome.STOPPED
+                    ? file.withReason(UpdateReason.ACCEPTED)
+                    : file)
             .map(file ->
                 passes && file.outcome() == UpdateOutcome.STOPPED
                     ? file.withReason(UpdateReason.PATTERN)

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
@@ -132,7 +133,11 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             .filter(_ -> requiresRepository() && release.isPresent())
             .map(check ->
                 evaluateRepositoryCheck(
-                    result, release.orElseThrow(), check, check.isTransientFailure()));
+                    result,
+                    release.orElseThrow(),
+                    check,
+                    check.isTransientFailure(),
+                    /* lockedRelease= */ Optional.empty()));
     boolean isRepositoryVerified =
         repositoryDecision.filter(decision -> decision.remainingResult().isVerified()).isPresent();
     Optional<UpdatePolicy> updatePolicy =
@@ -317,11 +322,14 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   /// Decides whether the comparison of the sdist with its commit passes, taking into account the
   /// failures that the user has waived.
+  ///
+  /// @param lockedRelease present for the check of an update
   VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
       WheelVerificationResult wheel,
       Release release,
       GitRepositoryCheckResult repositoryResult,
-      boolean hasFailedFetch) {
+      boolean hasFailedFetch,
+      Optional<AcceptedFinding.LockedRelease> lockedRelease) {
     // Apply the `allow` entries for single paths first, then the accepted findings, then an `allow`
     // entry for the whole release.
     List<VerificationConfig.AllowEntry> usedAllowEntries = new ArrayList<>(config.allow());
@@ -346,7 +354,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             : WheelPolicyViolations.partition(
                 wheel,
                 VerificationPolicyViolation.findRepositoryViolations(
-                    resultWithoutAllowedFiles, wheel.artifact()),
+                        resultWithoutAllowedFiles, wheel.artifact())
+                    .stream()
+                    .map(violation -> violation.withRelease(lockedRelease))
+                    .toList(),
                 config.acceptedFindings());
     GitRepositoryCheckResult remainingResult =
         resultWithoutAllowedFiles.withoutAccepted(
@@ -356,7 +367,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
                     .acceptedViolations()
                     .containsKey(
                         VerificationPolicyViolation.fromRepositoryProblem(
-                            resultWithoutAllowedFiles, problem)));
+                                resultWithoutAllowedFiles, problem)
+                            .withRelease(lockedRelease)));
     if (partitionedViolations.areAllAccepted()) {
       return new VerificationPolicyDecision<>(
           PolicyDecisionStatus.ACCEPTED, remainingResult, usedAllowEntries, partitionedViolations);

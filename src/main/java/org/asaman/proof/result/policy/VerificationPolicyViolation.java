@@ -37,11 +37,13 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param subject what the violation is about, such as a file's path and hashes
 /// @param distributionFilename the wheel or sdist in which the violation was found
 /// @param finding the differing file; empty for a general problem, such as a missing sdist
+/// @param release present if the violation stops an update, which one entry accepts as a whole
 public record VerificationPolicyViolation(
     Check check,
     AcceptedFinding.Subject subject,
     String distributionFilename,
-    Optional<VerificationFinding> finding) {
+    Optional<VerificationFinding> finding,
+    Optional<AcceptedFinding.LockedRelease> release) {
 
   /// Repository problems that concern a whole package rather than the files of one release.
   /// Accepting such a problem also covers later releases.
@@ -172,7 +174,8 @@ public record VerificationPolicyViolation(
             .orElse(
                 new AcceptedFinding.Cause(
                     finding.type().toString(), finding.path(), archiveSha256));
-    return new VerificationPolicyViolation(failedCheck, subject, filename, Optional.of(finding));
+    return new VerificationPolicyViolation(
+        failedCheck, subject, filename, Optional.of(finding), Optional.empty());
   }
 
   /// Returns the key that `--accept` saves to recognize this finding in later runs, normally the
@@ -202,7 +205,13 @@ public record VerificationPolicyViolation(
         check,
         new AcceptedFinding.Cause(cause.toString(), detail, sha256),
         distributionFilename,
+        Optional.empty(),
         Optional.empty());
+  }
+
+  VerificationPolicyViolation withRelease(Optional<AcceptedFinding.LockedRelease> newRelease) {
+    return new VerificationPolicyViolation(
+        check, subject, distributionFilename, finding, newRelease);
   }
 
   /// Returns each form in which the user may have accepted this violation: its current subject, and
@@ -224,8 +233,21 @@ public record VerificationPolicyViolation(
         : finding.orElseThrow().type().toString();
   }
 
-  public AcceptedFinding toAcceptedFinding(ProjectName name, String reason) {
-    return new AcceptedFinding(name, check, subject, distributionFilename, reason);
+  /// Returns the entries that accept the violations. Those of one update share an entry.
+  public static List<AcceptedFinding> acceptAll(
+      ProjectName name, List<VerificationPolicyViolation> violations, String reason) {
+    return violations.stream()
+        .map(violation ->
+            violation.release.isPresent()
+                ? new AcceptedFinding(name, Check.UPDATE, violation.release.get(), "", reason)
+                : new AcceptedFinding(
+                    name,
+                    violation.check,
+                    violation.subject,
+                    violation.distributionFilename,
+                    reason))
+        .distinct()
+        .toList();
   }
 
   /// Returns an entry for the pattern in each check that has one of the violations.

@@ -63,6 +63,7 @@ public record WheelPolicyViolations(
                           && violation.matches(pattern)))
           .filter(entry -> entry.check().appliesTo(violation.check()))
           .findFirst()
+          .or(() -> violation.release().map(entriesBySubject::get).map(List::getFirst))
           .ifPresentOrElse(
               entry -> acceptedViolations.put(violation, entry),
               () -> unacceptedViolations.add(violation));

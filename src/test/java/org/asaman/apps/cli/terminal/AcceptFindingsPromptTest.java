@@ -69,7 +69,8 @@ final class AcceptFindingsPromptTest {
             Optional.empty(),
             /* sourceDiffers= */ true,
             /* coversQuickCheck= */ false,
-            UpdateDescription.ofUnread(false));
+            UpdateDescription.ofUnread(false),
+            Optional.of(new AcceptedFinding.LockedRelease(Version.parse("1.1"), HASH)));
     return VerificationPolicy.of(
             Optional.empty(), VerificationConfig.NONE.withAcceptedFindings(accepted))
         .evaluate(

@@ -67,6 +67,7 @@ final class UpdateCheckFixture {
                           .filter(file -> !file.isWheel())
                           .findFirst()
                           .orElseThrow(),
+                      upload.hashes(),
                       history,
                       UpdateBuild.NONE,
                       HiddenRequirementFinder.NONE,

@@ -1,4 +1,4 @@
-package org.asaman.apps.cli.terminal;
+package org.asaman.apps.report;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Wraps long lines at spaces. A width of 0, as used for files and pipes, disables wrapping.
-final class LineWrapper {
+public final class LineWrapper {
   /// Matches a command in backticks, with any punctuation in front of it.
   private static final Pattern EMBEDDED_COMMAND = Pattern.compile("[^ `]*+`[^`]{1,500}+`");
 
@@ -18,7 +18,7 @@ final class LineWrapper {
 
   /// Wraps a message and indents the continuation lines. A shell command in the message stays on
   /// one line if it fits, so that the user can copy it.
-  static List<String> wrapProse(String line, int width) {
+  public static List<String> wrapProse(String line, int width) {
     if (width <= 0 || line.length() <= width) {
       return List.of(line);
     }
@@ -53,13 +53,13 @@ final class LineWrapper {
   /// Wraps a shell command, ending each continued line with a backslash.
   ///
   /// @param parts the pieces of the command; lines break only between pieces
-  static List<String> wrapShellCommand(List<String> parts, int width) {
+  public static List<String> wrapShellCommand(List<String> parts, int width) {
     List<String> pieces = new ArrayList<>(parts.stream().map(" "::concat).toList());
     pieces.set(0, " " + pieces.getFirst());
     return packIntoLines(pieces, width <= 0 ? Integer.MAX_VALUE : width - 2, "    ", " \\");
   }
 
-  static List<String> packIntoLines(
+  public static List<String> packIntoLines(
       List<String> pieces, int width, String indent, String continuationMarker) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();

@@ -1,4 +1,4 @@
-package org.asaman.apps.cli.terminal;
+package org.asaman.apps.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

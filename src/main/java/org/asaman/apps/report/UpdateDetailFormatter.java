@@ -1,0 +1,204 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.UpdatedFile;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
+import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
+
+/// Formats the lines below an update's row: why it stops, and its news.
+///
+/// @param width the column at which sentences wrap. A line of code never does
+/// @param maxLines the limit for all lines below one row
+record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width, int maxLines) {
+  /// With its row, a stop then takes eight lines.
+  static final int SHORT_LINES = 7;
+
+  private static final String INDENT = "  ";
+  private static final String NEWS_LABEL = INDENT + "new: ";
+  private static final int MAX_PREVIEW_LINES = 8;
+  private static final int SHORT_PREVIEW_LINES = 3;
+  private static final int MAX_LOG_LINES = 5;
+  private static final int MAX_NEWS_LINES = 3;
+
+  /// The lines on some files, or on the release as a whole if there are no findings.
+  private record Block(List<String> lines, List<VerificationFinding> findings) {}
+
+  List<String> format() {
+    List<String> news =
+        formatNews(maxLines > SHORT_LINES ? maxLines : row.stops().isEmpty() ? MAX_NEWS_LINES : 1);
+    return Stream.concat(formatStops(maxLines - Math.min(news.size(), 1)).stream(), news.stream())
+        .toList();
+  }
+
+  /// Fills each line with whole items, and counts those that do not fit.
+  private List<String> formatNews(int lineLimit) {
+    List<String> items = row.listNews().stream().map(DisplayTextSanitizer::escape).toList();
+    List<String> lines = new ArrayList<>();
+    int next = 0;
+    while (next < items.size() && lines.size() < lineLimit) {
+      boolean isLast = lines.size() == lineLimit - 1;
+      int start = next++;
+      IntFunction<String> rest =
+          end -> isLast && end < items.size() ? "; and " + (items.size() - end) + " more" : "";
+      IntFunction<String> line = end -> NEWS_LABEL + String.join("; ", items.subList(start, end));
+      while (next < items.size()
+          && (line.apply(next + 1) + rest.apply(next + 1)).length() <= width) {
+        next++;
+      }
+      String text = line.apply(next);
+      lines.add(
+          (maxLines > SHORT_LINES ? text : shorten(text, width - rest.apply(next).length()))
+              + rest.apply(next));
+    }
+    return lines;
+  }
+
+  /// Cuts the middle, because a path ends with its most telling part.
+  private static String shorten(String line, int maxChars) {
+    int tailChars = Math.max(0, maxChars / 3);
+    return line.length() <= maxChars || tailChars == 0
+        ? line
+        : DisplayTextSanitizer.truncate(line, maxChars - tailChars - 1)
+            + line.substring(line.length() - tailChars);
+  }
+
+  /// Shows the worst blocks, and counts the files of the others. Only the first file's block is
+  /// cut.
+  List<String> formatStops(int lineLimit) {
+    List<Block> blocks = row.stops().stream().flatMap(this::listBlocks).toList();
+    List<String> lines = new ArrayList<>();
+    int shownCount = 0;
+    for (Block block : blocks) {
+      int room = lineLimit - lines.size() - (shownCount < blocks.size() - 1 ? 1 : 0);
+      boolean isFirstFile =
+          blocks.subList(0, shownCount).stream().allMatch(shown -> shown.findings().isEmpty());
+      if (block.lines().size() > room && !(isFirstFile && room > 1)) {
+        break;
+      }
+      block.lines().stream().limit(room).forEach(lines::add);
+      shownCount++;
+    }
+    List<Block> omitted = blocks.subList(shownCount, blocks.size());
+    List<VerificationFinding> files =
+        omitted.stream().flatMap(block -> block.findings().stream()).toList();
+    if (!omitted.isEmpty()) {
+      lines.add(
+          shorten(
+              INDENT
+                  + DisplayTextSanitizer.escape(
+                      files.isEmpty()
+                          ? "and " + ProblemFormatter.pluralize(omitted.size(), "more problem")
+                          : VerificationFindingFormatter.formatOmittedFiles(files)),
+              width));
+    }
+    for (String context : listContext()) {
+      if (lines.size() + wrap(context).size() <= lineLimit) {
+        lines.addAll(wrap(context));
+      }
+    }
+    return lines;
+  }
+
+  /// Returns the archives with stopped files if the release has several, and the repository.
+  private List<String> listContext() {
+    List<String> archives =
+        row.files().stream()
+            .filter(file -> file.outcome() == UpdateOutcome.STOPPED)
+            .map(UpdatedFile::archive)
+            .distinct()
+            .toList();
+    List<String> lines = new ArrayList<>();
+    if (!archives.isEmpty() && report.hasOtherWheelsInRelease(row.firstResult().artifact())) {
+      lines.add("in " + ProblemFormatter.abbreviateList(archives, 1));
+    }
+    if (row.stops().stream().anyMatch(stop -> stop.repositoryProblems().isEmpty())) {
+      describeRepository().ifPresent(lines::add);
+    }
+    return lines;
+  }
+
+  private Optional<String> describeRepository() {
+    return row.source().map(source -> "repository: " + source.repositoryUrl());
+  }
+
+  private Stream<Block> listBlocks(WheelsWithSameFindings stop) {
+    List<String> sentences = new ArrayList<>();
+    if (!stop.messageDescribesFirstFinding()) {
+      Message message = stop.message();
+      sentences.add(message.summary());
+      message.causes().forEach(cause -> sentences.add("cause: " + cause));
+      message.output().stream()
+          .skip(Math.max(0, message.output().size() - MAX_LOG_LINES))
+          .forEach(line -> sentences.add("| " + line));
+      sentences.addAll(message.details());
+      describeRepository()
+          .filter(_ -> !stop.repositoryProblems().isEmpty())
+          .ifPresent(sentences::add);
+    }
+    if (row.files().stream().anyMatch(file -> file.reason() == UpdateReason.UNREAD_SUBMODULE)) {
+      row.description().unreadSubmodule().ifPresent(problem -> sentences.add(problem.describe()));
+    }
+    return Stream.concat(
+        Stream.of(
+                new Block(
+                    sentences.stream().flatMap(text -> wrap(text).stream()).toList(), List.of()))
+            .filter(block -> !block.lines().isEmpty()),
+        VerificationFindingFormatter.groupByDirectory(stop.findings()).stream()
+            .map(findings ->
+                new Block(
+                    findings
+                        .getFirst()
+                        .newBehavior()
+                        .map(this::describe)
+                        .orElseGet(() -> describe(findings, stop)),
+                    findings)));
+  }
+
+  private List<String> describe(NewBehavior behavior) {
+    List<String> lines = new ArrayList<>(wrap(behavior.text()));
+    for (SourceLine step : behavior.way()) {
+      if (step.equals(behavior.way().getLast()) && !behavior.functions().isEmpty()) {
+        lines.add(shorten(INDENT + "through " + String.join(", ", behavior.functions()), width));
+      }
+      String place = INDENT + DisplayTextSanitizer.escape(step.path()) + ":" + step.number();
+      String line = place + " | " + step.code();
+      lines.addAll(
+          line.length() <= width || behavior.way().size() > 1
+              ? List.of(line)
+              : List.of(place, INDENT + INDENT + "| " + step.code()));
+    }
+    lines.addAll(wrap(behavior.change()));
+    return lines;
+  }
+
+  private List<String> describe(List<VerificationFinding> findings, WheelsWithSameFindings stop) {
+    List<String> lines =
+        new ArrayList<>(wrap(VerificationFindingFormatter.formatHeadline(findings)));
+    VerificationFinding finding = findings.getFirst();
+    Optional<VerificationFinding> change = row.compareWithPrevious(finding);
+    if (finding.equals(stop.findings().getFirst())
+        || finding.executionRisk() != FileExecutionRisk.DATA) {
+      VerificationFindingFormatter.formatPreview(
+              change.orElse(finding),
+              change.isPresent() ? row.versionLabels() : stop.diffLabels(),
+              maxLines > SHORT_LINES ? MAX_PREVIEW_LINES : SHORT_PREVIEW_LINES)
+          .forEach(line -> lines.add(INDENT + INDENT + line));
+    }
+    return lines;
+  }
+
+  private List<String> wrap(String sentence) {
+    return LineWrapper.wrapProse(INDENT + DisplayTextSanitizer.escape(sentence), width);
+  }
+}

@@ -1,0 +1,123 @@
+package org.asaman.apps.report;
+
+import static org.asaman.apps.report.MarkdownBuilder.formatCodeSpan;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.result.UpdateOutcome;
+
+/// Formats the updates of a report as Markdown: the stops first, and the passed updates folded.
+record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output) {
+  private static final int MAX_STOP_LINES = 20;
+  private static final int MAX_NEWS = 6;
+  private static final int WIDTH = 100;
+
+  void appendStops() {
+    appendEach(
+        select(UpdateOutcome.STOPPED),
+        row -> {
+          List<String> cells = row.cells();
+          output.appendParagraph(
+              "### Stopped: " + formatCodeSpan(cells.get(1) + " " + cells.get(2)));
+          output.appendParagraph(
+              Stream.of(formatCell(cells.get(3)), formatCell(cells.get(4)), formatLink(row))
+                  .filter(part -> !part.isEmpty())
+                  .collect(Collectors.joining(", ")));
+          output.appendCodeBlock(
+              "text",
+              new UpdateDetailFormatter(report, row, WIDTH, MAX_STOP_LINES)
+                  .formatStops(MAX_STOP_LINES).stream()
+                      .map(line -> line.replaceFirst("^  ", ""))
+                      .toList());
+        });
+  }
+
+  void appendNews() {
+    List<UpdateRow> rows =
+        report.updates().stream().filter(row -> !row.listNews().isEmpty()).toList();
+    if (!rows.isEmpty()) {
+      output.appendParagraph("### New");
+      appendEach(
+          rows,
+          row ->
+              output.appendLine(
+                  "- "
+                      + formatCodeSpan(row.displayName())
+                      + ": "
+                      + ProblemFormatter.abbreviateList(
+                          row.listNews().stream().map(MarkdownBuilder::formatCodeSpan).toList(),
+                          MAX_NEWS)));
+      output.appendLine("");
+    }
+  }
+
+  void appendUnchecked() {
+    List<UpdateRow> rows = select(UpdateOutcome.UNCHECKED);
+    if (!rows.isEmpty()) {
+      output.appendParagraph("### Unchecked");
+      appendTable(rows, "reason");
+    }
+  }
+
+  void appendPassed() {
+    List<UpdateRow> rows = select(UpdateOutcome.PASSED);
+    if (!rows.isEmpty()) {
+      output.appendParagraph(
+          "<details><summary>"
+              + ProblemFormatter.pluralize(rows.size(), "update")
+              + " passed</summary>");
+      appendTable(rows, "commit");
+      output.appendParagraph("</details>");
+    }
+  }
+
+  private List<UpdateRow> select(UpdateOutcome outcome) {
+    return report.updates().stream().filter(row -> row.outcome() == outcome).toList();
+  }
+
+  /// Leaves out each column that no row fills.
+  private void appendTable(List<UpdateRow> rows, String lastHeading) {
+    Map<String, Function<UpdateRow, String>> columns = new LinkedHashMap<>();
+    List<String> headings = List.of("package", "versions", "lines", lastHeading);
+    headings.forEach(heading ->
+        columns.put(heading, row -> formatCell(row.cells().get(headings.indexOf(heading) + 1))));
+    columns.put("changes", UpdateMarkdownFormatter::formatLink);
+    columns.values().removeIf(column -> rows.stream().map(column).allMatch(String::isEmpty));
+    output.appendLine("| " + String.join(" | ", columns.keySet()) + " |");
+    output.appendLine("|" + " --- |".repeat(columns.size()));
+    appendEach(
+        rows,
+        row ->
+            output.appendLine(
+                columns.values().stream()
+                    .map(column -> column.apply(row))
+                    .collect(Collectors.joining(" | ", "| ", " |"))));
+    output.appendLine("");
+  }
+
+  private void appendEach(List<UpdateRow> rows, Consumer<UpdateRow> append) {
+    int shownCount = 0;
+    while (shownCount < rows.size() && !output.isFull()) {
+      append.accept(rows.get(shownCount++));
+    }
+    if (shownCount < rows.size()) {
+      output.appendParagraph(
+          "\nAnd " + (rows.size() - shownCount) + " more; the text report has them.");
+    }
+  }
+
+  private static String formatLink(UpdateRow row) {
+    return row.compareUrl().map(url -> "[compare](" + url + ")").orElse("");
+  }
+
+  /// A pipe ends a cell even inside a code span, and renderers disagree on its escape.
+  private static String formatCell(String untrustedText) {
+    return untrustedText.isEmpty() ? "" : formatCodeSpan(untrustedText).replace("|", "\\u007c");
+  }
+}

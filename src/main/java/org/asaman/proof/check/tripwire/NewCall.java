@@ -1,0 +1,41 @@
+package org.asaman.proof.check.tripwire;
+
+import java.util.List;
+import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
+
+/// A watched call that the old release did not make in this way.
+///
+/// @param module the name of the module to blame
+/// @param place the line to report: the watched call, or else the statement that newly leads to it
+/// @param oldInputs the literals that reached an altered call in the old release
+record NewCall(
+    Signature signature,
+    Occurrence occurrence,
+    String module,
+    Place place,
+    Change change,
+    List<String> oldInputs) {
+  /// What identifies a call in any release.
+  record Signature(Effect.Kind kind, List<String> inputs) {}
+
+  record Place(String path, int offset) {
+    static Place ofEffect(Occurrence call) {
+      return new Place(call.effect().path(), call.effect().offset());
+    }
+
+    static Place ofStatement(Occurrence call) {
+      return new Place(call.module(), call.offset());
+    }
+  }
+
+  /// How the call differs from the old release.
+  enum Change {
+    ADDED,
+    /// Other literals reach it.
+    ALTERED,
+    /// The old release made the same call less often.
+    REPEATED,
+    /// Importing the module did not lead to it.
+    IMPORTED
+  }
+}

@@ -1,0 +1,269 @@
+package org.asaman.proof.check.tripwire;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.tripwire.NewCall.Change;
+import org.asaman.proof.check.tripwire.NewCall.Place;
+import org.asaman.proof.check.tripwire.NewCall.Signature;
+import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
+
+/// Compares the watched calls of two releases, wherever they have moved.
+final class NewCallFinder {
+  private static final int MAX_INDIRECT_INPUTS = 8;
+
+  /// Each description reads a module again, so only this many calls get an exact one.
+  static final int MAX_DESCRIBED_CALLS = 20;
+
+  private final ReleaseBehavior current;
+  private final ReleaseBehavior old;
+  private final Pattern versions;
+
+  /// @param versions those of both releases, which a call may pass along
+  NewCallFinder(ReleaseBehavior current, ReleaseBehavior old, List<Version> versions) {
+    this.current = current;
+    this.old = old;
+    this.versions =
+        Pattern.compile(
+            versions.stream()
+                .map(version -> Pattern.quote(version.toString()))
+                .collect(Collectors.joining("|", "(?<!\\d\\.?)(", ")(?!\\.?\\d)")));
+  }
+
+  /// The old tests excuse only tests. Otherwise one release could add a call to a test, and the
+  /// next one could move it anywhere.
+  List<NewCall> find() {
+    List<NewCall> calls = new ArrayList<>(compare(select(current, false), select(old, false)));
+    compare(select(current, true), old.occurrences).stream()
+        // Calls from tests are cut short, so an old line reaches other code with each release.
+        .filter(call -> !isOldLine(call.place()))
+        .forEach(calls::add);
+    calls.sort(
+        Comparator.comparing((NewCall call) -> call.place().path())
+            .thenComparingInt(call -> call.place().offset()));
+    return calls;
+  }
+
+  private static List<Occurrence> select(ReleaseBehavior behavior, boolean inTests) {
+    return behavior.occurrences.stream()
+        .filter(call -> behavior.tests.contains(call.module()) == inTests)
+        .toList();
+  }
+
+  private List<NewCall> compare(List<Occurrence> now, List<Occurrence> earlier) {
+    Map<Signature, List<Occurrence>> oldCalls = groupBySignature(earlier);
+    Map<Signature, List<Occurrence>> newCalls = groupBySignature(now);
+    List<Signature> removed = new ArrayList<>(oldCalls.keySet());
+    removed.removeIf(newCalls::containsKey);
+    List<NewCall> found = new ArrayList<>();
+    newCalls.forEach((signature, calls) -> {
+      Signature counterpart =
+          oldCalls.containsKey(signature) ? signature : takeLongerForm(signature, removed);
+      List<Occurrence> before = oldCalls.getOrDefault(counterpart, List.of());
+      Occurrence last = calls.getLast();
+      if (!before.isEmpty() && !isRepeated(calls, before)) {
+        if (signature.kind() != Effect.Kind.DECODED_CODE
+            && !current.tests.contains(last.module())) {
+          findNewTrigger(signature, calls, before).ifPresent(found::add);
+        }
+      } else if (found.size() < MAX_DESCRIBED_CALLS) {
+        found.add(
+            describe(
+                signature,
+                before.isEmpty() ? calls : listCounted(calls),
+                before,
+                removed.stream().flatMap(gone -> oldCalls.getOrDefault(gone, List.of()).stream())));
+      } else {
+        found.add(
+            new NewCall(
+                signature,
+                last,
+                nameOf(last.module()),
+                Place.ofEffect(last),
+                Change.ADDED,
+                List.of()));
+      }
+    });
+    return found;
+  }
+
+  /// Finds the old form of a call that has only lost literals, such as an option, and takes it out
+  /// of the removed calls. Returns the signature itself if there is none.
+  private static Signature takeLongerForm(Signature signature, List<Signature> removed) {
+    for (int i = 0; i < removed.size() && !signature.inputs().isEmpty(); i++) {
+      if (removed.get(i).kind() == signature.kind()
+          && removed.get(i).inputs().containsAll(signature.inputs())) {
+        return removed.remove(i);
+      }
+    }
+    return signature;
+  }
+
+  /// Whether the release makes an old call more often.
+  private boolean isRepeated(List<Occurrence> calls, List<Occurrence> before) {
+    // A call without literals that did not count before does so once something imports its module.
+    return countPlaces(listCounted(calls).stream())
+        > countPlaces(
+            before.stream()
+                .filter(call ->
+                    !findIdentifyingInputs(call).isEmpty()
+                        || !old.isLeaf(call.module())
+                        || current.isLeaf(call.module())));
+  }
+
+  /// Leaves out each new module that nothing imports, as it only repeats what other modules did.
+  private List<Occurrence> listCounted(List<Occurrence> calls) {
+    return calls.stream()
+        .filter(call -> old.files.hasFile(call.module()) || !current.isLeaf(call.module()))
+        .toList();
+  }
+
+  private Map<Signature, List<Occurrence>> groupBySignature(List<Occurrence> calls) {
+    return calls.stream()
+        .collect(
+            Collectors.groupingBy(
+                call -> toSignature(call, findIdentifyingInputs(call)),
+                LinkedHashMap::new,
+                Collectors.toList()));
+  }
+
+  private Signature toSignature(Occurrence call, List<String> inputs) {
+    return new Signature(
+        call.effect().kind(),
+        inputs.stream()
+            .map(input -> versions.matcher(input).replaceAll("VERSION"))
+            .sorted()
+            .toList());
+  }
+
+  private static List<String> findIdentifyingInputs(Occurrence call) {
+    return isVague(call) || call.effect().lacksUrl() ? List.of() : call.effect().inputs();
+  }
+
+  /// Whether so many literals reach a call through the package's functions that they change with
+  /// most releases, as in a client of a web service.
+  private static boolean isVague(Occurrence call) {
+    return call.effect().kind() != Effect.Kind.DECODED_CODE
+        && call.effect().inputs().size() > MAX_INDIRECT_INPUTS
+        && !Place.ofEffect(call).equals(Place.ofStatement(call));
+  }
+
+  /// Counts the watched calls. If no literals tell their uses apart, it counts those uses.
+  private static long countPlaces(Stream<Occurrence> calls) {
+    return calls
+        .map(call ->
+            call.effect().kind() != Effect.Kind.DECODED_CODE
+                    && findIdentifyingInputs(call).isEmpty()
+                ? Place.ofStatement(call)
+                : Place.ofEffect(call))
+        .distinct()
+        .count();
+  }
+
+  private static long countIn(String module, List<Occurrence> calls) {
+    return calls.stream().filter(call -> call.module().equals(module)).count();
+  }
+
+  private static Set<String> modulesOf(List<Occurrence> calls) {
+    return calls.stream().map(Occurrence::module).collect(Collectors.toSet());
+  }
+
+  /// Reports the watched call. If the old release had that line, as in a helper that runs any
+  /// command, it reports the statement that leads to it.
+  ///
+  /// @param removed the old calls whose literals no call has any more
+  private NewCall describe(
+      Signature signature,
+      List<Occurrence> calls,
+      List<Occurrence> before,
+      Stream<Occurrence> removed) {
+    Set<String> oldModules = modulesOf(before);
+    Occurrence call =
+        calls.stream()
+            .filter(candidate -> !oldModules.contains(candidate.module()))
+            .findFirst()
+            .or(() ->
+                calls.reversed().stream()
+                    .filter(candidate ->
+                        countIn(candidate.module(), calls) > countIn(candidate.module(), before))
+                    .findFirst())
+            .orElse(calls.getLast());
+    String path = call.effect().path();
+    Place place =
+        call.offset() > 0 && isOldLine(Place.ofEffect(call))
+            ? Place.ofStatement(call)
+            : Place.ofEffect(call);
+    String module =
+        signature.kind() == Effect.Kind.DECODED_CODE
+            ? place.path()
+            : current.findTriggers(List.of(call)).keySet().stream()
+                .filter(current::isTopLevel)
+                .findFirst()
+                .orElse(call.module());
+    Optional<Occurrence> altered =
+        removed
+            .filter(gone ->
+                signature.kind() != Effect.Kind.DECODED_CODE
+                    && gone.effect().kind() == signature.kind())
+            .filter(
+                gone -> gone.module().equals(call.module()) && gone.effect().path().equals(path))
+            .findFirst();
+    return new NewCall(
+        // Users' decisions hash this signature, which also has the literals that are no URL.
+        toSignature(call, isVague(call) ? List.of() : call.effect().inputs()),
+        call,
+        nameOf(module),
+        place,
+        altered.isPresent() ? Change.ALTERED : before.isEmpty() ? Change.ADDED : Change.REPEATED,
+        altered.map(gone -> gone.effect().inputs()).orElse(List.of()));
+  }
+
+  /// Finds a top-level module of both releases whose import newly leads to a call that both have.
+  /// Any module counts if no literal shows that the call is the old one, unless the call has moved.
+  private Optional<NewCall> findNewTrigger(
+      Signature signature, List<Occurrence> calls, List<Occurrence> before) {
+    Set<String> oldTriggers =
+        old.findTriggers(before).keySet().stream()
+            .map(path -> old.names.getOrDefault(path, ""))
+            .collect(Collectors.toSet());
+    Set<String> oldNames = Set.copyOf(old.names.values());
+    boolean hasMoved = !modulesOf(calls).containsAll(modulesOf(before));
+    return current.findTriggers(calls).entrySet().stream()
+        .filter(trigger ->
+            current.isTopLevel(trigger.getKey()) || (signature.inputs().isEmpty() && !hasMoved))
+        .map(trigger ->
+            new NewCall(
+                signature,
+                calls.stream()
+                    .filter(call -> call.module().equals(trigger.getKey()))
+                    .findFirst()
+                    .orElse(calls.getFirst()),
+                current.names.getOrDefault(trigger.getKey(), ""),
+                new Place(trigger.getKey(), trigger.getValue()),
+                Change.IMPORTED,
+                List.of()))
+        .filter(call -> oldNames.contains(call.module()) && !oldTriggers.contains(call.module()))
+        .findFirst();
+  }
+
+  /// Whether the old release has the line in the same file.
+  private boolean isOldLine(Place place) {
+    String line =
+        PackageModule.read(current.files, place.path()).orElseThrow().findLine(place.offset());
+    return PackageModule.read(old.files, place.path())
+        .filter(source -> source.text().lines().anyMatch(line::equals))
+        .isPresent();
+  }
+
+  private String nameOf(String path) {
+    return current.names.getOrDefault(path, path);
+  }
+}

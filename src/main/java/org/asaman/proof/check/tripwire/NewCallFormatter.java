@@ -1,0 +1,166 @@
+package org.asaman.proof.check.tripwire;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.python.PythonSource;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.tripwire.NewCall.Change;
+import org.asaman.proof.check.tripwire.NewCall.Place;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
+import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
+
+/// Turns the new calls of a release into findings. Each shows the call, the way to it, and what
+/// differs from the old release.
+///
+/// @param files the installed files of the release
+record NewCallFormatter(Release release, FileTree files) {
+  /// A long line is shown from this many characters before its call.
+  private static final int MAX_CHARS_BEFORE_CALL = 80;
+
+  private static final int MAX_CHARS_AFTER_CALL = 1000;
+  private static final int MAX_INDENTATION = 24;
+  private static final int MAX_LITERAL_CHARS = 40;
+  private static final int MAX_LITERALS = 2;
+
+  /// Merges the calls of one place, and all those beyond a limit.
+  List<VerificationFinding> toFindings(List<NewCall> calls) {
+    Map<List<?>, List<NewCall>> groups = new LinkedHashMap<>();
+    for (NewCall call : calls) {
+      List<?> key = List.of(call.signature().kind(), call.place());
+      groups
+          .computeIfAbsent(
+              groups.size() < NewCallFinder.MAX_DESCRIBED_CALLS ? key : List.of(),
+              _ -> new ArrayList<>())
+          .add(call);
+    }
+    return groups.values().stream().map(this::createFinding).toList();
+  }
+
+  private VerificationFinding createFinding(List<NewCall> calls) {
+    NewCall call = calls.getFirst();
+    boolean isAltered = call.change() == Change.ALTERED;
+    String description =
+        switch (call.signature().kind()) {
+          case PROCESS ->
+              isAltered
+                  ? "importing %s may start another process"
+                  : "importing %s now starts a process";
+          case CONNECTION ->
+              isAltered
+                  ? "importing %s may open another connection"
+                  : "importing %s now opens a connection";
+          case DECODED_CODE -> "%s now runs code that it decodes";
+        };
+    ReasonCode reason =
+        switch (call.signature().kind()) {
+          case PROCESS -> ReasonCode.PROCESS_ON_IMPORT;
+          case CONNECTION -> ReasonCode.CONNECTION_ON_IMPORT;
+          case DECODED_CODE -> ReasonCode.DECODED_CODE;
+        };
+    SourceLine line = quote(call.place());
+    return VerificationFinding.of(FindingType.NEW_IN_UPDATE, line.path())
+        .withMessageDetail(
+            new NewBehavior(
+                FindingCollector.sanitizeDetail(description.formatted(call.module())),
+                line.number(),
+                line.code(),
+                quoteWay(call),
+                call.occurrence().functions().stream()
+                    .map(FindingCollector::sanitizeDetail)
+                    .toList(),
+                FindingCollector.sanitizeDetail(describeChange(call))))
+        .withFingerprint(
+            FindingFingerprint.ofReason(line.path(), release + "\n", reason.with(hash(calls)), ""));
+  }
+
+  /// Returns the statement that an import runs, and then the watched call, unless they are one
+  /// line.
+  private List<SourceLine> quoteWay(NewCall call) {
+    Place start =
+        call.change() == Change.IMPORTED ? call.place() : Place.ofStatement(call.occurrence());
+    return Stream.of(start, Place.ofEffect(call.occurrence()))
+        // A property or an implicit import of a parent package has no offset.
+        .filter(place ->
+            place.offset() > 0
+                || place.equals(call.place())
+                || place.equals(Place.ofEffect(call.occurrence())))
+        .map(this::quote)
+        .collect(
+            Collectors.toMap(
+                line -> List.of(line.path(), line.number()),
+                line -> line,
+                (_, last) -> last,
+                LinkedHashMap::new))
+        .values()
+        .stream()
+        .toList();
+  }
+
+  private static String describeChange(NewCall call) {
+    List<String> inputs = call.occurrence().effect().inputs();
+    return switch (call.change()) {
+      case ADDED -> "the old release made no such call";
+      case REPEATED -> "the old release made fewer such calls";
+      case IMPORTED -> "the old release had the call, but this import did not lead to it";
+      case ALTERED ->
+          "the call now gets %s in place of %s"
+              .formatted(
+                  listLiterals(inputs, call.oldInputs()), listLiterals(call.oldInputs(), inputs));
+    };
+  }
+
+  private static String listLiterals(List<String> literals, List<String> excluded) {
+    List<String> quoted =
+        literals.stream()
+            .filter(literal -> !excluded.contains(literal))
+            .map(literal -> "'" + DisplayTextSanitizer.truncate(literal, MAX_LITERAL_CHARS) + "'")
+            .toList();
+    return quoted.isEmpty() ? "no literal" : ProblemFormatter.abbreviateList(quoted, MAX_LITERALS);
+  }
+
+  private static String hash(List<NewCall> calls) {
+    return Digest.ofUtf8(
+            calls.stream()
+                .map(NewCall::signature)
+                .map(signature ->
+                    signature.inputs().stream()
+                        .map(input -> input.length() + ":" + input)
+                        .collect(Collectors.joining(",", signature.kind() + "(", ")")))
+                .sorted()
+                .collect(Collectors.joining()))
+        .hash();
+  }
+
+  /// Quotes the line of a call, without the padding or the other code that could hide the call.
+  private SourceLine quote(Place place) {
+    PythonSource source = PackageModule.read(files, place.path()).orElseThrow();
+    String line = source.findLine(place.offset());
+    int column = place.offset() - source.findLineStart(place.offset());
+    String indentation =
+        line.substring(0, line.length() - line.stripLeading().length()).replace("\t", "    ");
+    String before = line.substring(0, column).replaceAll("\\s+", " ").stripLeading();
+    String after = line.substring(column, Math.min(line.length(), column + MAX_CHARS_AFTER_CALL));
+    return new SourceLine(
+        place.path(),
+        source.findLineNumber(place.offset()),
+        " ".repeat(Math.min(indentation.length(), MAX_INDENTATION))
+            + FindingCollector.sanitizeDetail(
+                (before.length() > MAX_CHARS_BEFORE_CALL
+                        ? "..." + before.substring(before.length() - MAX_CHARS_BEFORE_CALL)
+                        : before)
+                    + after.replaceAll("\\s{2,}", " ")));
+  }
+}

@@ -1,0 +1,49 @@
+package org.asaman.proof.check.tripwire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.proof.compare.filetree.FileTree;
+
+/// Finds the modules of a release that may be its tests. A name only makes a module a candidate:
+/// [ImportSimulator] then rules out each one that other code can import.
+final class ShippedTests {
+  private static final Pattern TEST_FILE_PATTERN = Pattern.compile("/(test_\\w+|conftest)\\.py$");
+  private static final Pattern TEST_DIRECTORY_PATTERN =
+      Pattern.compile("^tests/|/(_?tests?|testing)/");
+  private static final Pattern DOTTED_NAME_PATTERN =
+      Pattern.compile("[\\w.]+", Pattern.UNICODE_CHARACTER_CLASS);
+
+  private final FileTree files;
+
+  /// In a release without tests, a package such as `django.test` is there for its users.
+  private final boolean hasTests;
+
+  ShippedTests(FileTree files) {
+    this.files = files;
+    this.hasTests = files.paths().stream().anyMatch(TEST_FILE_PATTERN.asPredicate());
+  }
+
+  boolean mayInclude(PackageModule module) {
+    return hasTests
+        && !module.name.isEmpty()
+        && !module.name.endsWith(".__main__")
+        && (TEST_FILE_PATTERN.matcher(module.path).find()
+            || TEST_DIRECTORY_PATTERN
+                .matcher(module.name.replace('.', '/') + (module.isPackage() ? "/" : ""))
+                .find());
+  }
+
+  /// Returns the names in the entry points and the `.pth` files, which get imported without a test.
+  Stream<String> listDeclaredModules() {
+    return files.paths().stream()
+        .filter(path ->
+            hasTests && (path.endsWith("/entry_points.txt") || FileKind.runsAtPythonStartup(path)))
+        .flatMap(path -> files.readBytes(path).stream())
+        .flatMap(content -> DOTTED_NAME_PATTERN.matcher(new String(content, UTF_8)).results())
+        .map(MatchResult::group);
+  }
+}
