@@ -4,7 +4,8 @@ The script commits a pylock.toml with the old releases, replaces them with the n
 With `--time`, it measures the processor time and the memory of runs with an empty cache instead.
 
 A server on loopback stands in for the code host. It serves each repository in COPIES, which has them as HOST/OWNER/NAME in lower case.
-Add a relative link to a copy for each other name that a release uses. A link in lower case is a former name, which the server redirects.
+Add a relative link to a copy for each other name that a release uses. A link in lower case is a former name. Like GitHub,
+the server redirects only its web page.
 Every other URL leads to a closed port.
 """
 
@@ -51,13 +52,13 @@ class Usage:
 
 
 class RedirectingGitRequestHandler(GitRequestHandler):
-    """Redirects the former name of a repository, as a code host does after a rename."""
+    """Redirects the web page of a repository's former name, and still serves git under that name."""
 
     def do_GET(self) -> None:
         copies = self.server.repositories_directory
         *name, rest = self.path.removeprefix("/").split("/", 3)
         link = copies / "/".join(name).lower()
-        if not link.is_symlink() or link.readlink().is_absolute():
+        if rest.startswith("info/refs") or not link.is_symlink() or link.readlink().is_absolute():
             return super().do_GET()
         self.send_response(301)
         self.send_header("Location", f"/{os.path.relpath(link.parent / link.readlink(), copies)}/{rest}")

@@ -1,5 +1,6 @@
 package org.asaman.apps.report;
 
+import java.util.regex.MatchResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -17,9 +18,9 @@ final class MarkdownBuilder {
 
   private static final Pattern BACKTICKS = Pattern.compile("`+");
 
-  /// Matches a quoted command, or else a word.
+  /// Matches a quoted command or a word, and the punctuation after it.
   private static final Pattern TOKEN_PATTERN =
-      Pattern.compile("`([^`]++)`|(\\S+?)(?=[,.:;]?(?: |$))");
+      Pattern.compile("(?:`([^`]++)`|(\\S+?))([,.:;]?)(?= |$)");
 
   private static final Pattern PLAIN_WORD_PATTERN = Pattern.compile("[A-Za-z]+(['-][a-z]+)*");
 
@@ -43,12 +44,7 @@ final class MarkdownBuilder {
         "Hint: "
             + TOKEN_PATTERN
                 .matcher(sanitizeLine(hint.text()))
-                .replaceAll(token ->
-                    Matcher.quoteReplacement(
-                        PLAIN_WORD_PATTERN.matcher(token.group()).matches()
-                            ? token.group()
-                            : formatCodeSpan(
-                                Objects.requireNonNullElse(token.group(1), token.group()))));
+                .replaceAll(token -> Matcher.quoteReplacement(formatToken(token)));
     switch (hint) {
       case Hint.Advice _ -> appendParagraph(sentence + ".");
       case Hint.Command command ->
@@ -62,6 +58,14 @@ final class MarkdownBuilder {
         appendCodeBlock("text", snippet.lines());
       }
     }
+  }
+
+  /// Only a plain word stays text, because a hint may quote a package.
+  private static String formatToken(MatchResult token) {
+    String word = token.group(2);
+    return word != null && PLAIN_WORD_PATTERN.matcher(word).matches()
+        ? token.group()
+        : formatCodeSpan(Objects.requireNonNullElse(word, token.group(1))) + token.group(3);
   }
 
   void appendCodeBlock(String language, List<String> lines) {

@@ -1,5 +1,6 @@
 package org.asaman.apps.report;
 
+import org.asaman.proof.result.UpdateReason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -184,10 +185,14 @@ public record UpdateRow(
                 UpdatedFilesFormatter.listGaps(files()).stream()
                     .filter(_ -> obstacle.isEmpty() && outcome == UpdateOutcome.UNCHECKED))
             .toList();
-    return (outcome != UpdateOutcome.STOPPED && !listAcceptanceReasons().isEmpty()
-            ? "accepted, "
-            : "")
+    return (isAccepted() ? "accepted, " : "")
         + (reasons.isEmpty() ? formatRevision(source().orElseThrow()) : String.join(", ", reasons));
+  }
+
+  private boolean isAccepted() {
+    return outcome != UpdateOutcome.STOPPED
+        && (!listAcceptanceReasons().isEmpty()
+            || files().stream().anyMatch(file -> file.reason() == UpdateReason.ACCEPTED));
   }
 
   /// Returns the verdict on each file, worst first.

@@ -67,9 +67,8 @@ class ReviewCommandTest {
         0,
         review(),
         "requirements.txt with main",
-        "passed  demo  1.0 -> 1.1  tag v1.1 on main  2 files, +2 -1",
+        "passed  demo  1.0 -> 1.1  +2 -1  tag v1.1",
         "1 update: 1 passed",
-        "read 1 wheel: demo-1.1-py3-none-any.whl",
         "asaman diff demo==1.0 demo==1.1");
     assertThat(review("--format", "markdown").out())
         .startsWith("## asaman review: 1 update passed")
@@ -143,7 +142,7 @@ class ReviewCommandTest {
     project.write("requirements.txt", String.join("\n", pins));
 
     assertThat(review("--format", "markdown").out())
-        .contains("2 of 2 updates stopped", "create ", "add this to the end of ")
+        .contains("2 of 2 updates stopped", "Hint: to accept an update that you trust, put ")
         .containsOnlyOnce("\nversion = 1\n");
   }
 
@@ -158,7 +157,7 @@ class ReviewCommandTest {
       project.replace("requirements.txt", "(demo==\\S+)", "$1 ; sys_platform == 'win32'");
     }
 
-    assertExitCode(1, review(), "1.0 -> 1.1", "MARKER = 1", "demo-1.1-" + WINDOWS + ".whl");
+    assertExitCode(1, review("-v"), "1.0 -> 1.1", "MARKER = 1", "demo-1.1-" + WINDOWS + ".whl");
   }
 
   @Test
@@ -167,7 +166,7 @@ class ReviewCommandTest {
     project.commit();
 
     lockWheelOnly(demo.release("1.1").wheelFor(WINDOWS).commitTo(REAL).upload());
-    assertExitCode(0, review(), "passed  demo  1.0 -> 1.1", "demo-1.1-" + WINDOWS + ".whl");
+    assertExitCode(0, review("-v"), "passed  demo  1.0 -> 1.1", "demo-1.1-" + WINDOWS + ".whl");
 
     lockWheelOnly(demo.release("1.2").wheelFor(WINDOWS).commitTo(REAL).withMarker().upload());
     assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "MARKER = 1");
@@ -179,7 +178,7 @@ class ReviewCommandTest {
     project.lock(demo.publish("1.1"));
     addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel());
 
-    assertExitCode(1, review(), "read 2 wheels", "MARKER = 1");
+    assertExitCode(1, review(), "in demo-1.1-" + WINDOWS + ".whl", "MARKER = 1");
   }
 
   @Test
@@ -199,7 +198,7 @@ class ReviewCommandTest {
   void comparesTheSdistOfAReleaseWithoutAWheel() throws Exception {
     start(demo.publish("1.0"));
     lockSdistOnly(demo.publish("1.1"));
-    assertExitCode(0, review(), "passed  demo  1.0 -> 1.1", "read the source distribution");
+    assertExitCode(0, review("-v"), "passed  demo  1.0 -> 1.1", "read the source distribution");
 
     lockSdistOnly(demo.release("1.2").commitTo(REAL).append("tests/hook.py", MARKER).upload());
     assertExitCode(1, review(), "tests/hook.py is not in the commit");
@@ -223,7 +222,7 @@ class ReviewCommandTest {
 
     project.commit();
     lockWheelOnly(demo.release("1.2").naming("").upload());
-    assertExitCode(0, review(), "unchecked  demo  1.1 -> 1.2  names no repository");
+    assertExitCode(0, review(), "unchecked  demo  1.1 -> 1.2  +1 -1  names no repository");
   }
 
   @Test
@@ -238,7 +237,7 @@ class ReviewCommandTest {
     project.lock(
         demo.release("1.2").naming("").withWheelFile("table.py", table + "print(1)\n").upload());
     assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "| print(1)");
-    assertThat(review("--format", "markdown").out()).contains("```diff\n+print(1)\n```");
+    assertThat(review("--format", "markdown").out()).contains("  | print(1)\n```");
   }
 
   @Test
@@ -260,7 +259,7 @@ class ReviewCommandTest {
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
 
-      assertExitCode(0, review(), "accepted: harmless", "newly accepted for demo");
+      assertExitCode(0, review(), "accepted, tag", "newly accepted for demo", "(harmless)");
     }
   }
 
@@ -313,7 +312,7 @@ class ReviewCommandTest {
 
     assertExitCode(0, review(), "new: commit on the branch a|`<b>@me");
     assertThat(review("--format", "markdown").out())
-        .contains("| `` tag v1.1 on a\\u007c`<b>@me `` [compare]");
+        .contains(": `` commit on the branch a|`<b>@me ``\n");
     assertThat(review("--format", "json").out()).contains("\"new-branch\"");
   }
 }

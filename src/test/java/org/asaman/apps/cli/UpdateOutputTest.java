@@ -78,7 +78,7 @@ final class UpdateOutputTest {
         .contains(" + demo==1.1 (replaces 1.0)", " + closed==1.1 (replaces 1.0)", " - leaving==1.0")
         .doesNotContain("is locked", "not locked", "it is for", ".whl");
     assertThat(syncWithOneLineEach())
-        .containsPattern("passed +demo +1.0 -> 1.1 +tag v1.1 on main")
+        .containsPattern("passed +demo +1.0 -> 1.1 +\\+1 -1 +tag v1.1")
         .containsPattern("unchecked +plain +1.0 -> 1.1");
 
     project.edit("asaman.toml", "check-updates = true", "check-updates = false");

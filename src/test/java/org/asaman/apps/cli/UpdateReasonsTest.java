@@ -339,7 +339,7 @@ final class UpdateReasonsTest {
             "missing-file",
             "sdist:parser.c machine-code-source",
             "sdist:notes.txt machine-code-source");
-    assertExitCode(0, run(), "a hash without a file, machine code", "read 1 of 2 wheels");
+    assertExitCode(0, run(), "a hash without a file, machine code");
     assertThat(run("--strict").out()).doesNotContain("_fast.so", "parser.c", "notes.txt");
   }
 
@@ -475,9 +475,23 @@ final class UpdateReasonsTest {
   }
 
   @Test
+  void reportsACommittedTestAndStopsAnUncommittedOne() throws Exception {
+    String path = "pkg/tests/test_a.py";
+    String call = "import os\nos.system('true')\n";
+    start(commitPackage("1.0"));
+    assertThat(review(commitPackage("1.1", path, call), "passed")).contains(path + " commit");
+    assertExitCode(0, run(), "new: a test starts a process in " + path);
+
+    assertThat(review(commitPackage("1.2", path, "").withWheelFile(path, call), "stopped"))
+        .contains(path + " tripwire");
+  }
+
+  @Test
   void leavesAModuleUncheckedThatTheTripwireCannotFollow() throws Exception {
-    String padding = "TABLE = [" + "0,".repeat(600_000) + "]\n";
-    String calls = "def d(): pass\ndef c(): d()\ndef b(): c()\ndef a(): b()\na()\n";
+    String calls =
+        "def d(): pass\ndef c(): d()\ndef b(): c()\ndef a(): ["
+            + "x,".repeat(300_000)
+            + "b()]\na()\n";
     start(commitPackage("1.0", "pkg/old.py", "print 1\n"));
 
     assertThat(
@@ -489,7 +503,7 @@ final class UpdateReasonsTest {
                     "pkg/new.py",
                     "print 2\n",
                     "pkg/deep.py",
-                    padding + calls),
+                    calls),
                 "unchecked"))
         .contains(
             "pkg/old.py commit", "pkg/new.py unreadable-module", "pkg/deep.py unreadable-module");

@@ -166,7 +166,7 @@ final class UpdateRecordTest {
     project.useNewCache();
 
     // Without the old commit, nothing shows that the old wheel's file is still the right one.
-    assertExitCode(1, project.sync(), "1 file, +1 -1");
+    assertExitCode(1, project.sync(), "1.0 -> 1.1  +1 -1");
   }
 
   @Test
@@ -209,7 +209,7 @@ final class UpdateRecordTest {
     project.git("mv prod.txt requirements.txt");
     project.git("checkout HEAD " + SETTINGS);
     project.commit();
-    assertExitCode(1, project.sync(), FOUND);
+    assertExitCode(1, project.sync("-v"), FOUND);
   }
 
   @ParameterizedTest
@@ -256,7 +256,7 @@ final class UpdateRecordTest {
     assertExitCode(
         0, project.run(List.of("lock", project.app.resolve("requirements.txt").toString())));
     project.commit();
-    assertExitCode(1, project.sync(), FOUND);
+    assertExitCode(1, project.sync("-v"), FOUND);
   }
 
   @Test

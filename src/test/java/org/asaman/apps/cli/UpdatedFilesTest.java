@@ -189,7 +189,7 @@ final class UpdatedFilesTest {
     project.publishWheel(
         "1.1",
         Map.of("src/demo/a.py", MARKER, "src/demo/c.py", MARKER, "src/demo/b.py", "B = 1\n"));
-    assertExitCode(1, project.sync(), "a.py", "b.py", "c.py");
+    assertExitCode(1, project.sync("-v"), "a.py", "b.py", "c.py");
   }
 
   @Test
@@ -402,7 +402,7 @@ final class UpdatedFilesTest {
         "a.js",
         "own.css",
         "a.pyi",
-        "and 1 more file in src/demo/static/");
+        "a.txt");
     assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
   }
 
@@ -497,7 +497,7 @@ final class UpdatedFilesTest {
   private String assertStops(Map<String, String> uploaded, String... expectedTexts)
       throws Exception {
     release(uploaded);
-    String output = assertExitCode(1, project.sync(), STOPPED);
+    String output = assertExitCode(1, project.sync("-v"), STOPPED);
     assertThat(output).contains(expectedTexts);
     return output;
   }

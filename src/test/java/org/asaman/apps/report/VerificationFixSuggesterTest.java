@@ -23,6 +23,7 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,11 +53,11 @@ final class VerificationFixSuggesterTest {
     VerificationRunResult resultAfterAccept =
         applyStrictPolicy(
             result,
-            AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
-                    applyStrictPolicy(result, List.of()).evaluatedWheels())
-                .stream()
-                .map(violation -> violation.toAcceptedFinding(ProjectName.of("tool"), "read"))
-                .toList());
+            VerificationPolicyViolation.acceptAll(
+                ProjectName.of("tool"),
+                AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+                    applyStrictPolicy(result, List.of()).evaluatedWheels()),
+                "read"));
     List<String> lines =
         VerificationFixSuggester.createWarnings(VerificationReport.of(resultAfterAccept)).stream()
             .map(Message::oneLine)

@@ -74,6 +74,9 @@ record GitCommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objec
   /// Returns true if the local history of `tips` is truncated: it ends at a commit whose parents
   /// have not been fetched.
   boolean isShallow(Collection<String> tips) {
+    if (!fetcher.isShallowClone()) {
+      return false;
+    }
     List<String> roots = new ArrayList<>();
     runLog(tips, roots::add, "--format=%H", "--max-parents=0");
     return roots.stream()

@@ -94,7 +94,11 @@ final class GitFetcher {
             toRefspecs(ids),
             "default",
             "--filter=tree:0",
-            Files.exists(folder.resolve(".git/shallow")) ? "--unshallow" : "--update-shallow"));
+            isShallowClone() ? "--unshallow" : "--update-shallow"));
+  }
+
+  boolean isShallowClone() {
+    return Files.exists(folder.resolve(".git/shallow"));
   }
 
   private static List<String> toRefspecs(Collection<String> ids) {

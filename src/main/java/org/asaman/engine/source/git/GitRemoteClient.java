@@ -133,7 +133,8 @@ final class GitRemoteClient implements AutoCloseable {
         .map(url -> url.replaceFirst("/?(\\?.*)?$", ""))
         .map(url -> url.matches("/[^/].*") ? serverUrl() + url.substring(1) : url)
         .filter(url -> url.matches("https?://.*"))
-        .map(url -> normalizeLocation(applyInsteadOf(url)));
+        // A mirror answers with its own URL, and a host with one that `insteadOf` may map.
+        .map(url -> normalizeLocation(url.startsWith(serverUrl()) ? url : applyInsteadOf(url)));
   }
 
   private static String normalizeLocation(String url) {

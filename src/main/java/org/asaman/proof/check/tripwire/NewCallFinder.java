@@ -69,10 +69,12 @@ final class NewCallFinder {
           oldCalls.containsKey(signature) ? signature : takeLongerForm(signature, removed);
       List<Occurrence> before = oldCalls.getOrDefault(counterpart, List.of());
       Occurrence last = calls.getLast();
-      if (!before.isEmpty() && !isRepeated(calls, before)) {
+      if (!before.isEmpty() && countPlaces(listCounted(calls)) <= countPlaces(before)) {
         if (signature.kind() != Effect.Kind.DECODED_CODE
             && !current.tests.contains(last.module())) {
-          findNewTrigger(signature, calls, before).ifPresent(found::add);
+          findNewTrigger(signature, calls, before)
+              .or(() -> findFirstImport(signature, calls))
+              .ifPresent(found::add);
         }
       } else if (found.size() < MAX_DESCRIBED_CALLS) {
         found.add(
@@ -105,18 +107,6 @@ final class NewCallFinder {
       }
     }
     return signature;
-  }
-
-  /// Whether the release makes an old call more often.
-  private boolean isRepeated(List<Occurrence> calls, List<Occurrence> before) {
-    // A call without literals that did not count before does so once something imports its module.
-    return countPlaces(listCounted(calls).stream())
-        > countPlaces(
-            before.stream()
-                .filter(call ->
-                    !findIdentifyingInputs(call).isEmpty()
-                        || !old.isLeaf(call.module())
-                        || current.isLeaf(call.module())));
   }
 
   /// Leaves out each new module that nothing imports, as it only repeats what other modules did.
@@ -157,8 +147,8 @@ final class NewCallFinder {
   }
 
   /// Counts the watched calls. If no literals tell their uses apart, it counts those uses.
-  private static long countPlaces(Stream<Occurrence> calls) {
-    return calls
+  private static long countPlaces(List<Occurrence> calls) {
+    return calls.stream()
         .map(call ->
             call.effect().kind() != Effect.Kind.DECODED_CODE
                     && findIdentifyingInputs(call).isEmpty()
@@ -251,6 +241,28 @@ final class NewCallFinder {
                 Change.IMPORTED,
                 List.of()))
         .filter(call -> oldNames.contains(call.module()) && !oldTriggers.contains(call.module()))
+        .findFirst();
+  }
+
+  /// Finds the first import of a module whose call [#listCounted] may have left out in an earlier
+  /// update. Without literals, that call can be anything.
+  private Optional<NewCall> findFirstImport(Signature signature, List<Occurrence> calls) {
+    return calls.stream()
+        .filter(call ->
+            signature.inputs().isEmpty()
+                && old.files.hasFile(call.module())
+                && old.isLeaf(call.module()))
+        .flatMap(call ->
+            current.findTriggers(List.of(call)).entrySet().stream()
+                .skip(1)
+                .map(importer ->
+                    new NewCall(
+                        signature,
+                        call,
+                        nameOf(importer.getKey()),
+                        new Place(importer.getKey(), importer.getValue()),
+                        Change.IMPORTED,
+                        List.of())))
         .findFirst();
   }
 

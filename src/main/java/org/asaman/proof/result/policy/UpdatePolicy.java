@@ -79,13 +79,16 @@ final class UpdatePolicy {
     // Only an `allow` entry for the whole release lets an update pass with a stopped file.
     boolean passes = decision.stream().noneMatch(VerificationPolicyDecision::fails);
     boolean isReleaseAccepted =
-        decision.stream()
-            .flatMap(made -> made.violations().acceptedViolations().values().stream())
-            .anyMatch(entry -> entry.subject() instanceof AcceptedFinding.LockedRelease);
+        policy.config().acceptedFindings().stream()
+            .anyMatch(entry ->
+                entry.name().equals(release.name())
+                    && update.lockedRelease().filter(entry.subject()::equals).isPresent());
     return UpdatedFile.keepWorst(
         applyDecisions()
             .map(file ->
-                isReleaseAccepted && file.outcome() == UpdateOutcome.STOPPED
+                isReleaseAccepted
+                        && passes
+                        && (file.outcome() == UpdateOutcome.STOPPED || file.reason().isGenerated())
                     ? file.withReason(UpdateReason.ACCEPTED)
                     : file)
             .map(file ->

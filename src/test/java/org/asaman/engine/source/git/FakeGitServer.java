@@ -30,6 +30,9 @@ public final class FakeGitServer implements AutoCloseable {
   public final List<String> requests = new CopyOnWriteArrayList<>();
   public final Map<String, String> redirects = new ConcurrentHashMap<>();
 
+  /// Former names, for which only the web page redirects, as on GitHub and GitLab.
+  public final Map<String, String> pageRedirects = new ConcurrentHashMap<>();
+
   /// The HTTP status to respond with. 200 serves requests normally, and 0 makes them hang.
   public volatile int status = 200;
 
@@ -133,12 +136,13 @@ insteadOf = ssh://
       return;
     }
     try (exchange) {
-      String repository = url.getPath().replaceFirst("/(info/refs|git-upload-pack|tags)$", "");
+      String repository = url.getPath().replaceFirst("/(info/refs|git-upload-pack|tags|)$", "");
       String authorization = exchange.getRequestHeaders().getFirst("Authorization");
       boolean isPublic =
           !privateRepositories.contains(repository) && Files.exists(root.resolve("." + repository));
-      boolean isWebPage = url.getPath().endsWith("/tags");
-      String redirectTarget = redirects.get(repository);
+      boolean isWebPage = url.getPath().matches(".*/(tags)?");
+      String redirectTarget =
+          redirects.getOrDefault(repository, isWebPage ? pageRedirects.get(repository) : null);
       if (authorization != null) {
         authorizationByPath.put(url.getPath(), authorization);
       }

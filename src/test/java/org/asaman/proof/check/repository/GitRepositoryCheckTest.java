@@ -130,7 +130,6 @@ class GitRepositoryCheckTest {
             release,
             file,
             tempDir.resolve(file.filename()),
-            Optional.empty(),
             ReleaseToCommitComparerFixture::compare);
     repositoryCheck.warnOfIgnoredAttestations();
     return result;

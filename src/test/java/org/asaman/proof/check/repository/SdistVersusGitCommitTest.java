@@ -13,7 +13,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.ZipFile;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -528,7 +527,6 @@ class SdistVersusGitCommitTest {
               release,
               project.files().getFirst(),
               archive,
-              Optional.empty(),
               ReleaseToCommitComparerFixture::compare);
     }
   }

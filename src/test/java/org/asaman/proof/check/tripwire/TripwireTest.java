@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
@@ -24,6 +25,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
+import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,10 @@ final class TripwireTest {
   private static final String RUN = "import os\nos.system('true')\n";
   private static final String DEF = "import os\ndef f(): os.system('true')\n";
   private static final String WRAPPER = "import subprocess\ndef run(c): subprocess.run(c)\n";
+
+  private static final String TEST = "--- demo/tests/test_a.py\n";
+  private static final Predicate<String> NOTHING = _ -> false;
+  private static final Predicate<String> COMMITTED = _ -> true;
 
   @TempDir Path directory;
   private final List<WheelFileTree> wheels = new ArrayList<>();
@@ -193,7 +200,9 @@ final class TripwireTest {
         "--- demo-1.1.data/scripts/tool\n#!python\n" + RUN,
       })
   void passesCodeThatNoImportRuns(String release) {
-    assertThat(new Tripwire(RELEASE, open(release)).findStops(_ -> fail("opened the old release")))
+    assertThat(
+            new Tripwire(RELEASE, open(release), () -> fail("opened the old release"), _ -> false)
+                .findStops(NOTHING))
         .isEmpty();
   }
 
@@ -258,8 +267,106 @@ final class TripwireTest {
     assertThat(describeStops(tool, "\nfrom . import tool\n" + tool))
         .containsExactly("demo/__init__.py:2: importing demo now starts a process");
     assertThat(describeStops(tool, RUN)).hasSize(1);
-    assertThat(describeStops("--- demo/a.py\n" + tool, "--- demo/a.py\nimport demo.tool\n" + tool))
+    String vague = tool.replace("'true'", "command");
+    assertThat(
+            describeStops("--- demo/a.py\n" + vague, "--- demo/a.py\nimport demo.tool\n" + vague))
         .containsExactly("demo/a.py:1: importing demo.a now starts a process");
+  }
+
+  @Test
+  void passesAnOldCallThatAnotherSubmoduleReaches() {
+    String tool = "--- demo/tool.py\n" + RUN;
+    assertThat(describeStops("--- demo/a.py\n" + tool, "--- demo/a.py\nimport demo.tool\n" + tool))
+        .isEmpty();
+  }
+
+  @Test
+  void countsARepeatedCallOnceSomethingImportsItsModule() {
+    String old = WRAPPER + "run(a)\n";
+    String plugin = "--- demo/plugin.py\nfrom . import run\nrun(b)\n";
+    assertThat(describeStops(old, old + plugin)).isEmpty();
+    assertThat(describeStops(old + plugin, old + "from . import plugin\n" + plugin)).hasSize(1);
+  }
+
+  @Test
+  void reportsTheCallOfACommittedTestWithoutAStop() {
+    String release = TEST + "from ..testing import probe\n--- demo/testing/probe.py\n" + RUN;
+    Tripwire tripwire = compare("", release);
+    assertThat(tripwire.findStops(COMMITTED)).isEmpty();
+    assertThat(tripwire.findCallsOfTests(COMMITTED))
+        .extracting(UpdateRemark::describe)
+        .containsExactly("a test starts a process in demo/testing/probe.py");
+    assertThat(tripwire.findStops(NOTHING)).hasSize(1);
+    assertThat(compare(release, release + "\nX = 1").findCallsOfTests(COMMITTED)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "from .tests import test_a\n",
+        "def f():\n  import demo.tests.test_a\n",
+        "def f(): load('demo.tests.test_a')\n",
+        "import pkgutil\ndef f(): pkgutil.walk_packages(__path__)\n",
+        "def f(): from .tests import util\n--- demo/tests/util.py\nfrom . import test_a\n",
+        "--- demo-1.1.dist-info/entry_points.txt\n[pytest11]\na = demo.tests.test_a\n",
+        "--- demo.pth\nimport demo.tests.test_a\n",
+        "--- demo-1.1.data/scripts/tool\n#!python\nimport demo.tests.test_a\n",
+      })
+  void stopsATestThatOtherCodeCanImport(String importer) {
+    String test = TEST + RUN;
+    assertThat(compare("", importer + test).findStops(COMMITTED)).hasSize(1);
+    assertThat(compare(test, importer + test).findStops(COMMITTED)).as("in two steps").hasSize(1);
+  }
+
+  @Test
+  void stopsACallThatLeavesATestOrOnlyLooksLikeOne() {
+    assertThat(compare(TEST + RUN, TEST + "--- demo/client.py\n" + RUN).findStops(COMMITTED))
+        .hasSize(1);
+    assertThat(compare("", "--- demo/testing/__init__.py\n" + RUN).findStops(COMMITTED)).hasSize(1);
+  }
+
+  @Test
+  void passesAnotherLocalFileButNoUrlOfAHelperThatOpensBoth() {
+    String reader =
+        "import base64, urllib.request\ndef read(n): return urllib.request.urlopen(n)\nread(%s)\n";
+    String old = reader.formatted("'a.txt'");
+    assertThat(describeStops(old, reader.formatted("'b.txt'"))).isEmpty();
+    assertThat(describeStops(old, reader.formatted("'https://host.invalid'"))).hasSize(1);
+    assertThat(describeStops(old, reader.formatted("base64.b64decode('eA==')"))).hasSize(1);
+  }
+
+  @Test
+  void showsTheCallTheWayToItAndTheChange() {
+    String helpers =
+        "--- demo/a.py\nimport os\ndef start(c): run(c)\ndef run(c):\n    os.system(c)\n";
+    String caller = "from .a import start\nstart('%s')\n";
+    NewBehavior stop =
+        findStops(caller.formatted("true") + helpers, caller.formatted("id") + helpers)
+            .getFirst()
+            .newBehavior()
+            .orElseThrow();
+    assertThat(stop.text()).isEqualTo("importing demo may start another process");
+    assertThat(stop.way())
+        .containsExactly(
+            new SourceLine("demo/__init__.py", 2, "start('id')"),
+            new SourceLine("demo/a.py", 4, "    os.system(c)"));
+    assertThat(stop.functions()).containsExactly("start", "run");
+    assertThat(stop.change()).isEqualTo("the call now gets 'id' in place of 'true'");
+  }
+
+  @Test
+  void followsALongChainInALargePackage() {
+    String filler =
+        IntStream.range(0, 300)
+            .mapToObj(i ->
+                "--- demo/m%d.py\n".formatted(i) + "x = [a, b, c, d, e, f, g, h]\n".repeat(300))
+            .collect(Collectors.joining());
+    String chain =
+        IntStream.range(0, 6)
+            .mapToObj(i -> "def g%d(): g%d()\n".formatted(i, i + 1))
+            .collect(Collectors.joining("", DEF, "def g6(): f()\ng0()\n"));
+    assertThat(describeStops(filler, filler + "--- demo/z.py\n" + chain))
+        .containsExactly("demo/z.py:2: importing demo.z now starts a process");
   }
 
   @Test
@@ -272,7 +379,7 @@ final class TripwireTest {
 
   @Test
   void treatsEverythingAsNewWithoutAnOldRelease() {
-    assertThat(new Tripwire(RELEASE, open(RUN)).findStops(_ -> Optional.empty())).hasSize(1);
+    assertThat(withoutOldRelease(RUN).findStops(NOTHING)).hasSize(1);
   }
 
   @Test
@@ -293,13 +400,10 @@ final class TripwireTest {
   @Test
   void ignoresOnlyWhatThePatchAdds() {
     String patched = RUN + "os.system('id')\n";
-    Tripwire tripwire = new Tripwire(RELEASE, open(patched));
+    Tripwire tripwire = withoutOldRelease(patched);
     Map<String, String> patches = Map.of("src/a.py", Digest.ofUtf8(patched).hash());
-    assertThat(tripwire.findStopsWithoutPatches(_ -> Optional.empty(), open(""), patches))
-        .isEmpty();
-    assertThat(
-            tripwire.findStopsWithoutPatches(
-                _ -> Optional.empty(), open("--- src/a.py\n" + RUN), patches))
+    assertThat(tripwire.findStopsWithoutPatches(NOTHING, open(""), patches)).isEmpty();
+    assertThat(tripwire.findStopsWithoutPatches(NOTHING, open("--- src/a.py\n" + RUN), patches))
         .extracting(stop -> stop.newBehavior().orElseThrow().code())
         .containsExactly("os.system('true')");
   }
@@ -372,8 +476,9 @@ final class TripwireTest {
   }
 
   private List<String> findRemarks(String old, String release) {
-    return new Tripwire(RELEASE, open(release))
-        .findRemarks(open(old)).stream().map(UpdateRemark::describe).toList();
+    return withoutOldRelease(release).findRemarks(open(old)).stream()
+        .map(UpdateRemark::describe)
+        .toList();
   }
 
   private List<String> describeStops(String old, String release) {
@@ -383,8 +488,24 @@ final class TripwireTest {
   }
 
   private List<VerificationFinding> findStops(String old, String release) {
-    return new Tripwire(RELEASE, open(release))
-        .findStops(_ -> Optional.of(new Tripwire.Baseline(Version.parse("1.0"), open(old))));
+    return compare(old, release).findStops(NOTHING);
+  }
+
+  private Tripwire compare(String old, String release) {
+    FileTree oldFiles = open(old);
+    FileTree files = open(release);
+    return new Tripwire(
+        RELEASE,
+        files,
+        () -> Optional.of(new Tripwire.Baseline(Version.parse("1.0"), oldFiles)),
+        path ->
+            oldFiles.hasFile(path)
+                && files.hasFile(path)
+                && oldFiles.fingerprint(path).equals(files.fingerprint(path)));
+  }
+
+  private Tripwire withoutOldRelease(String release) {
+    return new Tripwire(RELEASE, open(release), Optional::empty, _ -> false);
   }
 
   private FileTree open(String release) {

@@ -135,13 +135,17 @@ public final class HostedPackageFixture implements AutoCloseable {
     }
 
     public Upload attestedBy(String repository) {
+      return attestedBy(repository, "release.yml");
+    }
+
+    public Upload attestedBy(String repository, String workflow) {
       String path = "/" + folder.getFileName();
       FakeIndex _ =
           index.addPage(
               path,
               "application/json",
-              "{\"attestation_bundles\": [{\"publisher\": {\"kind\": \"GitHub\", \"repository\": \"%s\"}}]}"
-                  .formatted(repository.substring(HOST.length())));
+              "{\"attestation_bundles\": [{\"publisher\": {\"kind\": \"GitHub\", \"repository\": \"%s\", \"workflow\": \"%s\"}}]}"
+                  .formatted(repository.substring(HOST.length()), workflow));
       return withIndexField("provenance", index.url(path).toString());
     }
 

@@ -23,6 +23,7 @@ import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.VerificationStrictness;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +102,71 @@ final class RepositorySelectorTest {
     demo.host.redirects.clear();
     demo.host.redirects.put("/team/demo", "/stranger/demo");
     assertThat(check(update, locked(old))).isEqualTo(COPY);
+  }
+
+  @Test
+  void takesARedirectOfTheWebPageForARename() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.release("1.1").commitTo(REAL).naming(COPY).upload();
+    GitTestCommands.git(demo.hostDirectory, "clone", "-q", "team/demo", "stranger/demo");
+    demo.host.pageRedirects.put("/team/demo", "/stranger/demo");
+    assertThat(check(update, locked(old))).isEqualTo(COPY);
+  }
+
+  @Test
+  void followsAMoveWithinTheSameOwner() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.release("1.1").commitTo(OTHER).naming(OTHER).upload();
+    assertThat(check(update, compared(old))).isEqualTo(OTHER);
+    assertThat(check(update, locked(old))).isEqualTo(OTHER);
+    assertThat(result.description().remarks())
+        .containsExactly(new UpdateRemark(UpdateRemark.Kind.MOVED, OTHER));
+    assertThat(
+            check(
+                demo.release("1.2").commitTo(OTHER).naming(OTHER).withMarker().upload(),
+                locked(old)))
+        .isEqualTo(HAS_MARKER);
+    assertThat(
+            check(
+                demo.release("1.3").commitTo(OTHER).naming(OTHER).wheelNaming(COPY).upload(),
+                locked(old)))
+        .isEqualTo(MOVED);
+
+    // Anybody may have taken the name of the former owner.
+    demo.host.pageRedirects.put("/team/demo", "/new-team/demo");
+    assertThat(check(update, locked(old))).isEqualTo(MOVED);
+  }
+
+  @Test
+  void stopsAMoveToACommitOnNoBranch() throws Exception {
+    Upload old = demo.publish("1.0");
+    demo.host.commit("team/other", Map.of("README", ""));
+    Upload update = demo.release("1.1").commitTo(OTHER).naming(OTHER).upload();
+    demo.host.git("team/other", "reset", "-q", "--hard", "HEAD^");
+    assertThat(check(update, locked(old))).startsWith(MOVED);
+  }
+
+  @Test
+  void stopsAMoveToAnotherProject() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update =
+        demo.release("1.1")
+            .replace("pyproject.toml", "[project]\nname = 'other'\n")
+            .commitTo(OTHER)
+            .naming(OTHER)
+            .upload();
+    assertThat(check(update, locked(old))).startsWith(MOVED);
+  }
+
+  @Test
+  void stopsAMoveToAnOlderCommit() throws Exception {
+    Upload update = demo.release("1.1").commitTo(OTHER).naming(OTHER).upload();
+    Upload old =
+        demo.release("1.0")
+            .withIndexField("upload-time", "2100-01-01T00:00:00Z")
+            .commitTo(REAL)
+            .upload();
+    assertThat(check(update, locked(old))).isEqualTo(MOVED);
   }
 
   @Test
