@@ -1,8 +1,8 @@
 package org.asaman.apps.report;
 
-import java.util.regex.MatchResult;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.DisplayTextSanitizer;

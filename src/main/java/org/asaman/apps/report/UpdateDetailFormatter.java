@@ -76,7 +76,10 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   /// Shows the worst blocks, and counts the files of the others. Only the first file's block is
   /// cut.
   List<String> formatStops(int lineLimit) {
-    List<Block> blocks = row.stops().stream().flatMap(this::listBlocks).toList();
+    List<Block> blocks =
+        WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)
+            .map(List::getFirst)
+            .toList();
     List<String> lines = new ArrayList<>();
     int shownCount = 0;
     for (Block block : blocks) {

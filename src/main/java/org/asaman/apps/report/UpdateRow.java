@@ -1,6 +1,5 @@
 package org.asaman.apps.report;
 
-import org.asaman.proof.result.UpdateReason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
 import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;

@@ -99,6 +99,11 @@ public record RequirementLine(
             && files.stream().noneMatch(file -> ArchiveFileExtensions.isSdist(file.name())));
   }
 
+  /// Returns the hashes of all locked files, even if [#hashes] has only those to build.
+  public List<Hash> allHashes() {
+    return hashesOfFiles(_ -> true);
+  }
+
   /// Returns the hashes of this requirement's wheels. If the hashes come without file names, as in
   /// `requirements.txt`, returns all of them.
   public List<Hash> wheelHashes() {

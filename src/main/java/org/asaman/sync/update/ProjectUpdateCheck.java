@@ -115,7 +115,7 @@ public record ProjectUpdateCheck(
                     planned.chosenWheel().file(),
                     planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
                     files.findSource(planned),
-                    planned.line().hashes(),
+                    planned.line().allHashes(),
                     histories.apply(planned.lockedRelease().withoutLocal()),
                     new PlannedUpdateBuild(this, planned, index),
                     hiddenRequirements,

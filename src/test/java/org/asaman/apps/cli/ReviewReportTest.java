@@ -67,6 +67,28 @@ class ReviewReportTest {
   }
 
   @Test
+  void acceptsTheSameFilesForASyncIfTheLockNamesThem() throws Exception {
+    project.replace(HostedProjectFixture.SETTINGS, "requirements.txt", "pylock.toml");
+    writePylock(demo.publish("1.0"));
+    assertExitCode(0, project.sync());
+    project.commit();
+    writePylock(demo.release("1.1").commitTo(REAL).withMarker().upload());
+    assertExitCode(0, review("--accept", "--reason", "read it"), "accepted");
+    assertExitCode(0, project.sync(), "accepted");
+  }
+
+  private void writePylock(Upload upload) throws Exception {
+    String file = "{ url = 'https://files.invalid/%s', hashes = { sha256 = '%s' } }";
+    project.write(
+        "pylock.toml",
+        "lock-version = '1.0'\ncreated-by = 'test'\n[[packages]]\nname = 'demo'\nversion = '%s'\nsdist = %s\nwheels = [%s]\n"
+            .formatted(
+                upload.version,
+                file.formatted(upload.sdist.getFileName(), upload.hashes().getFirst().hex()),
+                file.formatted(upload.wheel.getFileName(), upload.hashes().getLast().hex())));
+  }
+
+  @Test
   void acceptsNoOtherFileOfTheRelease() throws Exception {
     commitLock(demo.release("1.0").commitTo(REAL));
     project.lock(demo.release("1.1").commitTo(REAL).withMarker().upload());

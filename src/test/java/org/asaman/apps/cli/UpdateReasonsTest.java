@@ -490,7 +490,8 @@ final class UpdateReasonsTest {
   void leavesAModuleUncheckedThatTheTripwireCannotFollow() throws Exception {
     String calls =
         "def d(): pass\ndef c(): d()\ndef b(): c()\ndef a(): ["
-            + "x,".repeat(300_000)
+            + "0,".repeat(10)
+            + "x+x,".repeat(700_000)
             + "b()]\na()\n";
     start(commitPackage("1.0", "pkg/old.py", "print 1\n"));
 

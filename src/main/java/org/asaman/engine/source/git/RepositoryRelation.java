@@ -10,7 +10,10 @@ public enum RepositoryRelation {
   /// Judges by the URLs alone. The owner is the host with all but the last part of the path.
   public static RepositoryRelation ofNames(GitRemote first, GitRemote second) {
     String owner = findOwner(first.canonicalUrl());
-    return owner.matches("https://[^/]+/.+") && owner.equals(findOwner(second.canonicalUrl()))
+    // Anybody may be allowed to edit a wiki, which is a repository too.
+    return owner.matches("https://[^/]+/.+")
+            && !second.canonicalUrl().endsWith(".wiki")
+            && owner.equals(findOwner(second.canonicalUrl()))
         ? SAME_OWNER
         : UNRELATED;
   }

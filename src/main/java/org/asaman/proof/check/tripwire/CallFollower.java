@@ -41,8 +41,8 @@ final class CallFollower {
   /// How many functions deep calls are followed if the simulator [is shallow][#isShallow].
   private static final int MAX_SHALLOW_DEPTH = 3;
 
-  /// How many syntax nodes one call of a module may visit before it is followed no deeper.
-  private static final int MAX_DEEP_STEPS = 200_000;
+  /// After so many syntax nodes in one call of a module, a harmless function is followed only once.
+  private static final int MAX_THOROUGH_STEPS = 200_000;
 
   private static final int MAX_RECURSION = 3;
   private static final int MAX_BASES = 200;
@@ -66,7 +66,7 @@ final class CallFollower {
   private final Map<List<String>, String> textHashes = new HashMap<>();
   private int callDepth;
   private int functionDepth;
-  private long deepStepLimit;
+  private long thoroughStepLimit;
 
   private record Definition(PackageModule module, int offset, int depth) {}
 
@@ -83,7 +83,8 @@ final class CallFollower {
     /// Whether the earlier calls, which were all harmless, can stand for this one. Following every
     /// combination of arguments would take exponential time. Near the importing statement, any new
     /// object makes a difference, and further down only a watched name or a decoded value does.
-    boolean isFamiliar(Function function, List<PossibleValues> parameters, boolean isNear) {
+    boolean isFamiliar(
+        Function function, List<PossibleValues> parameters, boolean isNear, int maxCalls) {
       boolean differs = isNear && seenObjects.add(function);
       for (PossibleValues parameter : parameters) {
         for (Value object : parameter.objects()) {
@@ -92,7 +93,7 @@ final class CallFollower {
                   && seenObjects.add(object);
         }
       }
-      return ++calls > MAX_SEPARATE_CALLS && !differs && summary.effects.isEmpty();
+      return ++calls > maxCalls && !differs && summary.effects.isEmpty();
     }
   }
 
@@ -312,7 +313,7 @@ final class CallFollower {
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
     if (functionDepth == 0) {
-      deepStepLimit = simulator.steps + MAX_DEEP_STEPS;
+      thoroughStepLimit = simulator.steps + MAX_THOROUGH_STEPS;
     }
     CallHistory history =
         histories.computeIfAbsent(
@@ -322,10 +323,7 @@ final class CallFollower {
     }
     if (isShallow()
         && functionDepth >= MAX_SHALLOW_DEPTH
-        && (simulator.visitsAllCode || isOverBudget() || !simulator.isTest(module))) {
-      if (!simulator.visitsAllCode && (!simulator.importsTests || simulator.isTest(module))) {
-        simulator.skipCodeOf(module);
-      }
+        && (simulator.visitsAllCode || !simulator.isTest(module))) {
       return NONE;
     }
     PythonAstNode node = module.findFunction(function.offset());
@@ -338,14 +336,19 @@ final class CallFollower {
     if (trace == null) {
       trace =
           (!simulator.visitsAllCode || functionDepth > 1)
-                  && history.isFamiliar(function, withoutTexts, functionDepth <= MAX_NEAR_DEPTH)
+                  && history.isFamiliar(
+                      function,
+                      withoutTexts,
+                      functionDepth <= MAX_NEAR_DEPTH,
+                      isHurried() ? 1 : MAX_SEPARATE_CALLS)
               ? history.summary
               : trace(node, function, withoutTexts);
       history.summary.include(trace, offset);
       history.summary.result = history.summary.result.or(trace.result);
     }
     if (!trace.effects.isEmpty()
-        || (trace.needsTexts && history.callsWithTexts++ < MAX_CALLS_WITH_TEXTS)) {
+        || (trace.needsTexts
+            && history.callsWithTexts++ < (isHurried() ? 1 : MAX_CALLS_WITH_TEXTS))) {
       trace = trace(node, function, parameters);
     }
     functionDepth--;
@@ -391,11 +394,11 @@ final class CallFollower {
   /// Whether to follow only a few calls in a row. The tests of a large package reach most of its
   /// functions, and so does a search that starts at every function.
   private boolean isShallow() {
-    return simulator.visitsAllCode || simulator.importsTests || isOverBudget();
+    return simulator.visitsAllCode || simulator.importsTests;
   }
 
-  private boolean isOverBudget() {
-    return simulator.steps > deepStepLimit;
+  private boolean isHurried() {
+    return simulator.steps > thoroughStepLimit;
   }
 
   /// Tells apart the calls whose results differ only because the depth is limited.
@@ -444,7 +447,7 @@ final class CallFollower {
           addEffect(
               isProcess ? Effect.Kind.PROCESS : Effect.Kind.CONNECTION,
               inputs.texts(),
-              name.startsWith("urllib.request.") && !mayBeUrl(inputs),
+              !isProcess && scope.isInUrlBranch && !mayBeUrl(inputs),
               scope,
               offset);
         }

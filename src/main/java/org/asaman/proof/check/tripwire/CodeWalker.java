@@ -32,6 +32,7 @@ final class CodeWalker {
   static final String NUMBERS = "\0";
 
   private static final int MIN_NUMBERS = 4;
+  private static final int MAX_CONDITION_DEPTH = 4;
 
   /// The limit for nested syntax, calls and imports together.
   private static final int MAX_DEPTH = 30_000;
@@ -279,13 +280,28 @@ final class CodeWalker {
       PythonAstNode condition, PythonAstNode ifTrue, PythonAstNode ifFalse, Scope scope) {
     evaluate(condition, scope);
     boolean skipsFalse = isKnownToBe(true, condition, scope);
-    return (isKnownToBe(false, condition, scope) ? NONE : evaluate(ifTrue, scope))
-        .or(skipsFalse ? NONE : evaluate(ifFalse, scope));
+    boolean wasInUrlBranch = scope.isInUrlBranch;
+    scope.isInUrlBranch |= testsForUrl(condition, MAX_CONDITION_DEPTH);
+    PossibleValues values = isKnownToBe(false, condition, scope) ? NONE : evaluate(ifTrue, scope);
+    scope.isInUrlBranch = wasInUrlBranch;
+    return values.or(skipsFalse ? NONE : evaluate(ifFalse, scope));
+  }
+
+  /// Whether the condition needs a call such as `name.startswith("https://")` to be true.
+  private static boolean testsForUrl(PythonAstNode condition, int levels) {
+    if (condition.is(Kind.OPERATOR, "and") && levels > 0) {
+      return testsForUrl(condition.child(0), levels - 1)
+          || testsForUrl(condition.child(1), levels - 1);
+    }
+    return condition.kind() == Kind.CALL
+        && condition.child(0).is(Kind.ATTRIBUTE, "startswith")
+        && condition.children().getLast().walk().stream()
+            .anyMatch(node -> node.kind() == Kind.STRING && node.text().startsWith("http"));
   }
 
   /// Whether `__name__` or `TYPE_CHECKING` gives the condition this outcome on every import.
   private boolean isKnownToBe(boolean outcome, PythonAstNode condition, Scope scope) {
-    return !simulator.visitsAllCode && isKnownToBe(outcome, condition, scope, /* levels= */ 4);
+    return !simulator.visitsAllCode && isKnownToBe(outcome, condition, scope, MAX_CONDITION_DEPTH);
   }
 
   private boolean isKnownToBe(boolean outcome, PythonAstNode condition, Scope scope, int levels) {

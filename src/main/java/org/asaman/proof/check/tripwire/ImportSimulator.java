@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.archive.ArchiveMemberPaths;
@@ -51,9 +52,10 @@ final class ImportSimulator {
   private final ReleaseBehavior behavior;
   private final List<PackageModule> modules = new ArrayList<>();
   private final Map<String, PackageModule> modulesByName = new HashMap<>();
+  private final Map<String, List<PackageModule>> modulesByFileName;
   private final Set<String> moduleAndPackageNames = new HashSet<>();
   private final Set<PackageModule> started = new HashSet<>();
-  private final Set<String> listedDirectories = new HashSet<>();
+
   private final List<PackageModule> decodingModules = new ArrayList<>();
 
   /// The modules that some loaded module may import, even from a function that no import runs.
@@ -112,6 +114,9 @@ final class ImportSimulator {
   ImportSimulator(FileTree files) {
     behavior = new ReleaseBehavior(files);
     files.paths().forEach(path -> PackageModule.of(files, path).ifPresent(modules::add));
+    modulesByFileName =
+        modules.stream()
+            .collect(Collectors.groupingBy(module -> ArchiveMemberPaths.fileName(module.path)));
     for (PackageModule module : modules) {
       if (!module.name.isEmpty()) {
         modulesByName.merge(module.name, module, (a, b) -> b.isPackage() && !a.isPackage() ? b : a);
@@ -182,17 +187,34 @@ final class ImportSimulator {
     }
     ModuleMentions mentions = new ModuleMentions(tree.get());
     behavior.addUses(module.path, mentions.uses);
-    mentions.modules.forEach(name -> mentioned.addAll(findWithParents(module.resolve(name))));
-    if (mentions.listsModules
-        && listedDirectories.add(ArchiveMemberPaths.parentDirectory(module.path))) {
-      modules.stream()
-          .filter(other -> other.path.startsWith(ArchiveMemberPaths.parentDirectory(module.path)))
-          .forEach(mentioned::add);
-    }
+    addMentions(module, mentions);
     if (mentions.mayRunDecodedCode) {
       decodingModules.add(module);
     }
     visit(module, () -> walker.evaluate(tree.get(), module.globals));
+  }
+
+  private void addMentions(PackageModule module, ModuleMentions mentions) {
+    mentions.imports.forEach(name -> mentioned.addAll(findWithParents(module.resolve(name))));
+    for (String text : mentions.testNames) {
+      String name = module.resolve(text);
+      mentioned.addAll(findWithParents(name));
+      if (text.endsWith(".py")) {
+        mentioned.addAll(
+            modulesByFileName.getOrDefault(ArchiveMemberPaths.fileName(text), List.of()));
+      } else if (mentions.callsImportFunction && moduleAndPackageNames.contains(name)) {
+        addDirectory(name.replace('.', '/') + "/");
+      }
+    }
+    if (mentions.listsModules) {
+      addDirectory(ArchiveMemberPaths.parentDirectory(module.path));
+    }
+  }
+
+  private void addDirectory(String directory) {
+    if (behavior.listedDirectories.add(directory)) {
+      modules.stream().filter(module -> module.path.startsWith(directory)).forEach(mentioned::add);
+    }
   }
 
   /// Visits a module with limits of its own, and adds what it does to the result.

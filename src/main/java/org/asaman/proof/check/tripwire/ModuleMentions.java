@@ -40,8 +40,14 @@ final class ModuleMentions {
   /// Whether the module names a decoder, or a function such as `exec`.
   boolean mayRunDecodedCode;
 
-  /// The names that the module imports anywhere, and its literals that may name a test.
-  final Set<String> modules = new LinkedHashSet<>();
+  /// The names that the module imports anywhere.
+  final Set<String> imports = new LinkedHashSet<>();
+
+  /// The literals that may name a test, as a module or as a file.
+  final Set<String> testNames = new LinkedHashSet<>();
+
+  /// Whether the module calls `__import__`, which can import the modules of a package too.
+  boolean callsImportFunction;
 
   /// Whether the module may import whatever it finds in a directory, as a loader of plugins does.
   boolean listsModules;
@@ -60,8 +66,9 @@ final class ModuleMentions {
   private void visit(PythonAstNode node) {
     if (node.kind() == Kind.STRING
         && node.text().length() <= MAX_MODULE_CHARS
-        && node.text().contains("test")) {
-      modules.add(node.text().split(":", 2)[0]);
+        && (node.text().contains("test")
+            || (node.text().endsWith(".py") && !node.text().endsWith("__.py")))) {
+      testNames.add(node.text().split(":", 2)[0]);
     }
     switch (node.kind()) {
       case NAME, STRING ->
@@ -70,7 +77,7 @@ final class ModuleMentions {
       case IMPORT -> {
         String name = node.child(0).text();
         importedNames.put(node.text(), name);
-        modules.add(name);
+        imports.add(name);
         listsModules |=
             name.startsWith("pkgutil.")
                 && LISTING_FUNCTIONS.contains(name.substring("pkgutil.".length()));
@@ -95,6 +102,7 @@ final class ModuleMentions {
       }
       case CALL -> {
         String callee = node.child(0).text();
+        callsImportFunction |= callee.equals("__import__");
         if ((callee.equals("__import__") || callee.equals("import_module"))
             && node.children().size() > 1
             && node.child(1).kind() == Kind.STRING) {

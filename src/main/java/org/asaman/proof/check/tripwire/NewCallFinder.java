@@ -20,6 +20,9 @@ import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 final class NewCallFinder {
   private static final int MAX_INDIRECT_INPUTS = 8;
 
+  /// Stands for the name of any local file. No literal looks like it, as it has no letter.
+  private static final List<String> LOCAL_FILE = List.of("/");
+
   /// Each description reads a module again, so only this many calls get an exact one.
   static final int MAX_DESCRIBED_CALLS = 20;
 
@@ -41,10 +44,15 @@ final class NewCallFinder {
   /// The old tests excuse only tests. Otherwise one release could add a call to a test, and the
   /// next one could move it anywhere.
   List<NewCall> find() {
-    List<NewCall> calls = new ArrayList<>(compare(select(current, false), select(old, false)));
-    compare(select(current, true), old.occurrences).stream()
+    Map<Boolean, List<Occurrence>> byTest =
+        current.occurrences.stream().collect(Collectors.partitioningBy(this::isInTest));
+    List<NewCall> calls =
+        compare(
+            byTest.getOrDefault(false, List.of()),
+            old.occurrences.stream().filter(call -> !old.tests.contains(call.module())).toList());
+    compare(byTest.getOrDefault(true, List.of()), old.occurrences).stream()
         // Calls from tests are cut short, so an old line reaches other code with each release.
-        .filter(call -> !isOldLine(call.place()))
+        .filter(call -> call.occurrence().functions().isEmpty() || !isOldLine(call.place()))
         .forEach(calls::add);
     calls.sort(
         Comparator.comparing((NewCall call) -> call.place().path())
@@ -52,10 +60,8 @@ final class NewCallFinder {
     return calls;
   }
 
-  private static List<Occurrence> select(ReleaseBehavior behavior, boolean inTests) {
-    return behavior.occurrences.stream()
-        .filter(call -> behavior.tests.contains(call.module()) == inTests)
-        .toList();
+  private boolean isInTest(Occurrence call) {
+    return current.isTest(call.module(), old);
   }
 
   private List<NewCall> compare(List<Occurrence> now, List<Occurrence> earlier) {
@@ -70,8 +76,7 @@ final class NewCallFinder {
       List<Occurrence> before = oldCalls.getOrDefault(counterpart, List.of());
       Occurrence last = calls.getLast();
       if (!before.isEmpty() && countPlaces(listCounted(calls)) <= countPlaces(before)) {
-        if (signature.kind() != Effect.Kind.DECODED_CODE
-            && !current.tests.contains(last.module())) {
+        if (signature.kind() != Effect.Kind.DECODED_CODE && !isInTest(last)) {
           findNewTrigger(signature, calls, before)
               .or(() -> findFirstImport(signature, calls))
               .ifPresent(found::add);
@@ -109,10 +114,10 @@ final class NewCallFinder {
     return signature;
   }
 
-  /// Leaves out each new module that nothing imports, as it only repeats what other modules did.
+  /// Leaves out each new plugin, as it only repeats what the other plugins of its tool did.
   private List<Occurrence> listCounted(List<Occurrence> calls) {
     return calls.stream()
-        .filter(call -> old.files.hasFile(call.module()) || !current.isLeaf(call.module()))
+        .filter(call -> old.files.hasFile(call.module()) || !current.isPlugin(call.module()))
         .toList();
   }
 
@@ -135,7 +140,9 @@ final class NewCallFinder {
   }
 
   private static List<String> findIdentifyingInputs(Occurrence call) {
-    return isVague(call) || call.effect().lacksUrl() ? List.of() : call.effect().inputs();
+    return call.effect().lacksUrl()
+        ? LOCAL_FILE
+        : isVague(call) ? List.of() : call.effect().inputs();
   }
 
   /// Whether so many literals reach a call through the package's functions that they change with
@@ -251,7 +258,7 @@ final class NewCallFinder {
         .filter(call ->
             signature.inputs().isEmpty()
                 && old.files.hasFile(call.module())
-                && old.isLeaf(call.module()))
+                && old.isPlugin(call.module()))
         .flatMap(call ->
             current.findTriggers(List.of(call)).entrySet().stream()
                 .skip(1)

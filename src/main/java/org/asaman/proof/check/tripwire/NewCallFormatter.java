@@ -126,7 +126,10 @@ record NewCallFormatter(Release release, FileTree files) {
     List<String> quoted =
         literals.stream()
             .filter(literal -> !excluded.contains(literal))
-            .map(literal -> "'" + DisplayTextSanitizer.truncate(literal, MAX_LITERAL_CHARS) + "'")
+            .map(literal ->
+                literal.startsWith(CodeWalker.NUMBERS)
+                    ? "a list of numbers"
+                    : "'" + DisplayTextSanitizer.truncate(literal, MAX_LITERAL_CHARS) + "'")
             .toList();
     return quoted.isEmpty() ? "no literal" : ProblemFormatter.abbreviateList(quoted, MAX_LITERALS);
   }
@@ -153,6 +156,12 @@ record NewCallFormatter(Release release, FileTree files) {
         line.substring(0, line.length() - line.stripLeading().length()).replace("\t", "    ");
     String before = line.substring(0, column).replaceAll("\\s+", " ").stripLeading();
     String after = line.substring(column, Math.min(line.length(), column + MAX_CHARS_AFTER_CALL));
+    if (after.endsWith("(")
+        && !source.text().endsWith(line + "\n")) { // The arguments start on the next line.
+      String arguments =
+          source.findLine(source.findLineStart(place.offset()) + line.length() + 1).strip();
+      after += DisplayTextSanitizer.truncate(arguments, MAX_CHARS_BEFORE_CALL);
+    }
     return new SourceLine(
         place.path(),
         source.findLineNumber(place.offset()),

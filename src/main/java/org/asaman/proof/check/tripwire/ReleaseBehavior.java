@@ -19,7 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.UpdateRemark;
 
@@ -39,6 +41,9 @@ final class ReleaseBehavior {
 
   /// For each module, the modules that import it, with the offset of the statement that does so.
   final Map<String, Map<String, Integer>> importers = new HashMap<>();
+
+  /// The directories from which some module may import whatever it finds.
+  final Set<String> listedDirectories = new HashSet<>();
 
   final Set<String> topLevelPaths = new HashSet<>();
 
@@ -88,9 +93,18 @@ final class ReleaseBehavior {
     importers.computeIfAbsent(imported, _ -> new LinkedHashMap<>()).putIfAbsent(importer, offset);
   }
 
-  /// Whether importing the module is the user's own choice: it has a parent, and no importer.
-  boolean isLeaf(String path) {
-    return !isTopLevel(path) && tests.containsAll(importers.getOrDefault(path, Map.of()).keySet());
+  /// A module that users could import in the old release does not become a test.
+  boolean isTest(String path, ReleaseBehavior old) {
+    return tests.contains(path) && (old.tests.contains(path) || !old.files.hasFile(path));
+  }
+
+  /// Whether only a tool's own loader can run the module, as with `hook-numpy.py`: no `import`
+  /// statement can name it, and no module lists its directory or imports it by its name.
+  boolean isPlugin(String path) {
+    return ArchiveMemberPaths.fileName(path).contains("-")
+        && !path.startsWith(InstalledLayout.DATA)
+        && !importers.containsKey(path)
+        && listedDirectories.stream().noneMatch(path::startsWith);
   }
 
   /// Whether the module has no parent with code, as `demo` or `google.cloud.storage`.

@@ -27,6 +27,9 @@ final class Scope {
   /// The first argument of a function, which `super()` uses.
   PossibleValues receiver = PossibleValues.NONE;
 
+  /// Whether the current statement runs only if some text looks like a URL.
+  boolean isInUrlBranch;
+
   private final @Nullable Scope parent;
   private Map<String, Scope> outerVariables = Map.of();
 

@@ -11,7 +11,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// Finds the modules of a release that may be its tests. A name only makes a module a candidate:
 /// [ImportSimulator] then rules out each one that other code can import.
 final class ShippedTests {
-  private static final Pattern TEST_FILE_PATTERN = Pattern.compile("/(test_\\w+|conftest)\\.py$");
+  private static final Pattern TEST_FILE_PATTERN =
+      Pattern.compile("/(test\\w+|\\w+_test|conftest)\\.py$");
   private static final Pattern TEST_DIRECTORY_PATTERN =
       Pattern.compile("^tests/|/(_?tests?|testing)/");
   private static final Pattern DOTTED_NAME_PATTERN =
@@ -24,17 +25,31 @@ final class ShippedTests {
 
   ShippedTests(FileTree files) {
     this.files = files;
-    this.hasTests = files.paths().stream().anyMatch(TEST_FILE_PATTERN.asPredicate());
+    this.hasTests =
+        files.paths().stream()
+            .anyMatch(path ->
+                TEST_DIRECTORY_PATTERN.matcher(path).find()
+                    ? TEST_FILE_PATTERN.matcher(path).find()
+                    : isTestFile(path));
   }
 
   boolean mayInclude(PackageModule module) {
     return hasTests
         && !module.name.isEmpty()
-        && !module.name.endsWith(".__main__")
-        && (TEST_FILE_PATTERN.matcher(module.path).find()
-            || TEST_DIRECTORY_PATTERN
+        && (TEST_DIRECTORY_PATTERN
                 .matcher(module.name.replace('.', '/') + (module.isPackage() ? "/" : ""))
-                .find());
+                .find()
+            || isTestFile(module.path));
+  }
+
+  private boolean isTestFile(String path) {
+    return TEST_FILE_PATTERN.matcher(path).find()
+        && (path.endsWith("/conftest.py")
+            || files
+                .readBytes(path)
+                .map(content -> new String(content, UTF_8))
+                .filter(text -> text.contains("def test"))
+                .isPresent());
   }
 
   /// Returns the names in the entry points and the `.pth` files, which get imported without a test.

@@ -99,7 +99,7 @@ public final class Tripwire {
   }
 
   private boolean isInCommittedTest(NewCall call, Predicate<String> isCommitted) {
-    return behavior.get().tests.contains(call.occurrence().module())
+    return behavior.get().isTest(call.occurrence().module(), oldBehavior.get())
         && isCommitted.test(call.occurrence().module())
         && isCommitted.test(call.occurrence().effect().path());
   }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
@@ -59,10 +60,21 @@ record RepositoryChanges(
 
   /// Whether the commit continues the project in another repository: it is on a branch, declares
   /// the project, and is newer than the previous release's. The owner may also have an outdated
-  /// copy of the project, or other projects.
+  /// copy with one late commit, so the commit must belong to this very version.
   boolean continuesProject() throws InterruptedException {
-    if (current.result().source().flatMap(SourceRevision::branch).isEmpty()
-        || current.differences().filter(ComparisonResult::declaresProject).isEmpty()) {
+    SourceRevision source =
+        current.result().source().filter(found -> found.branch().isPresent()).orElse(null);
+    ComparisonResult comparison =
+        current.differences().filter(ComparisonResult::declaresProject).orElse(null);
+    if (source == null
+        || comparison == null
+        || (source.tag().isEmpty()
+            && source.urlSource() != RepositoryUrlSource.ATTESTATION
+            && comparison
+                .declaredVersion()
+                .flatMap(Version::tryParse)
+                .filter(current.release().version()::equals)
+                .isEmpty())) {
       return false;
     }
     Optional<Instant> time = current.readCommitTime();

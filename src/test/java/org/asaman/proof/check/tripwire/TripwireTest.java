@@ -281,11 +281,15 @@ final class TripwireTest {
   }
 
   @Test
-  void countsARepeatedCallOnceSomethingImportsItsModule() {
+  void countsARepeatedCallUnlessOnlyAToolCanLoadIt() {
     String old = WRAPPER + "run(a)\n";
-    String plugin = "--- demo/plugin.py\nfrom . import run\nrun(b)\n";
+    String plugin = "--- demo/hook-b.py\nfrom . import run\nrun(b)\n";
     assertThat(describeStops(old, old + plugin)).isEmpty();
-    assertThat(describeStops(old + plugin, old + "from . import plugin\n" + plugin)).hasSize(1);
+    assertThat(describeStops(old, old + plugin.replace("hook-b", "b"))).hasSize(1);
+    assertThat(describeStops(old, old + "import pkgutil\npkgutil.iter_modules(p)\n" + plugin))
+        .hasSize(1);
+    assertThat(describeStops(old + plugin, old + "__import__('demo.hook-b')\n" + plugin))
+        .hasSize(1);
   }
 
   @Test
@@ -306,6 +310,8 @@ final class TripwireTest {
         "from .tests import test_a\n",
         "def f():\n  import demo.tests.test_a\n",
         "def f(): load('demo.tests.test_a')\n",
+        "__import__('demo.tests', fromlist=['test_a'])\n",
+        "import runpy\nrunpy.run_path(folder / 'test_a.py')\n",
         "import pkgutil\ndef f(): pkgutil.walk_packages(__path__)\n",
         "def f(): from .tests import util\n--- demo/tests/util.py\nfrom . import test_a\n",
         "--- demo-1.1.dist-info/entry_points.txt\n[pytest11]\na = demo.tests.test_a\n",
@@ -323,14 +329,19 @@ final class TripwireTest {
     assertThat(compare(TEST + RUN, TEST + "--- demo/client.py\n" + RUN).findStops(COMMITTED))
         .hasSize(1);
     assertThat(compare("", "--- demo/testing/__init__.py\n" + RUN).findStops(COMMITTED)).hasSize(1);
+    assertThat(compare("", "--- demo/test_client.py\n" + RUN).findStops(COMMITTED)).hasSize(1);
+    String helpers = "--- demo/test/__init__.py\n";
+    assertThat(compare(helpers, helpers + RUN + TEST).findStops(COMMITTED)).hasSize(1);
   }
 
   @Test
   void passesAnotherLocalFileButNoUrlOfAHelperThatOpensBoth() {
     String reader =
-        "import base64, urllib.request\ndef read(n): return urllib.request.urlopen(n)\nread(%s)\n";
+        "import base64, urllib.request\ndef read(n):\n  if n.startswith('http'): urllib.request.urlopen(n)\nread(%s)\n";
     String old = reader.formatted("'a.txt'");
     assertThat(describeStops(old, reader.formatted("'b.txt'"))).isEmpty();
+    assertThat(describeStops(old, old + "read('b.txt')")).isEmpty();
+    assertThat(describeStops(old, old + "urllib.request.urlopen(open('a.txt').read())")).hasSize(1);
     assertThat(describeStops(old, reader.formatted("'https://host.invalid'"))).hasSize(1);
     assertThat(describeStops(old, reader.formatted("base64.b64decode('eA==')"))).hasSize(1);
   }
@@ -352,6 +363,15 @@ final class TripwireTest {
             new SourceLine("demo/a.py", 4, "    os.system(c)"));
     assertThat(stop.functions()).containsExactly("start", "run");
     assertThat(stop.change()).isEqualTo("the call now gets 'id' in place of 'true'");
+  }
+
+  @Test
+  void followsALongChainAfterMuchCode() {
+    String heavy = "def setup(): [" + "x,".repeat(600_000) + "]\n";
+    assertThat(
+            describeStops(
+                "", DEF + heavy + "def c(): f()\ndef b(): c()\ndef a(): setup(); b()\na()"))
+        .hasSize(1);
   }
 
   @Test

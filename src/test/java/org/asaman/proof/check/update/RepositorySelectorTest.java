@@ -138,6 +138,26 @@ final class RepositorySelectorTest {
   }
 
   @Test
+  void stopsAMoveToAWikiOrToACommitThatStatesNoVersion() throws Exception {
+    Upload old = demo.publish("1.0");
+    assertThat(
+            check(
+                demo.release("1.1").commitTo(REAL + ".wiki").naming(REAL + ".wiki").upload(),
+                locked(old)))
+        .isEqualTo(MOVED);
+
+    Upload update =
+        demo.release("1.2")
+            .replace("pyproject.toml", "[project]\nname = 'demo'\ndynamic = ['version']\n")
+            .commitTo(OTHER)
+            .naming(OTHER)
+            .upload();
+    assertThat(check(update, locked(old))).doesNotStartWith(MOVED);
+    demo.host.git("team/other", "tag", "-d", "v1.2");
+    assertThat(check(update, locked(old))).startsWith(MOVED);
+  }
+
+  @Test
   void stopsAMoveToACommitOnNoBranch() throws Exception {
     Upload old = demo.publish("1.0");
     demo.host.commit("team/other", Map.of("README", ""));
