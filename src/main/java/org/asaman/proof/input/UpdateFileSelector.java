@@ -36,6 +36,9 @@ public record UpdateFileSelector(
     /// The pure ones, and one platform wheel if this machine takes none. A release with machine
     /// code can have a hundred wheels, which stay unchecked whether or not they are read.
     SAMPLE,
+    /// Also one wheel for another platform. Its machine code often differs where this machine's
+    /// does not, which makes it pointless to read the rest.
+    SECOND_PLATFORM,
     ALL
   }
 
@@ -103,12 +106,15 @@ public record UpdateFileSelector(
                         wheel.name().tags().stream()
                             .anyMatch(tag -> tag.interpreter().startsWith("cp")))
                     .thenComparing(WheelToVerify.Published::filename));
+    // The last name is usually for Windows, where no two builds give the same bytes.
+    Optional<String> lastName =
+        otherNames.stream().max(Comparator.naturalOrder()).filter(_ -> otherWheels == OtherWheels.SECOND_PLATFORM);
     return own.add(
         all.retain(
             wheel ->
                 otherWheels == OtherWheels.ALL
                     || wheel.name().isForAnyPlatform()
-                    || closestWheel.equals(Optional.of(wheel)),
+                    || closestWheel.equals(Optional.of(wheel)) || lastName.equals(Optional.of(wheel.filename())),
             VerificationScope.SkipReason.PLATFORM));
   }
 

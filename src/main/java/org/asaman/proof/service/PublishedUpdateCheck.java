@@ -63,7 +63,7 @@ record PublishedUpdateCheck(
     }
 
     /// Whether some wheels were left out, although the row does not say "machine code".
-    private boolean needsAllWheels() {
+    private boolean needsMoreWheels() {
       return results.stream()
           .flatMap(result -> result.update().stream())
           .anyMatch(update ->
@@ -76,13 +76,15 @@ record PublishedUpdateCheck(
   /// Returns the releases, with the update check's result in each of their results.
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     List<CheckedRelease> releases = new ArrayList<>(run(dependencies, OtherWheels.SAMPLE));
+    for (OtherWheels more : List.of(OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
     List<DependencyToVerify> incomplete =
         releases.stream()
-            .filter(CheckedRelease::needsAllWheels)
+            .filter(CheckedRelease::needsMoreWheels)
             .map(CheckedRelease::dependency)
             .toList();
-    releases.removeIf(CheckedRelease::needsAllWheels);
-    releases.addAll(run(incomplete, OtherWheels.ALL));
+    releases.removeIf(CheckedRelease::needsMoreWheels);
+    releases.addAll(run(incomplete, more));
+    }
     return releases;
   }
 

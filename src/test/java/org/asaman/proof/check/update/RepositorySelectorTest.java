@@ -533,3 +533,4 @@ final class RepositorySelectorTest {
         .allMatch(merged -> merged.isIncomplete() && merged.sourceDiffers());
   }
 }
+
