@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -192,6 +193,13 @@ public record DistributionFile(
 
   public boolean belongsTo(Release release) {
     return version(release.name()).equals(Optional.of(release.version()));
+  }
+
+  /// Returns true if this file matches a locked file name. Wheel names must be identical. Sdists are
+  /// compared only by project and version, because a build lock normalizes an sdist's name.
+  public boolean matchesName(Release release, String lockedFilename) {
+    return belongsTo(release)
+        && (ArchiveFileExtensions.isWheel(lockedFilename) ? filename.equals(lockedFilename) : !isWheel());
   }
 
   public boolean isWheel() {

@@ -163,7 +163,7 @@ public final class LockedDistributionVerifier {
             || findLinksFiles.stream().anyMatch(file -> file.filename().equals(pin.filename()));
     if (hasConflictingFile
         || pin.url()
-            .filter(url -> matchesName(DistributionFile.of(url), pin.release(), pin.filename()))
+            .filter(url -> DistributionFile.of(url).matchesName(pin.release(), pin.filename()))
             .isEmpty()) {
       throw pin.notListedError();
     }
@@ -210,7 +210,7 @@ public final class LockedDistributionVerifier {
     Predicate<DistributionFile> matches =
         file ->
             filename
-                .map(name -> matchesName(file, release, name))
+                .map(name -> file.matchesName(release, name))
                 .orElseGet(() -> file.belongsTo(release));
     if (index.listFindLinksFiles(release.name()).stream().anyMatch(matches)) {
       return Optional.empty();
@@ -226,21 +226,12 @@ public final class LockedDistributionVerifier {
     return Digest.ofLines("listed file 1", locations, pin.release().toString(), pin.filename());
   }
 
-  /// Returns true if a file on the index matches a locked file name. Wheel names must be identical.
-  /// Sdists are compared only by project and version, because a lock file may spell an sdist's name
-  /// differently.
-  private static boolean matchesName(
-      DistributionFile file, Release release, String lockedFilename) {
-    return file.belongsTo(release)
-        && (ArchiveFileExtensions.isWheel(lockedFilename)
-            ? file.filename().equals(lockedFilename)
-            : !file.isWheel());
-  }
+
 
   private boolean isListedIn(Pin pin, List<DistributionFile> files) {
     return files.stream()
         .anyMatch(file ->
-            matchesName(file, pin.release(), pin.filename()) && matchesDigest(file, pin.digest()));
+            file.matchesName(pin.release(), pin.filename()) && matchesDigest(file, pin.digest()));
   }
 
   /// Returns true if a file on the index has the given digest. If the index lists no hash,

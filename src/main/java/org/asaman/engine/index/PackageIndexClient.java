@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -206,6 +207,51 @@ public final class PackageIndexClient {
                 page.flatMap(IndexProjectPage::status)));
   }
 
+  /// Like [#findProject(ProjectName)], but adds files from the later indexes if the first one lacks
+  /// the wanted file. It does so only for a requirement with hashes, which no unrelated project of
+  /// the same name can match.
+  public Optional<IndexProjectPage> findProject(
+      ProjectName name, List<Hash> hashes, Predicate<DistributionFile> isWanted) {
+    Predicate<DistributionFile> isLocked = isWanted.and(file -> file.mayHaveAnyHash(hashes));
+    return findProject(name)
+        .map(page ->
+            hashes.isEmpty() || page.files().stream().anyMatch(isLocked)
+                ? page
+                : new IndexProjectPage(
+                    name,
+                    hasLaterIndexes(name) ? describeLocations() : page.location(),
+                    Stream.concat(
+                            page.files().stream(),
+                            listFilesOnLaterIndexes(name).stream()
+                                .filter(file -> file.mayHaveAnyHash(hashes)))
+                        .toList(),
+                    page.status()));
+  }
+
+  /// Returns the files of [#findProject(ProjectName, List, Predicate)] that the filter accepts.
+  public List<DistributionFile> listFiles(
+      ProjectName name, List<Hash> hashes, Predicate<DistributionFile> isWanted) {
+    return findProject(name, hashes, isWanted).stream()
+        .flatMap(page -> page.files().stream())
+        .filter(isWanted)
+        .toList();
+  }
+
+  /// Returns the hints for a file that was not found. If later indexes were not searched for it, a
+  /// first hint says why.
+  public Hint[] withIndexHint(ProjectName name, List<Hash> hashes, Hint... hints) {
+    Stream<Hint> firstIndex =
+        Stream.of(name)
+            .filter(_ -> hashes.isEmpty() && hasLaterIndexes(name))
+            .flatMap(_ -> findProjectOnIndex(name).flatMap(IndexProjectPage::index).stream())
+            .map(index -> Hint.of("asaman searched only " + index + ", the first index that has " + name + "; to use another, add the file's hash to the requirement"));
+    return Stream.concat(firstIndex, Stream.of(hints)).toArray(Hint[]::new);
+  }
+
+  private boolean hasLaterIndexes(ProjectName name) {
+    return findProjectOnIndex(name).filter(page -> !indexesAfter(page).isEmpty()).isPresent();
+  }
+
   /// Returns a project's files from `--find-links` and from the first index that has the project.
   /// The list is empty for an unknown project.
   public List<DistributionFile> listFiles(ProjectName name) {
@@ -216,7 +262,7 @@ public final class PackageIndexClient {
     return listFiles(release.name()).stream().filter(file -> file.belongsTo(release)).toList();
   }
 
-  /// Like [#findProject], but bypasses the in-memory cache, so that a long-running server sees new
+  /// Like [#findProject(ProjectName)], but bypasses the in-memory cache, so that a long-running server sees new
   /// releases. If the request fails, this throws and keeps the cached page.
   public Optional<IndexProjectPage> refreshProject(ProjectName name) {
     flatIndexReaders.clear();
@@ -437,7 +483,7 @@ public final class PackageIndexClient {
   }
 
   /// Finds the current URL of a file pinned in a lock file. Searches `--find-links` first, then the
-  /// index. Returns empty if the file is not found or the search fails.
+  /// indexes. Returns empty if the file is not found or the search fails.
   public Optional<DistributionFile> locateFile(ProjectName project, DistributionFile pinnedFile) {
     // Ignore search errors. This method may be called after a download has failed, and a search
     // error must not hide the download's error from the user.
@@ -445,7 +491,8 @@ public final class PackageIndexClient {
         findMatchingFile(listFindLinksFiles(project), pinnedFile)
             .or(() ->
                 findProjectOnIndex(project)
-                    .flatMap(page -> findMatchingFile(page.files(), pinnedFile))));
+                    .flatMap(page -> findMatchingFile(page.files(), pinnedFile)))
+            .or(() -> findMatchingFile(listFilesOnLaterIndexes(project), pinnedFile)));
   }
 
   /// Finds `pinnedFile` among `files` by hash. Falls back to comparing names, but only for files
@@ -652,22 +699,29 @@ public final class PackageIndexClient {
   /// Returns every file that pip could choose for a project: those from `--find-links` and from all
   /// indexes. In contrast, [#listFiles] stops at the first index that has the project.
   public List<DistributionFile> listFilesFromAllIndexes(ProjectName name) {
-    List<DistributionFile> files = new ArrayList<>(listFiles(name));
-    findProjectOnIndex(name)
-        .ifPresent(firstPage ->
-            files.addAll(
-                laterIndexFiles
-                    .computeIfAbsent(name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstPage)))
-                    .get()));
-    return files;
+    return Stream.concat(listFiles(name).stream(), listFilesOnLaterIndexes(name).stream()).toList();
+  }
+
+  private List<DistributionFile> listFilesOnLaterIndexes(ProjectName name) {
+    return findProjectOnIndex(name)
+        .map(firstPage ->
+            laterIndexFiles
+                .computeIfAbsent(name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstPage)))
+                .get())
+        .orElse(List.of());
   }
 
   private List<DistributionFile> fetchFromLaterIndexes(IndexProjectPage firstPage) {
-    return indexesFor(firstPage.name()).stream()
-        .dropWhile(index -> firstPage.index().filter(index::equalsIgnoringCredentials).isEmpty())
-        .skip(1)
+    return indexesAfter(firstPage).stream()
         .flatMap(index -> fetchFromFirstIndex(firstPage.name(), List.of(index)).stream())
         .flatMap(page -> page.files().stream())
+        .toList();
+  }
+
+  private List<IndexUrl> indexesAfter(IndexProjectPage page) {
+    return indexesFor(page.name()).stream()
+        .dropWhile(index -> page.index().filter(index::equalsIgnoringCredentials).isEmpty())
+        .skip(1)
         .toList();
   }
 

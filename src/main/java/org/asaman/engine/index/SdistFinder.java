@@ -48,7 +48,7 @@ public record SdistFinder(PackageIndexClient index) {
     if (!findLinksMatches.isEmpty()) {
       return findLinksMatches;
     }
-    IndexProjectPage page = requireProject(project);
+    IndexProjectPage page = requireProject(project, VersionSpecifierSet.pinnedTo(version), hashes);
     List<SdistCandidate> sdists = findSdists(page.files(), project, version);
     List<SdistCandidate> hashMatches = filterByHash(sdists, hashes);
     List<SdistCandidate> candidates =
@@ -70,7 +70,7 @@ public record SdistFinder(PackageIndexClient index) {
       PrereleaseMode prereleases,
       Version python,
       List<Hash> hashes) {
-    IndexProjectPage page = requireProject(project);
+    IndexProjectPage page = requireProject(project, specifier, hashes);
     List<SdistCandidate> candidates =
         compatibleSdists(page, python, file -> file.mayHaveAnyHash(hashes));
     return pickBest(candidates, specifier, prereleases)
@@ -127,9 +127,9 @@ public record SdistFinder(PackageIndexClient index) {
     }
   }
 
-  private IndexProjectPage requireProject(ProjectName project) {
+  private IndexProjectPage requireProject(ProjectName project, VersionSpecifierSet specifier, List<Hash> hashes) {
     return index
-        .findProject(project)
+        .findProject(project, hashes, file -> !file.isWheel() && file.version(project).filter(specifier::contains).isPresent())
         .orElseThrow(() ->
             AsamanException.notFound(
                 ReasonCode.UNKNOWN_PROJECT.with(project.value(), index.describeLocations()),
@@ -182,7 +182,7 @@ public record SdistFinder(PackageIndexClient index) {
     List<DistributionFile> files =
         findLinksFiles.stream().filter(DistributionFile::isWheel).anyMatch(isAllowed)
             ? findLinksFiles
-            : index.listFiles(requirement.name());
+            : index.listFiles(requirement.name(), line.hashes(), isAllowed.and(DistributionFile::isWheel));
     return files.stream()
         .filter(DistributionFile::isWheel)
         .filter(isAllowed)
@@ -198,7 +198,7 @@ public record SdistFinder(PackageIndexClient index) {
                 && file.version(name).filter(line.target()::allows).isPresent()
                 && file.mayHaveAnyHash(line.hashes());
     return index.listFindLinksFiles(name).stream().anyMatch(isCandidate)
-        || index.listFiles(name).stream().anyMatch(isCandidate);
+        || !index.listFiles(name, line.hashes(), isCandidate).isEmpty();
   }
 
   /// Returns a hint that suggests `--only-binary` for a package that cannot be built.
@@ -208,7 +208,7 @@ public record SdistFinder(PackageIndexClient index) {
 
   /// Returns an error that explains why no sdist was found for a pinned version. Either the version
   /// does not exist, or it has only wheels, or the hashes do not match.
-  private static Problem explainMissingPin(
+  private Problem explainMissingPin(
       IndexProjectPage page,
       Version version,
       List<SdistCandidate> sdists,
@@ -222,10 +222,10 @@ public record SdistFinder(PackageIndexClient index) {
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
           ? new Problem.NotFound(
-                  subject, page.location(), Hint.of("check the version and the index URL"))
+                  subject, page.location(), index.withIndexHint(page.name(), allowedHashes, Hint.of("check the version and the index URL")))
               .withReason(ReasonCode.UNKNOWN_VERSION.with(subject, page.location()))
           : Problem.NotFound.missingSdist(
-                  subject, page.location(), onlyBinaryHint(page.name().value()))
+                  subject, page.location(), index.withIndexHint(page.name(), allowedHashes, onlyBinaryHint(page.name().value())))
               .withCause("this version has only wheels")
               .withReason(
                   ReasonCode.ONLY_WHEELS.with(page.name().value(), version, page.location()));
@@ -248,6 +248,8 @@ public record SdistFinder(PackageIndexClient index) {
                 onlyBinaryHint(page.name().value()))
             .withCause("your hashes match only " + joinTruncated(allowedWheels.stream()));
   }
+
+
 
   private static Problem explainNoMatch(
       IndexProjectPage page, VersionSpecifierSet specifier, List<SdistCandidate> candidates) {

@@ -96,7 +96,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .filter(file -> DistributionFile.isValidFileName(file.name()))
             .map(file -> new DistributionFile(file.name(), wheel.url(), List.of(file.hash())))
             .toList()
-        : index.listFiles(release.name());
+        : index.listFiles(release.name(), line.hashes(), this::isAlternative);
   }
 
   /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name.
@@ -106,10 +106,9 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   /// Does not search `--find-links` locations, because they may be the source of the renamed wheel.
   private void requireFilenameMatchesIndex(
       PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
+    List<DistributionFile> findLinksFiles = index.listFindLinksFiles(release);
     List<String> filenames =
-        index.findProjectOnIndex(release.name()).stream()
-            .flatMap(project -> project.files().stream())
-            .filter(indexFile -> indexFile.hasAnyHash(wheel.hashes()))
+        index.listFiles(release.name(), wheel.hashes(), listed -> listed.hasAnyHash(wheel.hashes()) && !findLinksFiles.contains(listed)).stream()
             .map(DistributionFile::filename)
             .toList();
     if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {

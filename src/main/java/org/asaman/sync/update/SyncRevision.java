@@ -184,19 +184,27 @@ public final class SyncRevision {
         .findFirst();
   }
 
+  /// Returns the revision of the lock file's first sync. Returns empty if the project had lost a
+  /// verified file by then, as the lock file may replace one that was synced earlier.
+  Optional<SyncRevision> findFirstSynced(DiskCacheStore store) {
+    return git().findFirstAddition(snapshot.root().relativize(verifiedFile()))
+        .filter(commit -> !commit.hasDeleted("verified-*.txt"))
+        .map(commit -> extract(commit, store));
+  }
+
   /// Returns the last two commits that added or removed a line with `text` in the verified file. If
   /// the later one removed it, the earlier one has it.
   private Stream<SyncRevision> findChanges(String text, DiskCacheStore store) {
     return git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2).stream()
-        .map(commit -> {
-          Path root = PathCanonicalizer.of(store.createTempFolder("revision"));
-          return new SyncRevision(
-              new LockFileBaseline.FileSnapshot(
-                  root.resolve(snapshot.root().relativize(snapshot.file())),
-                  root,
-                  Optional.of(commit)),
-              request);
-        });
+        .map(commit -> extract(commit, store));
+  }
+
+  private SyncRevision extract(LocalGitRevision commit, DiskCacheStore store) {
+    Path root = PathCanonicalizer.of(store.createTempFolder("revision"));
+    return new SyncRevision(
+        new LockFileBaseline.FileSnapshot(
+            root.resolve(snapshot.root().relativize(snapshot.file())), root, Optional.of(commit)),
+        request);
   }
 
   /// Returns the committed wheels of a release that have the expected hashes.

@@ -1,5 +1,6 @@
 package org.asaman.sync.update;
 
+import org.asaman.proof.result.DependencyToVerify;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -37,8 +38,10 @@ public final class UpdateBaseline {
   private final Function<ProjectName, List<ListedRelease>> releaseFinder;
   private final Map<ProjectName, List<ListedRelease>> releasesByName = new HashMap<>();
 
-  /// Tests whether a wheel comes with its lock file's first sync, which trusts old releases.
-  private final Predicate<PlannedWheel> isFirstSync;
+  /// Present if the lock file has never been synced. Tests whether that first sync trusts a wheel.
+  private final Optional<Predicate<PlannedWheel>> firstSync;
+
+  private final FirstSyncPins firstPins;
 
   /// The releases that the application's lock pinned before the first sync.
   private final List<Replaced> pinned;
@@ -46,11 +49,13 @@ public final class UpdateBaseline {
   private UpdateBaseline(
       ReleaseHistory history,
       Function<ProjectName, List<ListedRelease>> releaseFinder,
-      Predicate<PlannedWheel> isFirstSync,
+      Optional<Predicate<PlannedWheel>> firstSync,
+      FirstSyncPins firstPins,
       List<Replaced> pinned) {
     this.history = history;
     this.releaseFinder = releaseFinder;
-    this.isFirstSync = isFirstSync;
+    this.firstSync = firstSync;
+    this.firstPins = firstPins;
     this.pinned = pinned;
   }
 
@@ -60,15 +65,19 @@ public final class UpdateBaseline {
     SyncProject project = plan.project();
     VerifiedFileIndex index = project.listed();
     Supplier<Optional<SyncRevision>> head = new Lazy<>(() -> SyncRevision.ofHead(project, store));
+    FirstSyncPins firstPins = new FirstSyncPins(project, store, head, /* usesCache= */ true);
     if (index.text().isEmpty()) {
-      Predicate<PlannedWheel> keepsPin = planned -> !replacesPin(planned, project);
+      // A first sync that failed has left a build lock, but no wheel and no commit.
+      Supplier<Boolean> hasFailed = new Lazy<>(() -> project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
+      Predicate<PlannedWheel> keepsPin = planned -> !replacesPin(planned, project) || hasFailed.get();
       return head.get()
-          .map(revision -> ofRevision(revision, project, store, keepsPin, List.of()))
+          .map(revision -> ofRevision(revision, project, store, keepsPin, firstPins, List.of()))
           .orElseGet(() ->
               new UpdateBaseline(
                   new ReleaseHistory(project, store, List::of),
                   _ -> List.of(),
-                  keepsPin,
+                  Optional.of(keepsPin),
+                  firstPins,
                   List.of()));
     }
     ReleaseHistory history =
@@ -93,8 +102,7 @@ public final class UpdateBaseline {
                       .isPresent();
           return releases.isEmpty() || hasLostNote ? history.listCommitted(name) : releases;
         },
-        _ -> false,
-        List.of());
+        Optional.empty(), firstPins, List.of());
   }
 
   private static long countNotes(VerifiedFileIndex index, ProjectName name) {
@@ -155,8 +163,7 @@ public final class UpdateBaseline {
                                 .mayHaveAnyHash(
                                     Stream.concat(
                                             old.sdistHashes().stream(), old.wheelHashes().stream())
-                                        .toList())),
-        pinned);
+                                        .toList())), new FirstSyncPins(project, store, () -> Optional.of(base), /* usesCache= */ false), pinned);
   }
 
   /// A lock file gets a first sync only if it was never synced, and replaces no other lock file.
@@ -164,8 +171,7 @@ public final class UpdateBaseline {
       SyncRevision revision,
       SyncProject project,
       DiskCacheStore store,
-      Predicate<PlannedWheel> keepsPin,
-      List<Replaced> pinned) {
+      Predicate<PlannedWheel> keepsPin, FirstSyncPins firstPins, List<Replaced> pinned) {
     Optional<SyncRevision> lastSynced = revision.findLastSynced(store);
     List<SyncRevision> revisions =
         Stream.concat(lastSynced.stream(), revision.siblings().stream()).toList();
@@ -174,7 +180,7 @@ public final class UpdateBaseline {
     return new UpdateBaseline(
         history,
         history::listCommitted,
-        isNew ? keepsPin : _ -> false,
+        Optional.of(keepsPin).filter(_ -> isNew), firstPins,
         lastSynced.isEmpty() ? pinned : List.of());
   }
 
@@ -245,9 +251,39 @@ public final class UpdateBaseline {
     return history.project().listed().findReleaseNote(planned.lockedRelease());
   }
 
-  /// Whether the wheel's package comes into the project with a first sync.
+  /// If this is the lock file's first sync, saves its pins for the syncs that build more of it.
+  void saveFirstPins() {
+    if (firstSync.isPresent()) {
+      FirstSyncPins.save(history.project(), history.store());
+    }
+  }
+
+  /// Whether the wheel's release came into the lock with the first sync, and replaces no other.
   boolean isFirstSync(PlannedWheel planned) {
-    return list(planned.lockedRelease().name()).isEmpty() && isFirstSync.test(planned);
+    Release release = planned.lockedRelease().withoutLocal();
+    List<ListedRelease> listed = list(release.name());
+    if (firstSync.isPresent()) {
+      return listed.isEmpty() && firstSync.get().test(planned);
+    }
+    return listed.stream()
+            .allMatch(old ->
+                old.release().equals(release)
+                    ? extendsFirstSync(planned, old)
+                    : isStillLocked(old.release()))
+        && firstPins.contains(
+            planned, /* needsHash= */ listed.stream().anyMatch(old -> old.release().equals(release)));
+  }
+
+  /// A first sync's trust in a published wheel does not extend to a build of the release's sdist.
+  private static boolean extendsFirstSync(PlannedWheel planned, ListedRelease old) {
+    return old.note().status() == ReleaseNote.Status.FIRST_SYNC
+        && (planned.published().isPresent() || covers(old, planned));
+  }
+
+  private boolean isStillLocked(Release release) {
+    return history.project().buildableLines().stream()
+        .flatMap(line -> DependencyToVerify.of(line).stream())
+        .anyMatch(pin -> pin.release().withoutLocal().equals(release));
   }
 
   private synchronized List<ListedRelease> list(ProjectName name) {

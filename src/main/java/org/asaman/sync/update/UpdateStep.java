@@ -84,6 +84,7 @@ public final class UpdateStep {
       return;
     }
     UpdateBaseline baseline = UpdateBaseline.ofWorkingTree(plan, engine.store());
+    baseline.saveFirstPins();
     updates
         .values()
         .forEach(wheels ->
@@ -200,9 +201,9 @@ public final class UpdateStep {
       if (verdict.fails()) {
         earlierStops.add(release);
         if (project.listed().has(planned.chosenWheel())) {
-          log.warn(
+          log.warn(Message.of(
               release.displayName()
-                  + ": an earlier sync has already installed this release, unchecked");
+                  + ": an earlier sync has already installed this release, unchecked", Hint.of("if you do not trust it, lock another version and run `asaman sync`")));
         }
       }
     }

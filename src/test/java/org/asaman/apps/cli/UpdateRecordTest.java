@@ -558,10 +558,12 @@ final class UpdateRecordTest {
   @Test
   void skippedCheckDoesNotReuseTheNoteOfAnotherWheel() throws Exception {
     project.start();
+    project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync());
     project.replace(SETTINGS, "check-updates = true", "check-updates = false");
     assertExitCode(0, project.sync("--only-binary", "demo"));
 
-    assertThat(project.read(VERIFIED)).contains("# unchecked: demo 1.0 reason=skipped");
+    assertThat(project.read(VERIFIED)).contains("# unchecked: demo 1.1 reason=skipped");
   }
 
   @Test
@@ -618,6 +620,77 @@ final class UpdateRecordTest {
     assertThat(project.read(VERIFIED)).contains("helper 1.0 reason=no-repository");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void releaseThatTheFirstSyncDidNotBuildIsNoUpdate(boolean isCommitted) throws Exception {
+    String helper = publishHelper();
+    project.otherRequirements = forNoPython(helper);
+    Upload first = project.lock(demo.publish("1.0"));
+    assertExitCode(0, project.sync());
+    if (isCommitted) {
+      project.commit();
+      project.useNewCache();
+    }
+
+    project.otherRequirements = helper;
+    project.lock(first);
+    assertThat(assertExitCode(0, project.sync())).doesNotContainPattern(UPDATE_TOTALS);
+    assertThat(project.read(VERIFIED)).contains("helper 1.0 reason=first-sync");
+    if (isCommitted) {
+      assertThat(assertExitCode(0, project.verifyChange())).doesNotContainPattern(UPDATE_TOTALS);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"committed", "uncommitted", "shallow", "replaced"})
+  void releaseThatTheLockGainedIsCheckedWhenItIsFirstBuilt(String history) throws Exception {
+    String helper = publishHelper();
+    Upload first = project.lock(demo.publish("1.0"));
+    assertExitCode(0, project.sync());
+    if (!history.equals("uncommitted")) {
+      project.commit();
+      project.useNewCache();
+    }
+    project.otherRequirements = forNoPython(helper);
+    project.lock(first);
+    assertExitCode(0, project.sync());
+    if (history.equals("replaced")) {
+      project.git("mv " + VERIFIED + " verified-old.txt");
+      project.git("checkout -q --orphan other");
+      project.commit();
+      project.git("mv verified-old.txt " + VERIFIED);
+    }
+    project.commit();
+    if (history.equals("shallow")) {
+      project.write(".git/shallow", project.read(".git/refs/heads/main"));
+    }
+
+    project.otherRequirements = helper;
+    project.lock(first);
+    assertExitCode(0, project.sync(), "1 update: 1 unchecked");
+  }
+
+  @Test
+  void firstSyncThatIsRunAgainIsStillTheFirst() throws Exception {
+    // The build lock spells this file's name with an underscore.
+    byte[] sdist = Files.readAllBytes(new SdistBuilder("old_name", "1.0").write(directory));
+    FakeIndex _ = demo.index.add("old-name", "old-name-1.0.tar.gz", sdist, Map.of("core-metadata", false));
+    project.otherRequirements = "old-name==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
+    project.lock(demo.publish("1.0"));
+    assertExitCode(0, project.sync());
+    // A sync that fails leaves only the build lock.
+    project.git("clean -qfdx wheels " + VERIFIED);
+
+    project.lock(demo.publish("1.1"));
+    assertThat(assertExitCode(0, project.sync())).doesNotContainPattern(UPDATE_TOTALS);
+    assertThat(project.read(VERIFIED))
+        .contains("demo 1.1 reason=first-sync", "old-name 1.0 reason=first-sync");
+  }
+
+  private static String forNoPython(String requirement) {
+    return requirement.replace(" --hash", " ; python_version < '3' --hash");
+  }
+
   /// Uploads a second package, and returns its requirement.
   private String publishHelper() throws IOException {
     byte[] sdist = Files.readAllBytes(new SdistBuilder("helper", "1.0").write(directory));
@@ -625,4 +698,6 @@ final class UpdateRecordTest {
         demo.index.add("helper", "helper-1.0.tar.gz", sdist, Map.of("core-metadata", false));
     return "helper==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
   }
+
+
 }

@@ -33,7 +33,7 @@ public final class YankedReleaseCheck implements WheelCheck<NewWheel> {
               source.release(),
               context.index().listFiles(source.name()).stream()
                   .filter(file ->
-                      file.filename().equals(source.sdist().fileName())
+                      file.matchesName(source.release(), source.sdist().fileName())
                           && file.mayHaveAnyHash(sdistHashes)))
           .ifPresent(yanked -> context.listener().warn(yanked.asDependency()));
     } catch (AsamanException | MachineSetupException _) {

@@ -87,7 +87,8 @@ public record PublishedWheelDownloader(
     return switch (line.target()) {
       case RequirementTarget.Named(Requirement requirement) -> {
         sourceFetcher.index().requireNotQuarantined(requirement.name());
-        yield sourceFetcher.index().listFiles(requirement.name()).stream()
+BestWheelSelector selector = createSelector();
+        yield sourceFetcher.index().listFiles(requirement.name(), line.hashes(), file -> selector.isCompatible(file) && file.version(requirement.name()).filter(line.target()::allows).isPresent()).stream()
             .filter(file ->
                 requirement.specifier().pinnedVersion().isPresent()
                     || (file.yanked().isEmpty()
@@ -102,8 +103,7 @@ public record PublishedWheelDownloader(
 
   private DistributionFile selectWheel(RequirementLine line, List<DistributionFile> files) {
     ProjectName name = line.project().orElseThrow();
-    BestWheelSelector selector =
-        BestWheelSelector.forPlatform(SupportedWheelTags.of(interpreter), platform);
+    BestWheelSelector selector = createSelector();
     List<DistributionFile> candidates =
         files.stream()
             .filter(selector::isCompatible)
@@ -120,17 +120,24 @@ public record PublishedWheelDownloader(
         .orElseThrow(() -> noWheelError(line, name));
   }
 
+  private BestWheelSelector createSelector() {
+    return BestWheelSelector.forPlatform(SupportedWheelTags.of(interpreter), platform);
+  }
+
   private AsamanException noWheelError(RequirementLine line, ProjectName name) {
+    PackageIndexClient index = sourceFetcher.index();
+    Hint[] hints = {
+        platform
+            .map(tag -> tag.noWheelHint(interpreter.platform()))
+            .orElse(Hint.of("check the version and the hashes of the requirement")),
+        Hint.of("to build it from source, remove " + name + " from `only-binary`")};
     return AsamanException.notFound(
         "a wheel of "
             + line.target()
             + " for this Python"
             + platform.map(tag -> " on " + tag).orElse("")
             + (line.hashes().isEmpty() ? "" : " with a listed hash"),
-        sourceFetcher.index().describeLocations(),
-        platform
-            .map(tag -> tag.noWheelHint(interpreter.platform()))
-            .orElse(Hint.of("check the version and the hashes of the requirement")),
-        Hint.of("to build it from source, remove " + name + " from `only-binary`"));
+        index.describeLocations(),
+        line.target() instanceof RequirementTarget.Named && !index.isOffline() ? index.withIndexHint(name, line.hashes(), hints) : hints);
   }
 }
