@@ -6,6 +6,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.DryRunNotes;
@@ -23,8 +24,8 @@ import org.asaman.sync.write.WriteStep;
 /// The result of `asaman sync --dry-run`, which writes nothing into the project.
 ///
 /// @param notes the messages about packages that take long to compile
-/// @param errors the messages about packages that the sync could not build, as they have no sdist
-public record DryRun(SyncPreview preview, List<Message> notes, List<Message> errors) {
+/// @param failure the error about packages that the sync could not build
+public record DryRun(SyncPreview preview, List<Message> notes, Optional<AsamanException> failure) {
   /// Plans a sync, and examines the builds that it would run. Throws the errors of a real sync that
   /// can be found without building a package.
   ///
@@ -69,6 +70,6 @@ public record DryRun(SyncPreview preview, List<Message> notes, List<Message> err
         WheelsToInstall _ = target.get().selectWheels(plan);
       }
     }
-    return new DryRun(preview, messages.notes(), messages.errors());
+    return new DryRun(preview, messages.notes(), messages.failure());
   }
 }

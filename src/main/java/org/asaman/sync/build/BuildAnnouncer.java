@@ -33,7 +33,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
 /// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`. It then names the
-/// packages without an sdist and the long compilations of all targets, before any compiler starts.
+/// long compilations of all targets, before any compiler starts.
 ///
 /// It reads the sdists in the background, so downloads and pure builds do not wait.
 final class BuildAnnouncer implements ProgressListener, AutoCloseable {
@@ -46,7 +46,6 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     CACHED("cached"),
     RELOCK("to check for new build dependencies"),
     DOWNLOAD("to download"),
-    NO_SDIST("without a source distribution"),
     BUILD("to build");
 
     private final String label;
@@ -113,11 +112,10 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
       listener.onEvent(new ProgressEvent.Overview(formatCounts(workByPackage, compiledCount)));
     }
     hasAnnouncedBuilds.set(workByPackage.containsValue(Work.BUILD));
-    List<PlannedWheel> withoutSdist = wheelsWith(Work.NO_SDIST, work);
     BuildEffortEstimator efforts =
         new BuildEffortEstimator(
             plan,
-            wheelsWith(Work.BUILD, work),
+            plan.wheels().stream().filter(planned -> work.get(planned) == Work.BUILD).toList(),
             publishedWheels,
             store,
             DownloadPolicy.REUSED_BY_BUILDS);
@@ -125,7 +123,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     Runnable task =
         () -> {
           try {
-            printNotes(withoutSdist, efforts.find(Effort.LONG));
+            printNote(efforts.find(Effort.LONG));
           } catch (InterruptedException | CancellationException _) {
             Thread.currentThread().interrupt();
           } finally {
@@ -137,10 +135,6 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     } else {
       task.run();
     }
-  }
-
-  private List<PlannedWheel> wheelsWith(Work wanted, IdentityHashMap<PlannedWheel, Work> work) {
-    return plan.wheels().stream().filter(planned -> work.get(planned) == wanted).toList();
   }
 
   private Work predictWork(PlannedWheel planned) {
@@ -158,12 +152,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
             ? Work.UNCHANGED
             : Work.FETCHED;
       }
-      case BUILD -> {
-        if (forecast.isCached(planned)) {
-          yield Work.CACHED;
-        }
-        yield publishedWheels.allowsOnlyWheels(planned) ? Work.NO_SDIST : Work.BUILD;
-      }
+      case BUILD -> forecast.isCached(planned) ? Work.CACHED : Work.BUILD;
     };
   }
 
@@ -208,21 +197,17 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
       throw ParallelTasks.cancelled("interrupted while looking for long builds");
     }
     if (efforts.isLong(build)) {
-      printNotes(List.of(), List.of(name));
+      printNote(List.of(name));
     }
   }
 
   /// The command covers the packages of earlier notes too, so that the last one is enough.
-  private void printNotes(List<PlannedWheel> withoutSdist, List<ProjectName> longBuilds) {
+  private void printNote(List<ProjectName> longBuilds) {
     List<ProjectName> newLongBuilds = longBuilds.stream().filter(log::markAnnounced).toList();
-    if (withoutSdist.isEmpty() && newLongBuilds.isEmpty()) {
-      return;
+    if (!newLongBuilds.isEmpty()) {
+      named.addAll(newLongBuilds);
+      listener.note(formatter.note(newLongBuilds, named, INSTRUCTION));
     }
-    named.addAll(BuildNoteFormatter.names(withoutSdist));
-    named.addAll(newLongBuilds);
-    formatter
-        .notes(withoutSdist, List.of(), newLongBuilds, formatter.command(named, INSTRUCTION))
-        .forEach(listener::note);
   }
 
   /// Stops reading sdists in the background.

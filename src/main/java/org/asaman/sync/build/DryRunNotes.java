@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -27,29 +25,24 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
 
   /// The messages of a dry run.
   ///
-  /// @param errors why the sync would fail
-  public record Result(List<Message> notes, List<Message> errors) {}
+  /// @param failure why the sync would fail
+  public record Result(List<Message> notes, Optional<AsamanException> failure) {}
 
-  /// Returns the messages about these builds. Like a sync, it throws if a new `--only-binary`
+  /// Returns the messages about these builds. Like a sync, it throws if an `only-binary`
   /// package has no wheel, or if a target cannot use a wheel that was built with `build-python`.
   ///
   /// @param builds the wheels that no wheelhouse is expected to supply
   public Result of(List<PlannedWheel> builds) throws InterruptedException {
     DiskCacheStore store = planner.resources().store();
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
-    published.requireForNewNames();
+    published.requireOnlyBinaryWheels();
     BuildForecast forecast = new BuildForecast(plan, store);
     List<PlannedWheel> uncached = builds.stream().filter(forecast::needsBuild).toList();
-    List<PlannedWheel> withoutSdist =
-        ParallelTasks.mapIo(
-                uncached, planned -> Optional.of(planned).filter(published::allowsOnlyWheels))
-            .stream()
-            .flatMap(Optional::stream)
-            .toList();
+    BuildResults unbuildable = new UnbuildablePackageFinder(plan, published, store).find(builds);
     BuildEffortEstimator estimator =
         new BuildEffortEstimator(
             plan,
-            uncached.stream().filter(planned -> !withoutSdist.contains(planned)).toList(),
+            uncached.stream().filter(planned -> !unbuildable.hasFailed(planned.line())).toList(),
             published,
             store,
             DownloadPolicy.ANY);
@@ -74,18 +67,6 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
         .run(planned ->
             published.compiles(planned)
                 || planned.line().project().filter(compiled::contains).isPresent());
-    List<ProjectName> names =
-        Stream.concat(BuildNoteFormatter.names(withoutSdist).stream(), longBuilds.stream())
-            .toList();
-    BuildNoteFormatter formatter =
-        new BuildNoteFormatter(plan, published, store, new SyncCommandLine(command));
-    RepositoryHintFinder repositories = new RepositoryHintFinder(plan, published, store);
-    List<Hint> repositoryHints =
-        withoutSdist.stream()
-            .map(PlannedWheel::line)
-            .distinct()
-            .flatMap(line -> repositories.forMissingSdist(line).stream())
-            .toList();
     if (!plan.project().needsNewLock()) {
       BuildPythonCheck check = new BuildPythonCheck();
       AsamanException.throwIfAny(
@@ -95,12 +76,14 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
               .flatMap(planned -> check.check(planned).stream())
               .toList());
     }
-    // Suggest one command for all packages, at the end. Attach it to the error if there is one, and
-    // otherwise to the notes.
-    Optional<Hint> suggestion = formatter.command(names, "run");
-    notes.addAll(
-        formatter.notes(
-            List.of(), List.of(), longBuilds, suggestion.filter(_ -> withoutSdist.isEmpty())));
-    return new Result(notes, formatter.notes(withoutSdist, repositoryHints, List.of(), suggestion));
+    if (!longBuilds.isEmpty()) {
+      // The command covers the failures too, or it would not succeed.
+      List<ProjectName> names =
+          Stream.concat(unbuildable.failedOn().keySet().stream(), longBuilds.stream()).toList();
+      notes.add(
+          new BuildNoteFormatter(plan, published, store, new SyncCommandLine(command))
+              .note(longBuilds, names, "run"));
+    }
+    return new Result(notes, FailureSummary.of(unbuildable, command, published, store));
   }
 }

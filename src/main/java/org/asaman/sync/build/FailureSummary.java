@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
@@ -20,19 +21,26 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.plan.SyncPlan;
 
 /// The error of a failed sync: each failure once, and one suggested command for all.
 ///
 /// @param failedOn the first target for which each package failed
 record FailureSummary(
-    SyncRequest request,
+    SyncPlan plan,
     List<String> commandLine,
     PublishedWheelFinder publishedWheels,
-    RepositoryHintFinder repositories,
+    DiskCacheStore store,
     Map<ProjectName, PythonBuildTarget> failedOn) {
   private static final int MAX_NAMED_PACKAGES = 4;
   private static final String FIX = "--fix";
+
+  /// Returns empty if no package has failed.
+  static Optional<AsamanException> of(
+      BuildResults results, List<String> command, PublishedWheelFinder wheels, DiskCacheStore store) {
+    FailureSummary summary = new FailureSummary(results.plan(), command, wheels, store, results.failedOn());
+    return Optional.of(results.failures()).filter(all -> !all.isEmpty()).map(summary::of);
+  }
 
   AsamanException of(List<PackageBuildOutcome.Failed> all) {
     List<PackageBuildOutcome.Failed> failures =
@@ -56,12 +64,12 @@ record FailureSummary(
                   + " packages failed: "
                   + ProblemFormatter.abbreviateList(subjects, MAX_NAMED_PACKAGES)));
     }
-    nextCommand(failures).ifPresent(command -> errors.add(errors.removeLast().withHints(command)));
+    errors.add(errors.removeLast().withHints(nextSteps(failures)));
     return new AsamanException(
         new Problem.PackagesFailed(List.copyOf(failuresByProblem.keySet()), errors));
   }
 
-  /// Removes the hints that [#nextCommand] replaces, and those that are known not to work.
+  /// Removes the hints that [#nextSteps] replaces, and those that are known not to work.
   private Message adaptHints(Message error, List<PackageBuildOutcome.Failed> affected) {
     List<Hint> hints = new ArrayList<>(error.hints());
     Set<String> details = new TreeSet<>();
@@ -71,8 +79,8 @@ record FailureSummary(
       }
       onlyBinaryEntry(failure)
           .ifPresent(entry -> {
-            boolean lacksWheel = publishedWheels.lacksWheel(entry);
-            if (lacksWheel || publishedWheels.fits(entry)) {
+            boolean lacksWheel = publishedWheels.lacksWheel(entry) && !isAvailable(entry);
+            if (lacksWheel || isAvailable(entry)) {
               hints.remove(SdistFinder.onlyBinaryHint(entry.name().value()));
               hints.remove(SdistFinder.onlyBinaryHint(entry.toString()));
             }
@@ -84,6 +92,7 @@ record FailureSummary(
     if (hints.stream().allMatch(FailedBuildDirectory.KEEP_HINT::equals) && !details.isEmpty()) {
       hints.add(Hint.of("lock another version of the package, or use another Python version"));
     }
+    RepositoryHintFinder repositories = new RepositoryHintFinder(plan, publishedWheels, store);
     affected.forEach(failure ->
         failure
             .project()
@@ -92,13 +101,14 @@ record FailureSummary(
     return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
   }
 
-  /// Returns one command that addresses as many of the failures as possible.
-  private Optional<Hint> nextCommand(List<PackageBuildOutcome.Failed> failures) {
+  /// Returns one command that addresses as many of the failures as possible, after any step
+  /// that it needs.
+  private List<Hint> nextSteps(List<PackageBuildOutcome.Failed> failures) {
     boolean hasFix = failures.stream().anyMatch(this::isFixable);
     List<OnlyBinaryOptionValue> onlyBinary =
         failures.stream()
             .flatMap(failure -> onlyBinaryEntry(failure).stream())
-            .filter(publishedWheels::fits)
+            .filter(this::isAvailable)
             .distinct()
             .sorted()
             .toList();
@@ -109,8 +119,8 @@ record FailureSummary(
               .anyMatch(cause ->
                   cause instanceof Problem.IndexFailed || cause instanceof Problem.RemoteFailed);
       return hasServerFailure
-          ? Optional.of(Hint.command("to try again, run", commandLine))
-          : Optional.empty();
+          ? List.of(Hint.command("to try again, run", commandLine))
+          : List.of();
     }
     List<String> purposes = new ArrayList<>();
     if (hasFix) {
@@ -124,15 +134,23 @@ record FailureSummary(
     }
     SyncCommandLine command =
         new SyncCommandLine(commandLine)
-            .without("--locked", FIX)
+            .unlocked()
+            .without(FIX)
             .with(hasFix ? List.of(FIX) : List.of())
             .withOnlyBinary(onlyBinary);
-    return Optional.of(
-        Hint.command("to " + String.join(" and ", purposes) + ", run", command.arguments()));
+    List<Hint> steps = new ArrayList<>();
+    onlyBinary.forEach(entry -> steps.addAll(publishedWheels.lockWheelHints(entry)));
+    steps.add(Hint.command("to " + String.join(" and ", purposes) + ", run", command.arguments()));
+    return steps;
+  }
+
+  /// Whether a fitting wheel is published, even if the application's lock has yet to list it.
+  private boolean isAvailable(OnlyBinaryOptionValue entry) {
+    return publishedWheels.fits(entry) || !publishedWheels.lockWheelHints(entry).isEmpty();
   }
 
   private boolean isFixable(PackageBuildOutcome.Failed failure) {
-    return !request.fixesBuilds() && FailedBuildFixer.adviceFor(failure).isPresent();
+    return !plan.request().fixesBuilds() && FailedBuildFixer.adviceFor(failure).isPresent();
   }
 
   /// Returns the `only-binary` entry that avoids the failed build, unless `--fix` may repair it.
@@ -142,12 +160,12 @@ record FailureSummary(
         .filter(_ -> !isFixable(failure) && isBuildProblem(failure.problem()))
         // Do not suggest the published wheel of a patched package, as it would lack the patches.
         .filter(name ->
-            request.layout().settings().packageEntries().stream()
+            plan.request().layout().settings().packageEntries().stream()
                 .noneMatch(
                     entry -> entry.name().equals(name) && !entry.settings().patches().isEmpty()))
         .map(name ->
             publishedWheels.toAvoid(
-                name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
+                name, failedOn.getOrDefault(name, plan.request().kind().targets().getFirst())))
         .filter(publishedWheels::isBuilt);
   }
 

@@ -2,12 +2,16 @@ package org.asaman.sync.build;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -21,6 +25,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.LinuxPlatformTag;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -159,14 +164,63 @@ final class PublishedWheelFinder {
                 .isPresent());
   }
 
-  /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
-  void requireForNewNames() {
-    Set<OnlyBinaryOptionValue> added =
-        new TreeSet<>(plan.request().build().packages().onlyBinary());
-    added.removeAll(plan.request().layout().storedChoice().onlyBinary());
-    for (OnlyBinaryOptionValue name : added) {
+  /// Says how to add the package's published wheels to an application's lock that omits them, as
+  /// one with only the sdist's hash does. Returns no hint unless that makes `--only-binary` work.
+  List<Hint> lockWheelHints(OnlyBinaryOptionValue name) {
+    if (!lacksWheel(name)) {
+      return List.of();
+    }
+    Map<RequirementLine, Set<DistributionFile>> omitted = new LinkedHashMap<>();
+    for (PlannedWheel planned : wheelsOf(name)) {
+      List<DistributionFile> fitting =
+          planned.isFromIndex() && !planned.target().input().isPatched(planned.line())
+              ? listFiles(name.name()).stream().filter(file -> isWheelFor(planned, file)).toList()
+              : List.of();
+      if (fitting.isEmpty()) {
+        return List.of();
+      }
+      if (fitting.stream().noneMatch(file -> file.isPermittedBy(planned.line()))) {
+        omitted.computeIfAbsent(planned.line(), _ -> new LinkedHashSet<>()).addAll(fitting);
+      }
+    }
+    return omitted.entrySet().stream()
+        .map(entry -> lockWheelHint(name.name(), entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  private boolean isWheelFor(PlannedWheel planned, DistributionFile file) {
+    return WheelName.tryParse(file.filename())
+        .filter(wheel -> planned.line().allows(wheel.release()))
+        .filter(planned.target().python()::canInstall)
+        .filter(this::fitsPlatform)
+        .isPresent();
+  }
+
+  private Hint lockWheelHint(ProjectName name, RequirementLine line, Set<DistributionFile> files) {
+    String purpose = "to use the published wheel of " + name + ", first ";
+    List<String> hashes =
+        files.stream().flatMap(file -> file.sha256().stream()).map("--hash=sha256:"::concat).toList();
+    boolean isRequirementsFile =
+        line.files().isEmpty() && plan.request().installer() == PackageManager.PIP;
+    return isRequirementsFile && hashes.size() == files.size()
+        ? Hint.snippet(
+            purpose + "add to its requirement at " + line.origin(),
+            List.of(String.join(" ", hashes)))
+        : Hint.of(
+            purpose
+                + "lock it again, so that "
+                + plan.request().input()
+                + " lists "
+                + files.stream().map(DistributionFile::filename).collect(Collectors.joining(", ")));
+  }
+
+  /// Rejects an `only-binary` package that has no wheel, before anything is built or saved.
+  void requireOnlyBinaryWheels() {
+    Set<OnlyBinaryOptionValue> stored = plan.request().layout().storedChoice().onlyBinary();
+    for (OnlyBinaryOptionValue name :
+        new TreeSet<>(plan.request().build().packages().onlyBinary())) {
       throwUsageIf(
-          !widened(name).equals(name),
+          !stored.contains(name) && !widened(name).equals(name),
           "cannot limit `--only-binary` to '"
               + name
               + "', as the wheel also matches other "
@@ -175,18 +229,22 @@ final class PublishedWheelFinder {
               "to use the published wheel everywhere, pass `--only-binary " + name.name() + "`"));
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD
+            && planned.published().isEmpty()
             && fittingPlatform(planned.line())
                 .filter(
                     all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
-          throw noWheelError(planned, name);
+          throw noWheelError(planned, name, stored.contains(name) ? "only-binary" : "--only-binary");
         }
       }
     }
   }
 
-  private AsamanException noWheelError(PlannedWheel planned, OnlyBinaryOptionValue name) {
+  private AsamanException noWheelError(PlannedWheel planned, OnlyBinaryOptionValue name, String origin) {
     Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
+    List<Hint> hints = new ArrayList<>(lockWheelHints(name));
+    hints.add(Hint.of("to build it from source, remove " + name + " from `" + origin + "`"));
+    platform.ifPresent(tag -> hints.add(tag.noWheelHint(planned.target().python().platform())));
     return AsamanException.notFound(
         "a published wheel of "
             + planned.subject()
@@ -194,20 +252,17 @@ final class PublishedWheelFinder {
             + planned.target().key()
             + platform.map(tag -> " that fits " + tag).orElse(""),
         "among the files that " + plan.request().input() + " allows",
-        Stream.concat(
-                Stream.of(
-                    Hint.of("to build it from source, remove " + name + " from `--only-binary`")),
-                platform.map(tag -> tag.noWheelHint(planned.target().python().platform())).stream())
-            .toArray(Hint[]::new));
+        hints.toArray(Hint[]::new));
   }
 
-  /// Returns true if every file or hash that the application's lock lists belongs to a wheel.
-  boolean allowsOnlyWheels(PlannedWheel planned) {
+  /// Whether neither the application's lock nor the index offers an sdist for a requirement.
+  boolean lacksSdist(PlannedWheel planned) {
     RequirementLine line = planned.line();
     return line.listsOnlyWheels()
         || (planned.entry().isEmpty()
             && line.files().isEmpty()
-            && !publishedFor(line).orElse(List.of()).isEmpty()
+            && planned.isFromIndex()
+            && publishedFor(line).isPresent()
             && !ExceptionTranslator.tryGet(
                     () -> finder.get().hasSdistCandidate(line.project().orElseThrow(), line))
                 .orElse(true));
@@ -224,10 +279,11 @@ final class PublishedWheelFinder {
 
   /// Like [#publishedFor], but leaves out the wheels that do not fit `--plat`.
   private Optional<List<WheelName>> fittingPlatform(RequirementLine line) {
-    Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
-    return publishedFor(line)
-        .map(names ->
-            platform.map(tag -> names.stream().filter(tag::canInstall).toList()).orElse(names));
+    return publishedFor(line).map(names -> names.stream().filter(this::fitsPlatform).toList());
+  }
+
+  private boolean fitsPlatform(WheelName wheel) {
+    return plan.request().repair().platformTag().map(tag -> tag.canInstall(wheel)).orElse(true);
   }
 
   /// Lists a requirement's published wheels; empty if the index does not answer. After one failure,

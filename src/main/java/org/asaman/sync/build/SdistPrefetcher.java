@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -52,14 +51,14 @@ public record SdistPrefetcher(DiskCacheStore store, PackageIndexClient index) {
   }
 
   public SourcePackage fetch(PlannedWheel planned) {
-    PackageManagerBuildConfig installer = planned.target().input().installer();
-    SourcePackage source =
-        fetcher(planned)
-            .fetch(
-                planned.entry().isPresent()
-                    ? planned.toBuild(/* strict= */ false).sdistRequest()
-                    : new SdistFetchRequest.FromRequirement(
-                        planned.line(), installer.config(), Optional.empty()));
-    return source.with(installer.forPackage(source.name()));
+    SourcePackage source = fetcher(planned).fetch(request(planned));
+    return source.with(planned.target().input().installer().forPackage(source.name()));
+  }
+
+  static SdistFetchRequest request(PlannedWheel planned) {
+    return planned.entry().isPresent()
+        ? planned.toBuild(/* strict= */ false).sdistRequest()
+        : new SdistFetchRequest.FromRequirement(
+            planned.line(), planned.target().input().installer().config(), Optional.empty());
   }
 }

@@ -7,6 +7,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
@@ -42,7 +43,18 @@ public record SyncBuilder(
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
     BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log, command);
     log.setObserver(announcer);
-    published.requireForNewNames();
+    log.setMessageAdapter(
+        new OnlyBinaryHintAdapter(plan, published, new SyncCommandLine(command))::adapt);
+    published.requireOnlyBinaryWheels();
+    BuildResults unbuildable =
+        new UnbuildablePackageFinder(plan, published, engine.store())
+            .find(plan.wheels(PlannedWheel.Action.BUILD));
+    Optional<AsamanException> refusal = FailureSummary.of(unbuildable, command, published, engine.store());
+    if (refusal.isPresent()) {
+      // Hints refer to the project's `sync` table, which a first sync has yet to write.
+      SettingsWriter.savePending(plan.project(), request, log);
+      throw refusal.get();
+    }
     BuildResults results;
     try (announcer) {
       results =
@@ -94,8 +106,7 @@ public record SyncBuilder(
       failures = checker.run(PlannedWheelChecker.ACCEPTED);
     }
     if (!failures.isEmpty()) {
-      RepositoryHintFinder repositories = new RepositoryHintFinder(plan, published, engine.store());
-      throw new FailureSummary(request, command, published, repositories, results.failedOn())
+      throw new FailureSummary(plan, command, published, engine.store(), results.failedOn())
           .of(failures);
     }
     return new BuildTagStep(engine.store()).run(results.plan());

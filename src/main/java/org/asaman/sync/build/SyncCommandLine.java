@@ -14,6 +14,11 @@ record SyncCommandLine(List<String> arguments) {
             .toList());
   }
 
+  /// Drops the options under which a sync cannot save a new choice.
+  SyncCommandLine unlocked() {
+    return without("--locked", "--dry-run");
+  }
+
   SyncCommandLine with(List<String> options) {
     List<String> command = new ArrayList<>(arguments);
     command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), options);

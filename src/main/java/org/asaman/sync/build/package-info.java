@@ -9,6 +9,7 @@
 ///
 /// These classes handle special cases:
 ///
+/// - [UnbuildablePackageFinder] stops a sync or a dry run if a build is bound to fail.
 /// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`. The sync then goes on
 ///   as with any new patch.
 /// - [ComparisonBuildRunner] lets a check build a planned wheel from a changed source.

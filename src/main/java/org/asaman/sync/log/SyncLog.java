@@ -7,10 +7,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -27,6 +29,7 @@ public final class SyncLog implements ProgressListener {
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
   private final List<ProgressEvent> messages = new CopyOnWriteArrayList<>();
   private volatile ProgressListener observer = _ -> {};
+  private volatile UnaryOperator<Message> adapter = UnaryOperator.identity();
   private volatile boolean worked;
 
   public SyncLog(
@@ -74,6 +77,11 @@ public final class SyncLog implements ProgressListener {
     observer = listener;
   }
 
+  /// Rewrites each later warning and note before it is shown.
+  public void setMessageAdapter(UnaryOperator<Message> newAdapter) {
+    adapter = newAdapter;
+  }
+
   /// Returns true only at the first call for a package, so that a repeated build is announced once.
   public boolean markAnnounced(ProjectName name) {
     return announced.add(name);
@@ -87,7 +95,13 @@ public final class SyncLog implements ProgressListener {
 
   @Override
   public void onEvent(ProgressEvent event) {
-    withoutRepeats.onEvent(event);
+    withoutRepeats.onEvent(
+        switch (event) {
+          case ProgressEvent.Warning(Message message) ->
+              new ProgressEvent.Warning(adapter.apply(message));
+          case ProgressEvent.Note(Message message) -> new ProgressEvent.Note(adapter.apply(message));
+          default -> event;
+        });
   }
 
   private void show(ProgressEvent event) {

@@ -192,7 +192,6 @@ final class FirstSyncTest {
         publishRelease("good", ""),
         publishRelease("broken", "assert False, 'no good'"),
         publishRelease("needy", "import django"),
-        formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")),
         formatPinnedRequirement("django", fixture.publishWheel("django", "1.0")),
         formatPinnedRequirement("lonely", publishSdist("lonely", "assert False")));
 
@@ -203,21 +202,20 @@ final class FirstSyncTest {
         .containsSubsequence(
             "error: cannot build broken 1.0\n",
             "AssertionError: no good\n",
-            "error: cannot build closed 1.0\n",
             "lonely 1.0 has no compatible published wheel",
             "error: cannot build needy 1.0\n",
             "the build needs django",
-            "error: 4 packages failed: broken 1.0, closed 1.0, lonely 1.0, needy 1.0\nhint: ")
+            "error: 3 packages failed: broken 1.0, lonely 1.0, needy 1.0\nhint: ")
         .containsOnlyOnce("AssertionError: no good")
-        .doesNotContain("pass `--only-binary closed`", "extra-build-requires")
-        .endsWith(" --fix --only-binary broken,closed\n");
+        .doesNotContain("pass `--only-binary broken`", "extra-build-requires")
+        .endsWith(" --fix --only-binary broken\n");
     assertThat(readProjectFile("asaman.toml")).contains("only-binary = [\"django\"]");
     assertThat(tempDir.resolve("app/wheels")).isDirectoryNotContaining("glob:**/good-*");
 
     writeRequirements(readProjectFile("requirements.txt").replaceFirst("lonely.*\n", ""));
     String output =
         assertExitCode(
-            0, sync("--fix", "--only-binary", "broken,closed"), "1 built, 1 cached, 3 downloaded");
+            0, sync("--fix", "--only-binary", "broken"), "1 built, 1 cached, 2 downloaded");
     assertThat(output.lines())
         .filteredOn(line -> line.matches("\\W*(\\w+ +)?good(==|  ).*"))
         .hasSize(1);
@@ -228,7 +226,7 @@ final class FirstSyncTest {
             # The build needs django, which the package does not declare.
             extra-build-requires = [{ requirement = "django", match-runtime = true }]
             """);
-    assertExitCode(0, sync("--locked"), "5 kept");
+    assertExitCode(0, sync("--locked"), "4 kept");
   }
 
   @Test
@@ -240,7 +238,6 @@ final class FirstSyncTest {
         .containsOnlyOnce("error:")
         .containsOnlyOnce("hint: to use the published wheel instead, run:\n  asaman sync ")
         .endsWith(" --only-binary closed\n")
-        .contains("1 package: 1 without a source distribution\n")
         .doesNotContain("building", "failed");
   }
 

@@ -105,13 +105,11 @@ final class SyncAnnouncementTest {
     writeRequirements(
         publish("bundler", sdist("bundler").file("vendor/lib/configure", ""), PLATFORM),
         publish("large", sdist("large").file("src/large.c", MUCH_C), PLATFORM),
-        publish("small", sdist("small").file("small.c", "int x;\n"), PLATFORM),
-        publishWheelOnly("closed"));
+        publish("small", sdist("small").file("small.c", "int x;\n"), PLATFORM));
 
-    String output = assertExitCode(1, sync("-v", "--fix"));
+    String output = assertExitCode(0, sync("-v", "--fix"));
 
     assertThat(output)
-        .containsOnlyOnce("note: closed==1.0 has no source distribution\n")
         .containsOnlyOnce("compiling ")
         .containsOnlyOnce("press Ctrl-C and run:\n")
         .contains("note: compiling bundler, large may take minutes\n");
@@ -119,11 +117,11 @@ final class SyncAnnouncementTest {
       assertThat(output)
           .containsSubsequence(
               "--no-install -v --fix",
-              " --only-binary bundler,closed,large\n",
+              " --only-binary bundler,large\n",
               "build  " + name + " 1.0");
       assertThat(downloadsOf(name)).isOne();
     }
-    assertExitCode(0, sync("--fix", "--only-binary", "bundler,closed,large"), "3 downloaded");
+    assertExitCode(0, sync("--fix", "--only-binary", "bundler,large"), "2 downloaded");
   }
 
   @Test
@@ -162,10 +160,11 @@ final class SyncAnnouncementTest {
     assertThat(assertExitCode(1, sync("--dry-run", "-v")))
         .containsSubsequence(
             "note: compiling large, orjson may take minutes\n",
-            "error: closed==1.0 has no source distribution\n",
+            " --only-binary closed,large,orjson\n",
+            "error: cannot build closed 1.0\n",
             "  closed @ git+URL@COMMIT\n",
-            "hint: to use the published wheels instead, run:\n",
-            " --only-binary closed,large,orjson\n")
+            "hint: to use the published wheel instead, run:\n",
+            " --only-binary closed\n")
         .doesNotContain("--dry-run", "build  large");
 
     assertThat(List.of(downloadsOf("large"), downloadsOf("orjson"), downloadsOf("pure")))
@@ -396,6 +395,8 @@ final class SyncAnnouncementTest {
         "backend/own.py",
         empty.files().get("backend/own.py").replace("NAME + \".py\"", "info + \"/notes\""));
     Path _ = fixture.publishSdist("omitted", "1.0");
+    writeRequirements(publishWheelOnly("omitted"));
+    assertThat(assertExitCode(1, sync(), "cannot build omitted")).doesNotContain("omitted @");
     writeRequirements(
         publish("empty", empty, "any"),
         publish("failing", sdist("failing").appendToBackend("assert False"), "any"),
@@ -406,12 +407,11 @@ final class SyncAnnouncementTest {
                     "PKG-INFO",
                     "Metadata-Version: 2.1\nName: partial\nVersion: 1.0\n"
                         + "Home-page: https://gitlab.com/team/partial\n")
-                .appendToBackend("open('requirements.txt')")),
-        publishWheelOnly("omitted"));
+                .appendToBackend("open('requirements.txt')")));
 
-    assertThat(assertExitCode(1, sync(), "4 packages failed"))
+    assertThat(assertExitCode(1, sync(), "3 packages failed"))
         .contains("  empty @ git+URL@COMMIT\n")
         .contains("  partial @ git+https://gitlab.com/team/partial@COMMIT\n")
-        .doesNotContain("failing @", "omitted @");
+        .doesNotContain("failing @");
   }
 }

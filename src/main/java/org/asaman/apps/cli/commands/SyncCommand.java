@@ -286,8 +286,10 @@ public final class SyncCommand extends AbstractCliCommand {
       if (!commonOptions.quiet) {
         result.notes().forEach(console::note);
       }
-      result.errors().forEach(console::error);
-      return result.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+      if (result.failure().isPresent()) {
+        throw result.failure().get();
+      }
+      return ExitCode.OK;
     }
     List<SyncChange> changes = new ArrayList<>();
     Optional<SyncReport> report = Optional.empty();

@@ -41,9 +41,7 @@ record WheelLoadFixAdvisor(TargetSystem system, BuildLogReporter logs) {
             Map.of("system-libraries", List.of(defect.detail())));
     return switch (defect.kind()) {
       case EMBEDS_PYTHON ->
-          List.of(
-              Hint.of("use another package, as this one works only with the Python that built it"),
-              BuildHints.NON_HERMETIC);
+          new EmbeddedPythonAdvisor(source, system.python().target().python()).hints();
       case SYNTAX ->
           List.of(
               logs.workaroundHint(source),

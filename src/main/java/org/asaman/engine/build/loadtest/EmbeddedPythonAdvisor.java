@@ -1,0 +1,81 @@
+package org.asaman.engine.build.loadtest;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.requirements.ProjectName;
+
+/// Advises on a package whose program embeds Python. Such a program works only with the Python that
+/// built it, so the load test refuses its hermetic build.
+///
+/// @param python the version to build for, such as `3.14`
+public record EmbeddedPythonAdvisor(SourcePackage source, String python) {
+  /// The known packages, each with the command that runs it on the application's environment.
+  private static final Map<ProjectName, String> KNOWN =
+      Map.of(ProjectName.of("uwsgi"), "uwsgi --virtualenv .venv");
+
+  public static boolean isKnown(ProjectName name) {
+    return KNOWN.containsKey(name);
+  }
+
+  /// Returns the error that a hermetic build is bound to end in. There is none if a setting turns
+  /// the load test off, or may change what the package builds.
+  public Optional<Problem> predictFailure() {
+    if (!isKnown(source.name())
+        || source.config().get(PackageSettings.IMPORTS).filter(List::isEmpty).isPresent()
+        || source.config().changesSource()
+        || !source.environment().isEmpty()
+        || !source.configSettings().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Problem.BuildFailed(
+            source.subject(),
+            Message.of("it embeds Python, so a hermetic build would not run with your Python")
+                .withHints(hints())));
+  }
+
+  /// Starts with the remedy that keeps the builds of all other packages hermetic.
+  List<Hint> hints() {
+    String name = source.name().value();
+    PackageSettingsFile settings = source.config().file();
+    Path file = Path.of(settings.path());
+    String requirements = ShellQuoter.quote(file.resolveSibling(name + ".txt"));
+    String venv = ShellQuoter.quote(file.resolveSibling(".venv-" + name));
+    List<Hint> hints = new ArrayList<>();
+    hints.add(
+        settings.tableHint(
+            "to keep the other builds hermetic, remove " + name + " from your dependencies, and lock again. Next",
+            List.of("sync", name + ".txt"),
+            Map.of("python", List.of(python), "hermetic", false, "output", "wheels-" + name)));
+    hints.add(
+        Hint.snippet(
+            "then build it with this machine's compiler, into an environment of its own",
+            List.of(
+                "echo '%s --hash=sha256:%s' > %s"
+                    .formatted(source.release(), source.sdist().digest().hash(), requirements),
+                "asaman sync " + requirements + " --no-install",
+                "uv venv --python " + python + " " + venv,
+                "uv pip install --python %s --no-index --find-links %s --require-hashes -r %s"
+                    .formatted(
+                        venv,
+                        ShellQuoter.quote(file.resolveSibling("wheels-" + name)),
+                        ShellQuoter.quote(file.resolveSibling("verified-" + name + ".txt"))))));
+    if (isKnown(source.name())) {
+      hints.add(Hint.of("start it with `" + venv + "/bin/" + KNOWN.get(source.name()) + "`"));
+    }
+    hints.add(Hint.of("or use another package, which does not embed Python"));
+    hints.add(BuildHints.NON_HERMETIC);
+    return hints;
+  }
+}

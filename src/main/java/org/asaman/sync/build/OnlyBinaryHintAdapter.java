@@ -1,0 +1,50 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.sync.plan.SyncPlan;
+
+/// Corrects the hint to pass `--only-binary` in a warning or note, where that alone would fail:
+/// under `--locked`, or if the application's lock omits the published wheel.
+record OnlyBinaryHintAdapter(
+    SyncPlan plan, PublishedWheelFinder publishedWheels, SyncCommandLine commandLine) {
+
+  Message adapt(Message message) {
+    return message
+        .withoutHints()
+        .withHints(message.hints().stream().flatMap(this::adapt).toList());
+  }
+
+  private Stream<Hint> adapt(Hint hint) {
+    Optional<OnlyBinaryOptionValue> entry = entrySuggestedBy(hint);
+    List<Hint> firstSteps = entry.map(publishedWheels::lockWheelHints).orElse(List.of());
+    if (entry.isEmpty() || (firstSteps.isEmpty() && !plan.request().locked())) {
+      return Stream.of(hint);
+    }
+    return Stream.concat(
+        firstSteps.stream(),
+        Stream.of(
+            Hint.command(
+                "to use the published wheel instead, run",
+                commandLine.unlocked().withOnlyBinary(List.of(entry.get())).arguments())));
+  }
+
+  private Optional<OnlyBinaryOptionValue> entrySuggestedBy(Hint hint) {
+    return plan.wheels().stream()
+        .flatMap(planned ->
+            planned.line().project().stream()
+                .flatMap(name ->
+                    Stream.of(
+                        OnlyBinaryOptionValue.of(name),
+                        NativeOrCrossBuildStrategy.of(planned.target().key().platform())
+                            .onlyBinary(name))))
+        .filter(entry -> hint.equals(SdistFinder.onlyBinaryHint(entry.toString())))
+        .findFirst();
+  }
+}

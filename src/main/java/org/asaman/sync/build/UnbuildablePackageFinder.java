@@ -1,0 +1,86 @@
+package org.asaman.sync.build;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.loadtest.EmbeddedPythonAdvisor;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+
+/// Finds the builds of a plan that are bound to fail, so that a sync can stop before it compiles
+/// anything. It runs no code of a package.
+///
+/// It fetches the source of each suspect as its build would. So the error is that of the build, and
+/// an sdist that only the cache still has is not refused.
+record UnbuildablePackageFinder(
+    SyncPlan plan, PublishedWheelFinder publishedWheels, DiskCacheStore store) {
+
+  /// Returns one failure for each such package, from the first target that has it.
+  BuildResults find(List<PlannedWheel> builds) throws InterruptedException {
+    List<Optional<PackageBuildOutcome.Failed>> failures =
+        ParallelTasks.mapIo(builds, this::predictFailure);
+    BuildResults results = BuildResults.start(plan);
+    for (int i = 0; i < builds.size(); i++) {
+      PlannedWheel planned = builds.get(i);
+      if (failures.get(i).isPresent() && !results.hasFailed(planned.line())) {
+        results = results.with(planned.target().key(), List.of(failures.get(i).get()), store);
+      }
+    }
+    return results;
+  }
+
+  private Optional<PackageBuildOutcome.Failed> predictFailure(PlannedWheel planned) {
+    if (!isSuspect(planned)) {
+      return Optional.empty();
+    }
+    SdistFetchRequest request = SdistPrefetcher.request(planned);
+    Optional<Problem> problem;
+    try {
+      problem =
+          new EmbeddedPythonAdvisor(
+                  new SdistPrefetcher(store, publishedWheels.index()).fetch(planned),
+                  planned.target().key().python())
+              .predictFailure()
+              .filter(_ -> embedsPython(planned));
+    } catch (AsamanException e) {
+      // An index that did not answer may answer the build.
+      problem =
+          Optional.of(request.addContext(e.problem()))
+              .filter(cause -> !(cause.rootCause() instanceof Problem.IndexFailed));
+    } catch (MachineSetupException _) {
+      problem = Optional.empty(); // The build reports it, if it happens again.
+    }
+    return problem.map(cause ->
+        new PackageBuildOutcome.Failed(request.subject(), request.project(), cause, Duration.ZERO));
+  }
+
+  /// Picks the few sources that are worth fetching while every build waits.
+  private boolean isSuspect(PlannedWheel planned) {
+    RequirementLine line = planned.line();
+    return line.target() instanceof RequirementTarget.Unbuildable
+        || embedsPython(planned)
+        || publishedWheels.lacksSdist(planned)
+        // A patch may not apply to a release that has never been built.
+        || (planned.isFromIndex()
+            && planned.entry().isEmpty()
+            && planned.target().input().isPatched(line));
+  }
+
+  /// Whether the package is known to embed Python, and this sync would refuse such a wheel.
+  private boolean embedsPython(PlannedWheel planned) {
+    return plan.request().kind().hermetic()
+        && plan.request().kind().rules().requiresLoadTest()
+        && planned.isFromIndex()
+        && planned.line().project().filter(EmbeddedPythonAdvisor::isKnown).isPresent()
+        && !new BuildForecast(plan, store).mayKeepAfterRelock(planned);
+  }
+}
