@@ -30,8 +30,10 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
+import org.asaman.engine.plan.packagemanager.UnsupportedSettingDetector;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.SharedBuildResources;
@@ -641,14 +643,37 @@ public record BuildPlanner(
     PackageManagerBuildConfig installer =
         PipAndUvSettingsReader.readForProject(
             folder, resources.environment(), plan.python().markers());
-    installer.warnings().forEach(listener::warn);
+    installer.warnings(_ -> true).forEach(listener::warn);
     return installer;
+  }
+
+  private static boolean isHintFollowed(Message warning, BuildSettings settings) {
+    List<Hint> hints = warning.hints();
+    return (settings.buildsToolsFromSource()
+            && hints.contains(UnsupportedSettingDetector.FROM_SOURCE_HINT))
+        || (settings.cutoff().isPresent()
+            && hints.contains(UnsupportedSettingDetector.EXCLUDE_NEWER_HINT));
+  }
+
+  private static boolean mayBuild(
+      BuildPlan plan, InterpreterFilteredRequirements input, ProjectName name) {
+    return plan.request().settings().buildsToolsFromSource()
+        || input.lines().stream()
+            .filter(line -> line.project().map(name::equals).orElse(true))
+            .anyMatch(line ->
+                !plan.request()
+                    .packages()
+                    .usesPublishedWheel(line, input.config(), plan.python().target()));
   }
 
   /// Tells the user which packages and settings in the input files are being ignored.
   private void reportOmissions(BuildPlan plan) {
     List<InterpreterFilteredRequirements> inputs = plan.inputs();
-    inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
+    for (InterpreterFilteredRequirements input : inputs) {
+      input.installer().warnings(name -> mayBuild(plan, input, name)).stream()
+          .filter(warning -> !isHintFollowed(warning, plan.request().settings()))
+          .forEach(listener::warn);
+    }
     if (plan.request().packages().isSynced()) {
       // `asaman sync` has already told the user which packages are skipped.
       return;

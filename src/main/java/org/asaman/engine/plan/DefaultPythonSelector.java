@@ -31,14 +31,7 @@ record DefaultPythonSelector(BuildPlanner planner, BuildRequest request) {
       return request;
     }
     if (minors.isEmpty()) {
-      machine.ifPresent(minor ->
-          planner
-              .listener()
-              .warn(
-                  preference
-                      .get()
-                      .ignoredWarning(minor)
-                      .withCause("hermetic builds do not support that Python")));
+      machine.map(preference.get()::notHermeticWarning).ifPresent(planner.listener()::warn);
       return request;
     }
     planner.listener().note(preference.get().usedNote(minors.getFirst()));

@@ -105,6 +105,12 @@ public record PythonPreference(
             .formatted(displayPath(), displayName, usedMinor));
   }
 
+  public Message notHermeticWarning(String usedMinor) {
+    return ignoredWarning(usedMinor)
+        .withCause("hermetic builds do not support that Python")
+        .withHints(Hint.of("request another Python in that file, or set `hermetic = false`"));
+  }
+
   public Message missingWarning(String usedMinor) {
     return ignoredWarning(usedMinor)
         .withCause("no matching interpreter was found")

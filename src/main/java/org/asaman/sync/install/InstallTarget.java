@@ -95,7 +95,9 @@ public record InstallTarget(
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());
     UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
-    uv.warnings(input, part, request.build().packages().selection(), !environment.exists())
+    Optional<Path> newPython =
+        Optional.of(PathCanonicalizer.of(python.binary())).filter(_ -> !environment.exists());
+    uv.warnings(input, part, request.build().packages().selection(), lines, newPython)
         .forEach(planner.listener()::warn);
     if (!input.supportsEnvironment(python.markers())) {
       planner

@@ -86,10 +86,7 @@ record FirstSyncPython(PythonFinder pythons, Supplier<Optional<Path>> environmen
     List<String> minors = preference.hermeticMinors();
     if (minors.isEmpty()) {
       String fallback = machineVersion();
-      listener.warn(
-          preference
-              .ignoredWarning(fallback)
-              .withCause("hermetic builds do not support that Python"));
+      listener.warn(preference.notHermeticWarning(fallback));
       return fallback;
     }
     if (!preference.isExact() && minors.contains(machineVersion())) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.ParsedProjectFileCache;
@@ -22,6 +23,8 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The settings of `uv sync` that choose what is installed, and where. Variables override the
@@ -32,6 +35,11 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   private static final String PARTS = "pass `--no-install-project` or `--package` instead";
 
   private static final String USE_PROXY = "use the proxy's URL as your index URL";
+
+  /// Matches the directory of a Python that uv has installed, such as
+  /// `cpython-3.14.0-linux-x86_64-gnu`.
+  private static final Pattern MANAGED_PYTHON =
+      Pattern.compile("[/\\\\][a-z]+-3\\.[^-/\\\\]+-(linux|macos|windows)-\\w+-\\w+[/\\\\]");
 
   /// The variables that asaman does not follow, each with what to do instead.
   private static final Map<String, String> UNFOLLOWED =
@@ -49,8 +57,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
               PARTS,
               "UV_DEFAULT_INDEX_IS_PROXY",
               USE_PROXY,
-              "UV_GIT_LFS",
-              "depend on an archive that includes the Git LFS files",
               "UV_MALWARE_CHECK",
               "run `uv audit` separately"));
 
@@ -107,12 +113,14 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// Names each setting with which `uv sync` would install other packages than this run, or
   /// elsewhere.
   ///
-  /// @param createsEnvironment whether this run chooses the Python of a new environment
+  /// @param lines the requirements to install
+  /// @param newPython the executable that this run chooses for a new environment, without symlinks
   public List<Message> warnings(
       DependencyFileReader.ParsedFile lock,
       PackageInstallFilter part,
       GroupAndExtraSelection built,
-      boolean createsEnvironment) {
+      List<RequirementLine> lines,
+      Optional<Path> newPython) {
     UnsupportedSettingDetector unapplied = new UnsupportedSettingDetector();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.warn("the environment", name, Hint.of(instead));
@@ -132,18 +140,12 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     if (isOn("UV_DEV") && !built.hasGroup("dev")) {
       variable.accept("UV_DEV", "pass `--group dev` instead");
     }
-    String ownEnvironment = "create the virtual environment with `uv venv` first";
-    if (createsEnvironment) {
-      Stream.concat(
-              Stream.of("UV_MANAGED_PYTHON", "UV_NO_MANAGED_PYTHON").filter(this::isOn),
-              Stream.of("UV_PYTHON_PREFERENCE", "UV_PYTHON_SEARCH_PATH")
-                  .filter(name -> text(name).isPresent()))
-          .forEach(name -> variable.accept(name, ownEnvironment));
+    if (isOn("UV_GIT_LFS")
+        && lines.stream().anyMatch(line -> line.target() instanceof RequirementTarget.Git)) {
+      variable.accept("UV_GIT_LFS", "depend on an archive that includes the Git LFS files");
     }
+    newPython.ifPresent(python -> checkPython(python, unapplied));
     for (TomlTableReader file : files) {
-      if (createsEnvironment) {
-        unapplied.warnIfSet(file, "python-preference", Hint.of(ownEnvironment));
-      }
       unapplied.warnIfSet(file, "proxy-index", Hint.of(USE_PROXY));
       unapplied.warnIfSet(
           file.tableAt("audit"), "malware-check", Hint.of("run `uv audit` separately"));
@@ -173,6 +175,27 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       naming.forEach(file -> unapplied.warn(file.file(), "default-groups", instead));
     }
     return Stream.concat(unapplied.warnings().stream(), isolationWarning().stream()).toList();
+  }
+
+  /// Warns of each setting with which uv would not have chosen this Python.
+  private void checkPython(Path python, UnsupportedSettingDetector unapplied) {
+    Hint instead = Hint.of("to let uv choose the Python, run `uv venv --clear` and sync again");
+    boolean isManaged = MANAGED_PYTHON.matcher(python.toString()).find();
+    // `managed` is uv's default, so it changes nothing.
+    Set<String> unmet = isManaged ? Set.of("system", "only-system") : Set.of("only-managed");
+    Stream.of(
+            Optional.of(isManaged ? "UV_NO_MANAGED_PYTHON" : "UV_MANAGED_PYTHON")
+                .filter(this::isOn),
+            text("UV_PYTHON_PREFERENCE").filter(unmet::contains).map(_ -> "UV_PYTHON_PREFERENCE"),
+            text("UV_PYTHON_SEARCH_PATH").map(_ -> "UV_PYTHON_SEARCH_PATH"))
+        .flatMap(Optional::stream)
+        .forEach(name -> unapplied.warn("the environment", name, instead));
+    files.stream()
+        .filter(file -> file.isString("python-preference"))
+        .findFirst()
+        .filter(file -> unmet.contains(file.string("python-preference")))
+        .filter(_ -> text("UV_PYTHON_PREFERENCE").isEmpty())
+        .ifPresent(file -> unapplied.warn(file.file(), "python-preference", instead));
   }
 
   private Optional<Message> isolationWarning() {

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
@@ -17,17 +16,22 @@ public record PublishedImportCheck(NewWheelChecker.Context context)
   @Override
   public Optional<Problem> check(PackageBuildOutcome.Published wheel) throws InterruptedException {
     WheelName name = WheelName.of(wheel.file());
-    Message untested = WheelLoadChecker.untestedMessage(wheel.subject());
     if (Collections.disjoint(name.tags(), context.system().python().tags())) {
       context
           .listener()
-          .note(untested.withCause("its wheel needs another C library than the build has"));
+          .note(
+              WheelLoadChecker.untestedNote(
+                  wheel.subject(), "its wheel needs another C library than the build has"));
       return Optional.empty();
     }
     try {
       context.loadChecker().testPublished(name, wheel.digest());
     } catch (AsamanException e) {
-      context.listener().warn(untested.withCause(ProblemFormatter.message(e.problem())));
+      context
+          .listener()
+          .warn(
+              WheelLoadChecker.untestedWarning(wheel.subject())
+                  .withCause(ProblemFormatter.message(e.problem())));
     }
     return Optional.empty();
   }

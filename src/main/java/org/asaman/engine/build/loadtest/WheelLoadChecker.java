@@ -1,9 +1,12 @@
 package org.asaman.engine.build.loadtest;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.asaman.engine.build.frontend.BuildFailureHint;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
@@ -26,6 +29,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelName;
 
@@ -231,7 +235,26 @@ public record WheelLoadChecker(
         source.release(),
         failures.getFirst() + describeMissing(dependencies),
         importedModules,
-        severity(failures.getFirst(), hasAllDependencies));
+        failures.stream().allMatch(failure -> lacksModuleOfOwnProgram(failure, wheel))
+            ? Severity.NOTE
+            : severity(failures.getFirst(), hasAllDependencies));
+  }
+
+  /// Whether the missing module has the name of a compiled program in the wheel. Such a module, like
+  /// `uwsgi`, exists only while that program runs.
+  private boolean lacksModuleOfOwnProgram(WheelLoadFailure failure, BuiltWheel wheel) {
+    if (failure.kind() != WheelLoadFailure.Kind.DEPENDENCY) {
+      return false;
+    }
+    try (ZipFile zip = new ZipFile(store.verifiedPath(wheel.digest()).toFile())) {
+      Optional<? extends ZipEntry> program =
+          zip.stream()
+              .filter(entry -> entry.getName().endsWith(".data/scripts/" + failure.detail()))
+              .findFirst();
+      return program.isPresent() && MachineCode.isElf(zip.getInputStream(program.get()));
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /// Tests that a wheel downloaded from the index can be imported, and warns if it cannot. By
@@ -353,18 +376,23 @@ public record WheelLoadChecker(
     return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 
-  /// Returns the message for an import test that was skipped or inconclusive.
-  public static Message untestedMessage(String subject) {
+  /// Returns the warning for an import test that should have given a result.
+  public static Message untestedWarning(String subject) {
     return Message.of(
         "could not confirm that " + subject + " can be imported", BuildHints.TEST_MANUALLY);
   }
 
+  /// Returns the line for an import test that could not be expected to give a result.
+  public static String untestedNote(String subject, String reason) {
+    return untestedWarning(subject).summary() + ": " + reason;
+  }
+
   private Verdict reportSkipped(
       Release release, String reason, List<String> importedModules, Severity severity) {
-    Message message = untestedMessage(release.displayName()).withCause(reason);
     if (severity == Severity.NOTE) {
-      listener.note(message);
+      listener.note(untestedNote(release.displayName(), reason));
     } else {
+      Message message = untestedWarning(release.displayName()).withCause(reason);
       listener.warn(
           message.withDetails(
               system.rules().defaults(system.python().target().platform()).reasons(release).stream()

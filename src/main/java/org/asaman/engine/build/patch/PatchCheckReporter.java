@@ -63,7 +63,10 @@ public record PatchCheckReporter(
       return Optional.of(
           new Problem.IncompletePatch(release.displayName(), message, Optional.empty()));
     }
-    listener.warn(message.at(release.displayName()));
+    listener.warn(
+        message
+            .at(release.displayName())
+            .withHints(Hint.of("test that the wheel behaves as your patches intend")));
     return Optional.empty();
   }
 

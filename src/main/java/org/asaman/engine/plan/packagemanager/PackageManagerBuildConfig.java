@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -28,7 +29,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param nonIndexSources the git, URL or path sources of packages. These packages must never be
 ///   fetched from an index
 /// @param config the project's asaman settings, which also apply to build tools built from source
-/// @param warnings one message for each installer setting that asaman ignores
+/// @param ignoredSettings the installer settings that asaman ignores
 public record PackageManagerBuildConfig(
     List<Setting> globalSettings,
     List<Setting> projectCutoffs,
@@ -36,7 +37,7 @@ public record PackageManagerBuildConfig(
     List<RequirementLine> requirements,
     SortedMap<ProjectName, NonIndexSource> nonIndexSources,
     ProjectConfig config,
-    List<Message> warnings) {
+    List<UnsupportedSettingDetector.Warning> ignoredSettings) {
   public static final PackageManagerBuildConfig NONE =
       new PackageManagerBuildConfig(
           List.of(),
@@ -52,6 +53,15 @@ public record PackageManagerBuildConfig(
   /// @param declaredIn the setting or file that declares the origin, such as `[tool.uv.sources]`
   /// @param folder the package's folder, if it is a local project
   public record NonIndexSource(String declaredIn, Optional<Path> folder) {}
+
+  /// Returns a warning for each ignored setting that could have changed the result.
+  public List<Message> warnings(Predicate<ProjectName> isBuilt) {
+    return ignoredSettings.stream()
+        .filter(setting -> setting.matters(isBuilt))
+        .map(UnsupportedSettingDetector.Warning::message)
+        .distinct()
+        .toList();
+  }
 
   public InstallerBuildSettings forPackage(ProjectName name) {
     return new InstallerBuildSettings(
@@ -99,7 +109,7 @@ public record PackageManagerBuildConfig(
             globalSettings,
             settingsByPackage,
             nonIndexSources,
-            warnings.stream().map(Message::oneLine).toList())
+            warnings(_ -> true).stream().map(Message::oneLine).toList())
         .toString();
   }
 
@@ -143,6 +153,6 @@ public record PackageManagerBuildConfig(
         newRequirements,
         newSources,
         config,
-        warnings);
+        ignoredSettings);
   }
 }

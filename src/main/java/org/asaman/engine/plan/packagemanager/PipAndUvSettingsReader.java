@@ -124,7 +124,7 @@ public final class PipAndUvSettingsReader {
         requirements,
         nonIndexSources,
         config,
-        ignoredSettings.warnings());
+        ignoredSettings.all());
   }
 
   /// Reads the uv and pip settings that apply to builds started in a local project folder.

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
@@ -12,6 +13,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -26,8 +28,9 @@ public final class UnsupportedSettingDetector {
           List.of("REQUIREMENT"));
   static final Hint ONLY_BINARY_HINT =
       Hint.of("to use a published wheel, pass `--only-binary` with the package name to asaman");
-  static final Hint EXCLUDE_NEWER_HINT = Hint.of("pass `--exclude-newer` with a date instead");
-  static final Hint FROM_SOURCE_HINT =
+  public static final Hint EXCLUDE_NEWER_HINT =
+      Hint.of("pass `--exclude-newer` with a date instead");
+  public static final Hint FROM_SOURCE_HINT =
       Hint.of("to build all build dependencies from source, pass `--build-deps=source`");
   private static final Hint NO_SOURCES_HINT =
       Hint.of("to use the index for a package, remove it from `[tool.uv.sources]`");
@@ -59,18 +62,49 @@ public final class UnsupportedSettingDetector {
           new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT),
           new UnsupportedKey("only-binary", ONLY_BINARY_HINT));
 
-  private final Set<Message> warnings = new LinkedHashSet<>();
+  /// The keys whose value lists packages, and which matter only if one of those is built.
+  private static final Set<String> PACKAGE_LIST_KEYS =
+      Set.of("no-build-isolation-package", "no-build-package", "only-binary");
 
-  public List<Message> warnings() {
+  /// The warning about one ignored setting.
+  ///
+  /// @param packages the names that the setting is limited to, or none if it has no such limit
+  public record Warning(Message message, List<String> packages) {
+    /// Whether the setting could have changed the result. `:all:` stands for any package.
+    boolean matters(Predicate<ProjectName> isBuilt) {
+      return packages.isEmpty()
+          || packages.stream()
+              .anyMatch(name -> ProjectName.tryParse(name).map(isBuilt::test).orElse(true));
+    }
+  }
+
+  private final Set<Warning> warnings = new LinkedHashSet<>();
+
+  List<Warning> all() {
     return List.copyOf(warnings);
   }
 
+  public List<Message> warnings() {
+    return warnings.stream().map(Warning::message).distinct().toList();
+  }
+
   public void warn(String location, String setting, Hint... hints) {
-    warn(Message.of("asaman does not apply `" + setting + "`", hints).at(location));
+    warn(notApplied(location, setting, hints));
   }
 
   void warn(Message warning) {
-    warnings.add(warning);
+    warnings.add(new Warning(warning, List.of()));
+  }
+
+  private void warnOfValue(String key, String value, Message warning) {
+    warnings.add(
+        new Warning(
+            warning,
+            PACKAGE_LIST_KEYS.contains(key) ? List.of(value.split("[,\\s]+")) : List.of()));
+  }
+
+  private static Message notApplied(String location, String setting, Hint... hints) {
+    return Message.of("asaman does not apply `" + setting + "`", hints).at(location);
   }
 
   void checkUv(List<TomlTableReader> files, PackageManagerConfigReader settings) {
@@ -87,18 +121,22 @@ public final class UnsupportedSettingDetector {
     Stream.concat(
             UNSUPPORTED_UV_KEYS.stream(),
             Stream.of(new UnsupportedKey("no-binary", FROM_SOURCE_HINT)))
-        .filter(key ->
+        .forEach(key ->
             settings
                 .environmentVariable(key.variableName())
                 .filter(value -> !value.matches("(?i)0|false"))
-                .isPresent())
-        .forEach(key -> warn("the environment", key.variableName(), key.hint()));
+                .ifPresent(value ->
+                    warnOfValue(
+                        key.name(),
+                        value,
+                        notApplied("the environment", key.variableName(), key.hint()))));
   }
 
   void checkPip(PipConfigReader pip, List<PipOptionLine> options) {
-    UNSUPPORTED_PIP_KEYS.stream()
-        .filter(key -> pip.installValue(key.name()).isPresent())
-        .forEach(key -> warn("pip's configuration", key.name(), key.hint()));
+    for (UnsupportedKey key : UNSUPPORTED_PIP_KEYS) {
+      Message warning = notApplied("pip's configuration", key.name(), key.hint());
+      pip.installValue(key.name()).ifPresent(value -> warnOfValue(key.name(), value, warning));
+    }
     if (pip.installValue("constraint").isPresent()
         && pip.installValue("build-constraint").isEmpty()) {
       warn(
@@ -106,15 +144,22 @@ public final class UnsupportedSettingDetector {
               "asaman does not apply pip's `constraint` setting (`PIP_CONSTRAINT`)",
               Hint.of("to constrain build dependencies, set `PIP_BUILD_CONSTRAINT`")));
     }
-    options.stream()
-        .filter(line ->
-            !RequirementsFileOptions.optionValues(List.of(line), PipOption.ONLY_BINARY).isEmpty())
-        .forEach(line -> warn(line.origin().toString(), "--only-binary", ONLY_BINARY_HINT));
+    for (PipOptionLine line : options) {
+      Message warning = notApplied(line.origin().toString(), "--only-binary", ONLY_BINARY_HINT);
+      RequirementsFileOptions.optionValues(List.of(line), PipOption.ONLY_BINARY)
+          .forEach(value -> warnOfValue("only-binary", value, warning));
+    }
   }
 
+  /// Warns unless the key is missing, false or an empty list.
   public void warnIfSet(TomlTableReader table, String key, Hint... hints) {
     if (table.isBoolean(key) ? table.isTrue(key) : table.has(key)) {
-      warn(table.file(), key, hints);
+      Message warning = notApplied(table.file(), key, hints);
+      switch (table.toMap().get(key)) {
+        case List<?> values -> values.forEach(value -> warnOfValue(key, value.toString(), warning));
+        case String value -> warnOfValue(key, value, warning);
+        case null, default -> warn(warning);
+      }
     }
   }
 }
