@@ -18,6 +18,7 @@ import org.asaman.engine.build.check.WheelCheckStage;
 import org.asaman.engine.build.check.WheelSizeCheck;
 import org.asaman.engine.build.check.YankedReleaseCheck;
 import org.asaman.sync.build.BuildPythonCheck;
+import org.asaman.sync.build.PostponedComparisonCheck;
 
 /// The checks of a wheel, in the order in which they run.
 ///
@@ -43,6 +44,7 @@ public final class WheelChecks {
           FINAL.runs(_ -> new BuildPythonCheck()),
           FINAL.runs(ReproducibilityCheck::new),
           FINAL.runs(LockedDependencyCheck::new),
+          ACCEPTED.runs(PostponedComparisonCheck::new),
           ACCEPTED.runs(CopiedVersionCheck::new),
           ACCEPTED.runs(OnlyBinarySdistCheck::new));
 

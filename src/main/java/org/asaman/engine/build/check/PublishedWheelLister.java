@@ -5,6 +5,8 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ public final class PublishedWheelLister {
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
 
   private static final String WHEEL_KEY = "published wheel 1";
+  private static final String INDEX_FAILED = "a request to the index failed; the next run tries again";
 
   private final BestWheelSelector wheelSelector;
   private final ComputeOnceMap<Digest, WheelContents> listingsBySdist = new ComputeOnceMap<>();
@@ -41,6 +44,9 @@ public final class PublishedWheelLister {
   /// True once a request to the package index has failed. Later packages then skip the request
   /// instead of waiting for it to fail again.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
+
+  /// The sdists whose published wheel a later run may be able to get.
+  private final Set<Digest> unavailable = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean skipReported = new AtomicBoolean();
 
@@ -77,13 +83,23 @@ public final class PublishedWheelLister {
   /// unavailable.
   Optional<Path> download(SourcePackage source) {
     Optional<Digest> wheel = store.findDigest(cacheKey(WHEEL_KEY, source)).filter(store::has);
-    if (wheel.isEmpty() && list(source).size() <= MAX_DOWNLOAD_BYTES && !indexUnreachable.get()) {
-      wheel =
-          tryDownload(
-              source,
-              () -> findPublishedWheel(source).filter(file -> !replacesLockedWheel(source, file)));
+    if (wheel.isEmpty() && list(source).size() <= MAX_DOWNLOAD_BYTES) {
+      if (!indexUnreachable.get()) {
+        wheel =
+            tryDownload(
+                source,
+                () -> findPublishedWheel(source).filter(file -> !replacesLockedWheel(source, file)));
+      }
+      if (wheel.isEmpty()) {
+        unavailable.add(source.sdist().digest());
+      }
     }
     return wheel.map(store::verifiedPath);
+  }
+
+  /// Returns true if this run could not get the published wheel, but a later one may.
+  boolean wasUnavailable(SourcePackage source) {
+    return unavailable.contains(source.sdist().digest());
   }
 
   private Optional<Digest> tryDownload(
@@ -93,12 +109,14 @@ public final class PublishedWheelLister {
           indexFile
               .get()
               .map(file -> sdistIndex.download(file, expectedHashes(source, file), store));
+      wheel.ifPresent(_ -> unavailable.remove(source.sdist().digest()));
       wheel
           .filter(_ -> !sdistIndex.isIndexDisabled())
           .ifPresent(digest -> store.putValue(cacheKey(WHEEL_KEY, source), digest));
       return wheel;
     } catch (AsamanException | MachineSetupException _) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
+      unavailable.add(source.sdist().digest());
       return Optional.empty();
     }
   }
@@ -126,8 +144,11 @@ public final class PublishedWheelLister {
             listingKey.toString(),
             sdistIndex.describeLocations(),
             LocalDate.now(ZoneOffset.UTC).toString());
-    if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
+    if (store.findValue(noWheelKey).isPresent()) {
       return WheelContents.UNKNOWN;
+    }
+    if (indexUnreachable.get()) {
+      return postpone(source, INDEX_FAILED);
     }
     try {
       Optional<DistributionFile> wheel = findPublishedWheel(source);
@@ -148,7 +169,7 @@ public final class PublishedWheelLister {
       if (wheel.isPresent() && listing.files().isEmpty()) {
         listener.note(cannotCompare(source).withCause("that wheel is too large or unreadable"));
       } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
-        reportSkippedOnce("this run uses no index");
+        return postpone(source, "this run uses no index");
       } else if (!sdistIndex.isIndexDisabled()) {
         return JsonCache.put(store, wheel.isEmpty() ? noWheelKey : listingKey, listing);
       }
@@ -156,9 +177,7 @@ public final class PublishedWheelLister {
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable.set(true);
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      reportSkippedOnce(
-          "a request to the index failed", Hint.of("test the wheels before you rely on them"));
-      return WheelContents.UNKNOWN;
+      return postpone(source, INDEX_FAILED);
     }
   }
 
@@ -205,12 +224,13 @@ public final class PublishedWheelLister {
     return requirements.stream().filter(line -> line.allows(source.release())).findFirst();
   }
 
-  private void reportSkippedOnce(String reason, Hint... hints) {
+  private WheelContents postpone(SourcePackage source, String reason) {
+    unavailable.add(source.sdist().digest());
     if (!skipReported.getAndSet(true)) {
       listener.note(
           Message.of("cannot compare the built wheels with the published wheels")
-              .withCause(reason)
-              .withHints(hints));
+              .withCause(reason));
     }
+    return WheelContents.UNKNOWN;
   }
 }
