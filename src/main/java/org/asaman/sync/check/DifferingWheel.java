@@ -61,17 +61,18 @@ record DifferingWheel(
   /// The hints are those of the first wheel, and of the first one with each cause of missing files.
   private static Message warning(List<DifferingWheel> wheels) {
     Message message = Message.of(summarize(wheels, ""), wheels.getFirst().diffHint);
-    Set<String> causes = new HashSet<>();
+    Set<Message> causes = new HashSet<>();
     for (DifferingWheel wheel : wheels) {
       message = message.withDetail(wheel.describe(MAX_LISTED_NAMES));
       if (wheel.diagnosis.isPresent()) {
         Message diagnosis = wheel.diagnosis.get();
         List<Hint> hints =
-            new ArrayList<>(causes.add(diagnosis.summary()) ? diagnosis.hints() : List.of());
+            new ArrayList<>(causes.add(diagnosis.withoutHints()) ? diagnosis.hints() : List.of());
         hints.remove(wheel.onlyBinaryHint);
         message =
             message
                 .withDetail("  files are missing, because " + diagnosis.summary())
+                .withDetails(diagnosis.output().stream().map("  | "::concat).toList())
                 .withHints(hints);
       }
     }

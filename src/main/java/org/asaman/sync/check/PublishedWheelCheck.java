@@ -7,19 +7,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.check.NewWheel;
 import org.asaman.engine.build.check.NewWheelChecker;
 import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
@@ -30,7 +33,9 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 /// that is not shown to be harmless. It rejects no wheel, but has the changed code imported.
 final class PublishedWheelCheck implements WheelCheck<NewWheel> {
   private final NewWheelChecker.Context context;
-  private final SortedMap<String, DifferingWheel> wheelsByFileName = new ConcurrentSkipListMap<>();
+
+  /// A wheel is judged after the last build, when the wheels of its dependencies are known.
+  private final SortedMap<String, Supplier<DifferingWheel>> wheelsByFileName = new ConcurrentSkipListMap<>();
 
   PublishedWheelCheck(NewWheelChecker.Context context) {
     this.context = context;
@@ -69,24 +74,45 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
       return;
     }
 
-    List<WheelDifference> major =
-        differences.stream().filter(difference -> !difference.isMinor()).toList();
     wheel.setChangedCode(
         differences.stream().flatMap(WheelDifference::codeToImport).distinct().toList());
+    wheelsByFileName.put(built.fileName(), () -> judge(wheel, listings, differences));
+  }
+
+  private DifferingWheel judge(
+      NewWheel wheel, WheelContentsComparison listings, List<WheelDifference> found) {
+    BuiltWheel built = wheel.built();
+    Supplier<Set<String>> filesOfDependencies = new Lazy<>(() -> listFilesOfDependencies(built));
+    List<WheelDifference> differences =
+        found.stream()
+            .map(difference ->
+                difference.kind() == WheelDifference.Kind.MISSING_FILE
+                        && !difference.isMinor()
+                        && filesOfDependencies.get().contains(difference.name())
+                    ? new WheelDifference(difference.kind(), difference.name(), true)
+                    : difference)
+            .toList();
     List<String> missingFiles =
         listings.missingFiles().stream()
-            .filter(member -> major.contains(missingFile(member)))
+            .filter(member -> differences.contains(missingFile(member)))
             .toList();
-    wheelsByFileName.put(
-        built.fileName(),
-        new DifferingWheel(
-            built.release(),
-            differences,
-            missingFiles.isEmpty()
-                ? Optional.empty()
-                : Optional.of(wheel.diagnoseMissingFiles(missingFiles)),
-            diffHint(built),
-            context.system().buildStrategy().onlyBinaryHint(built.release().name())));
+    return new DifferingWheel(
+        built.release(),
+        differences,
+        missingFiles.isEmpty()
+            ? Optional.empty()
+            : Optional.of(wheel.diagnoseMissingFiles(missingFiles)),
+        diffHint(built),
+        context.system().buildStrategy().onlyBinaryHint(built.release().name()));
+  }
+
+  /// Returns the files that are installed wherever the wheel is, so that it need not have them.
+  private Set<String> listFilesOfDependencies(BuiltWheel wheel) {
+    return context.loadChecker().wheels().resolveDependencies(wheel).available().values().stream()
+        .flatMap(digest -> WheelContents.read(context.store().verifiedPath(digest)).stream())
+        .flatMap(contents -> contents.files().keySet().stream())
+        .map(WheelDifference::displayPath)
+        .collect(Collectors.toSet());
   }
 
   private List<WheelDifference> compareArchives(
@@ -124,10 +150,8 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
     context
         .listener()
         .note(
-            Message.of("compared " + wheel.subject() + " only in part with its published wheel")
-                .withCause("that wheel is too large, malformed or unavailable")
-                .withDetail(
-                    "not compared: permissions, version bounds, and files such as py.typed"));
+            "compared %s only in part: its published wheel is too large, malformed or unavailable"
+                .formatted(wheel.subject()));
     List<WheelDifference> differences = new ArrayList<>();
     listings.missingFiles().forEach(member -> differences.add(missingFile(member)));
     listings
@@ -180,6 +204,6 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
 
   @Override
   public void finish(ProgressListener listener) {
-    DifferingWheel.report(List.copyOf(wheelsByFileName.values()), listener);
+    DifferingWheel.report(wheelsByFileName.values().stream().map(Supplier::get).toList(), listener);
   }
 }

@@ -8,12 +8,15 @@ import static org.asaman.sync.check.WheelDifference.Kind.MISSING_FILE;
 import static org.asaman.sync.check.WheelDifference.Kind.RENAMED_FILE;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -50,7 +53,12 @@ record WheelFileComparer(
   private static final int MAX_SHEBANG_BYTES = 256;
   private static final Pattern COMMENT_OR_SPACE_PATTERN = Pattern.compile("#.*|\\s+");
 
+  /// Matches a directory inside a package that usually serves only its documentation.
+  private static final Pattern DOCUMENTATION_PATTERN =
+      Pattern.compile("/(docs?|examples?|sphinx(?:_?ext)?)/");
+
   List<WheelDifference> findDifferences() {
+    Map<String, Boolean> mentions = new HashMap<>();
     Set<String> paths = new TreeSet<>(published.files().paths());
     paths.addAll(built.files().paths());
     List<WheelDifference> differences = new ArrayList<>();
@@ -58,7 +66,7 @@ record WheelFileComparer(
       if (path.startsWith(InstalledLayout.DIST_INFO)) {
         compareDistInfoFile(path).ifPresent(differences::add);
       } else if (!isBundledLibrary(path)) {
-        compareContent(path).ifPresent(differences::add);
+        compareContent(path, mentions).ifPresent(differences::add);
         compareName(path).ifPresent(differences::add);
         compareExecutableBit(path).ifPresent(differences::add);
       }
@@ -99,12 +107,12 @@ record WheelFileComparer(
             .allMatch(side -> !side.has(path) || side.files().isMachineCode(path));
   }
 
-  private Optional<WheelDifference> compareContent(String path) {
+  private Optional<WheelDifference> compareContent(String path, Map<String, Boolean> mentions) {
     if (hasSameChecksum(path) || source.isResultOfPatch(path, published.files(), built.files())) {
       return Optional.empty();
     }
     if (!published.has(path) || !built.has(path)) {
-      return Optional.of(describe(path, isMinorIfOnlyInOneWheel(path)));
+      return Optional.of(describe(path, isMinorIfOnlyInOneWheel(path) || isUnusedDocumentation(path, mentions)));
     }
     if (hasOtherInterpreter(path)) {
       return Optional.of(describe(path, /* isMinor= */ false));
@@ -178,6 +186,24 @@ record WheelFileComparer(
         || (isInTestSuite(owner, path) && type.get().equals(Optional.of(FindingType.UNUSED_FILE)))
         || (path.contains("/.") && type.get().equals(Optional.of(FindingType.HIDDEN_FILE)))
         || (built.has(path) && isCompiled(path));
+  }
+
+  /// Returns true if the built wheel lacks the whole directory, and nothing in it refers to it.
+  ///
+  /// @param mentions caches whether the built wheel mentions a name
+  private boolean isUnusedDocumentation(String path, Map<String, Boolean> mentions) {
+    Matcher matcher = DOCUMENTATION_PATTERN.matcher(path);
+    return matcher.find()
+        && !built.files().hasDirectory(path.substring(0, matcher.end()))
+        && !mentions.computeIfAbsent(matcher.group(1), this::isMentioned);
+  }
+
+  /// Looks for the word in the built modules and entry points.
+  private boolean isMentioned(String name) {
+    Pattern pattern = Pattern.compile("\\b" + name + "\\b");
+    return built.files().paths().stream()
+        .filter(path -> path.endsWith(".py") || path.endsWith("/entry_points.txt"))
+        .anyMatch(path -> pattern.matcher(built.files().readText(path)).find());
   }
 
   /// A directory `test` without tests may be part of the package's interface, as in `django.test`.

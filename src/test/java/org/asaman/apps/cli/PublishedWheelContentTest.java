@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how a build compares its wheel's contents with those of the published wheel.
 final class PublishedWheelContentTest {
@@ -116,6 +117,35 @@ final class PublishedWheelContentTest {
 
       assertThat(fixture.build().err()).contains("did not find the program msgfmt");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "demo.py", "_fast.abi3.so"})
+  void quotesTheErrorOfOptionalExtensionOnce(String publishedFile) throws IOException {
+    SdistBuilder sdist =
+        new SdistBuilder("demo", "1.0")
+            .file("fast.c", "#include <absent.h>\n")
+            .appendToBackend("import os; os.system('cc -c fast.c')");
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
+      fixture.writeRequirements(fixture.publishSdist(sdist, "demo", "1.0"));
+      CliTestRunner.Result result =
+          publishedFile.isEmpty() ? fixture.build() : build(sdist, Map.of(publishedFile, ""));
+      assertThat(result.exitCode()).isZero();
+      assertThat(result.err())
+          .containsSubsequence("warning:", "an optional extension module failed to compile")
+          .containsOnlyOnce("| fast.c:1:10: fatal error: absent.h");
+    }
+  }
+
+  @Test
+  void namesTheVariableThatTurnsMissingSpeedupsOn() throws IOException {
+    SdistBuilder sdist =
+        new SdistBuilder("demo", "1.0").file("setup.py", "os.getenv('DEMO_USE_MYPYC')\n");
+    assertThat(build(sdist, Map.of("demo.abi3.so", "")).err())
+        .contains(
+            "only if DEMO_USE_MYPYC is set",
+            "DEMO_USE_MYPYC = \"1\"",
+            "extra-build-requires = [\"mypy\"]");
   }
 
   @Test

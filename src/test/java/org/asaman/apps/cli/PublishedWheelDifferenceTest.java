@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +155,69 @@ final class PublishedWheelDifferenceTest {
               "demo 1.0: changes demo/__init__.py; lacks demo/py.typed; adds tests/test_0.py",
               "and 2 more",
               "tests/test_9.py");
+    }
+  }
+
+  @Test
+  void warnsOfMissingFilesOnlyIfNothingMakesUpForThem() throws IOException {
+    try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
+      String requires = "Requires-Dist: zbase\n";
+      String usesDocs = "def f():\n    from . import docs\n";
+      project.publish(
+          "copies",
+          files("copies.py", "", "zbase/core.py", "", "METADATA", requires),
+          files("copies.py", "", "METADATA", requires));
+      project.publish("stranger", files("s.py", "", "zbase/core.py", ""), files("s.py", ""));
+      project.publish("zbase", files("zbase/core.py", ""), files("zbase/core.py", ""));
+      project.publish("idle", files("i/a.py", "", "i/sphinx/b.py", ""), files("i/a.py", ""));
+      project.publish(
+          "used", files("u/a.py", usesDocs, "u/docs/b.py", ""), files("u/a.py", usesDocs));
+
+      assertThat(assertSync(project))
+          .containsSubsequence(
+              "warning: 2 built wheels differ",
+              "stranger 1.0: lacks zbase/core.py",
+              "used 1.0: lacks u/docs/b.py",
+              "note: 2 built wheels differ slightly",
+              "copies 1.0: lacks zbase/core.py | idle 1.0: lacks i/sphinx/b.py");
+    }
+  }
+
+  @Test
+  void comparesInLaterSyncWhatTheIndexDidNotServe() throws IOException {
+    try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
+      project.publish("demo", files("demo.py", "a = 1\n"), files("demo.py", "a = 2\n"));
+      project.publish("empty", files("empty.py", ""), files());
+      String[] offline = {"--no-index", "--find-links", tempDir.toString()};
+      assertThat(assertSync(project, offline)).contains("cannot compare the built wheels");
+      assertThat(assertSync(project, offline)).doesNotContain("published wheel");
+
+      assertThat(assertSync(project, "--locked", "--verbose"))
+          .contains("demo 1.0: changes demo.py", "its wheel is empty", "cached  demo 1.0");
+
+      int requests = project.commands.index.requests().size();
+      assertThat(assertSync(project)).doesNotContain("published wheel");
+      assertThat(project.commands.index.requests()).hasSize(requests);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retriesRefusedDownloadOnlyAFewTimes(boolean recovers) throws IOException {
+    try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
+      project.publish("demo", files("demo.py", "a = 1\n"), files("demo.py", "a = 2\n"));
+      String path = "/files/demo-1.0-py3-none-any.whl";
+      FakeIndex.Fault[] refusals = new FakeIndex.Fault[recovers ? 2 : 100];
+      Arrays.fill(refusals, new FakeIndex.Fault.Status(404, Map.of()));
+      FakeIndex index = project.commands.index.injectFaults(path, refusals);
+
+      assertThat(assertSync(project)).doesNotContain("changes demo.py");
+      assertThat(assertSync(project).contains("changes demo.py")).isEqualTo(recovers);
+      assertSync(project);
+      assertSync(project);
+      long requests = index.countRequests(path);
+      assertThat(assertSync(project)).doesNotContain("published wheel");
+      assertThat(index.countRequests(path)).isEqualTo(requests);
     }
   }
 

@@ -4,16 +4,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Hint;
@@ -135,19 +138,66 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
     return system.buildStrategy().onlyBinaryHint(wheel.release().name());
   }
 
+  /// Quotes the error after which the build went on without an extension module.
+  Optional<Message> diagnoseFailedExtension(BuiltWheel wheel) {
+    return WheelContents.read(store.verifiedPath(wheel.digest()))
+        .map(contents -> logs.findSkippedExtensionError(wheel.attempt().result(), contents))
+        .filter(error -> !error.isEmpty())
+        .map(error -> {
+          List<Hint> remedies =
+              logs.explain(wheel.source(), String.join("\n", error))
+                  .hint()
+                  .diagnosis()
+                  .map(Message::hints)
+                  .orElseGet(() -> List.of(missingExtensionHint(wheel.source())));
+          return Message.of("an optional extension module failed to compile")
+              .withOutput(error)
+              .withHints(remedies);
+        });
+  }
+
+  /// Finds speed-ups that a variable turns on. Only a hermetic build sets it without being asked.
+  private Optional<Message> diagnoseUnsetSwitch(SourcePackage source) {
+    return new NativeDependencyScanner(source, store)
+        .findSpeedupFlags().stream()
+            .filter(name -> !source.pins().switches().contains(name))
+            .filter(name -> !source.environment().containsKey(name))
+            .findFirst()
+            .map(name ->
+                Message.of("the build compiles them only if " + name + " is set", switchHint(source, name)));
+  }
+
+  private static Hint switchHint(SourcePackage source, String variable) {
+    Map<String, Object> settings = new TreeMap<>();
+    settings.put(PackageSettings.ENVIRONMENT.key(), Map.of(variable, "1"));
+    List<String> tools = PackagePins.impliedBuildTools(List.of(variable), source.name());
+    if (!tools.isEmpty()) {
+      settings.put(
+          PackageSettings.EXTRA_BUILD_REQUIRES.key(),
+          Stream.concat(source.config().extraBuildRequires().stream(), tools.stream()).toList());
+    }
+    return source.settingsHint("to compile these speed-ups", settings);
+  }
+
+  private Hint missingExtensionHint(SourcePackage source) {
+    return system
+        .distroPackageLookup()
+        .missingExtensionHint(
+            source.settingsHint(
+                "to supply a library or set a build option",
+                BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE));
+  }
+
   Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
     SourcePackage source = wheel.source();
     if (missingFiles.stream().anyMatch(MachineCode::isExtensionModule)) {
-      return diagnoseMissingProgram(wheel, missingFiles, List.of())
+      return diagnoseFailedExtension(wheel)
+          .or(() -> diagnoseUnsetSwitch(source))
+          .or(() -> diagnoseMissingProgram(wheel, missingFiles, List.of()))
           .orElseGet(() ->
               Message.of(
                   "the build probably needs a library, a compiler or a build option to compile them",
-                  system
-                      .distroPackageLookup()
-                      .missingExtensionHint(
-                          source.settingsHint(
-                              "to supply a library or set a build option",
-                              BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE)),
+                  missingExtensionHint(source),
                   publishedWheelHint(wheel)));
     }
     Set<String> sdistPaths =

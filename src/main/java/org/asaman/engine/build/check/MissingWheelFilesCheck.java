@@ -14,6 +14,7 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelContentsComparison;
 
@@ -24,7 +25,7 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
 
   private final List<MissingLibraries> libraryOmissions = new CopyOnWriteArrayList<>();
 
-  private final List<Message> programWarnings = new CopyOnWriteArrayList<>();
+  private final List<Message> warnings = new CopyOnWriteArrayList<>();
   private final TargetSystem system;
   private final MissingWheelFilesAdvisor advisor;
 
@@ -39,7 +40,7 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
   public Optional<Problem> check(NewWheel newWheel) {
     BuiltWheel wheel = newWheel.built();
     if (newWheel.published().files().isEmpty()) {
-      advisor.warnOfSkippedProgram(wheel).ifPresent(programWarnings::add);
+      warnOfFailedExtension(wheel).or(() -> advisor.warnOfSkippedProgram(wheel)).ifPresent(warnings::add);
       return Optional.empty();
     }
     WheelContentsComparison comparison = newWheel.comparison().orElseThrow();
@@ -57,6 +58,12 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
               "",
               Optional.empty(),
               /* sourceIncomplete= */ true));
+    }
+    // The warning about missing extension modules quotes the error itself. And a hermetic build
+    // gets no compiler, on purpose, if all published wheels are pure.
+    if (missingFiles.stream().noneMatch(MachineCode::isExtensionModule)
+        && (!system.bundlesLibraries() || wheel.source().pins().hasCompiler())) {
+      warnOfFailedExtension(wheel).ifPresent(warnings::add);
     }
     // A library from the system brings its own dependencies, so any of them may be left out.
     boolean usesSystemLibraries =
@@ -88,10 +95,19 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
     return Optional.empty();
   }
 
-  /// Warns of skipped programs, and notes missing libraries once for each cause.
+  private Optional<Message> warnOfFailedExtension(BuiltWheel wheel) {
+    return advisor
+        .diagnoseFailedExtension(wheel)
+        .map(diagnosis ->
+            Message.of("the wheel may be slower or lack a feature")
+                .at(wheel.subject())
+                .withCause(diagnosis));
+  }
+
+  /// Warns of skipped extension modules and programs, and notes missing libraries once for each cause.
   @Override
   public void finish(ProgressListener listener) {
-    programWarnings.stream()
+    warnings.stream()
         .distinct()
         .sorted(Comparator.comparing(Message::summary))
         .forEach(listener::warn);

@@ -3,12 +3,19 @@ package org.asaman.engine.build.frontend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelContents;
 
-/// The lines of a failed build's log, without terminal escape sequences, and the first real error
+/// The lines of a build's log, without terminal escape sequences, and the first real error
 /// among them.
 ///
 /// A real error is one that stopped the build. Errors in probes (small programs that test the
@@ -33,6 +40,19 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
 
   /// Matches a compiler's complaint about the code itself, as opposed to a missing file.
   private static final Pattern CODE_ERROR_PATTERN = Pattern.compile(":\\d++:\\d++: error: ");
+
+  /// Matches an error of a C or Fortran compiler, of mypyc, of Cython or of rustc.
+  private static final Pattern COMPILER_ERROR_PATTERN =
+      Pattern.compile(
+          "[^\\s:]++:\\d++:(?:\\d++:)? (?:fatal )?error: |\\S{1,300}\\.(?:pyx|pxd|pxi):\\d++:\\d++: (?!warning|note)|error\\[E\\d++\\]: ");
+
+  /// Matches the line with which setuptools starts on a module, and captures its last name part.
+  private static final Pattern EXTENSION_PATTERN =
+      Pattern.compile("building '(?:\\w++\\.)*+(\\w++)' extension");
+
+  private static final Pattern SKIPPED_PATTERN =
+      Pattern.compile("(?i)\\bfailed\\b|could not be (?:compiled|built)");
+  private static final int MAX_SKIPPED_ERROR_LINES = 3;
 
   private static final Pattern GIT_PATTERN = Pattern.compile("\\bgit\\b");
 
@@ -132,6 +152,50 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
             .orElse(start);
     return Stream.concat(errors.stream().filter(i -> i >= fileStart), errors.stream())
         .mapToInt(i -> i)
+        .findFirst();
+  }
+
+  /// Returns the error after which a successful build went on without an extension module, or no
+  /// lines. Many builds also compile code only to see whether that fails. So an error counts only
+  /// if the wheel lacks a module that the build has started on, or has no machine code at all.
+  List<String> findSkippedExtensionError(WheelContents wheel) {
+    Set<String> modules =
+        wheel.files().keySet().stream()
+            .filter(MachineCode::isExtensionModule)
+            .map(path -> ArchiveMemberPaths.fileName(path).split("\\.", 2)[0])
+            .collect(Collectors.toSet());
+    OptionalInt lostModule =
+        findLine(
+            0,
+            line -> {
+              Matcher matcher = EXTENSION_PATTERN.matcher(line);
+              return matcher.matches() && !modules.contains(matcher.group(1));
+            });
+    OptionalInt error;
+    if (lostModule.isPresent()) {
+      // A missing compiler prints nothing, so the build's own complaint is the last resort.
+      error = findLine(lostModule.getAsInt(), BuildLog::isToolError);
+      if (error.isEmpty() && modules.isEmpty()) {
+        error = findLine(lostModule.getAsInt(), SKIPPED_PATTERN.asPredicate());
+      }
+    } else {
+      error =
+          wheel.hasMachineCode()
+              ? OptionalInt.empty()
+              : findLine(0, line -> COMPILER_ERROR_PATTERN.matcher(line).lookingAt());
+    }
+    return error.stream()
+        .flatMap(start ->
+            IntStream.range(start, Math.min(lines.size(), start + MAX_SKIPPED_ERROR_LINES))
+                .takeWhile(i -> i == start || lines.get(i).startsWith(" ")))
+        .mapToObj(lines::get)
+        .toList();
+  }
+
+  /// Finds the first matching line from `start` on that is not about a probe.
+  private OptionalInt findLine(int start, Predicate<String> filter) {
+    return IntStream.range(start, lines.size())
+        .filter(i -> filter.test(lines.get(i)) && !PROBE_PATTERN.matcher(lines.get(i)).find())
         .findFirst();
   }
 

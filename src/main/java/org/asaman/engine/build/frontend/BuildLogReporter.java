@@ -31,6 +31,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
 ///
@@ -50,6 +51,11 @@ public record BuildLogReporter(
 
   public String read(BuildActionResult result) {
     return store.readText(result.log());
+  }
+
+  /// Returns the error after which a successful build left an extension module out of `wheel`.
+  public List<String> findSkippedExtensionError(BuildActionResult result, WheelContents wheel) {
+    return BuildLog.parse(read(result)).findSkippedExtensionError(wheel);
   }
 
   /// Searches the log of a failed build for the cause of the failure.

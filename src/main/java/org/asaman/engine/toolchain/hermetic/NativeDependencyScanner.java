@@ -96,7 +96,8 @@ public final class NativeDependencyScanner {
     }
   }
 
-  List<String> findSpeedupFlags() {
+  /// Returns those of [#findExtensionFlags] that a hermetic build sets.
+  public List<String> findSpeedupFlags() {
     return findExtensionFlags().stream().filter(SPEEDUP_FLAG_PATTERN.asMatchPredicate()).toList();
   }
 
