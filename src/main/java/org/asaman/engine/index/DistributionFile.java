@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.requirements.ArchiveFileExtensions;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -195,11 +195,13 @@ public record DistributionFile(
     return version(release.name()).equals(Optional.of(release.version()));
   }
 
-  /// Returns true if this file matches a locked file name. Wheel names must be identical. Sdists are
-  /// compared only by project and version, because a build lock normalizes an sdist's name.
+  /// Returns true if this file matches a locked file name. Wheel names must be identical. Sdists
+  /// are compared only by project and version, because a build lock normalizes an sdist's name.
   public boolean matchesName(Release release, String lockedFilename) {
     return belongsTo(release)
-        && (ArchiveFileExtensions.isWheel(lockedFilename) ? filename.equals(lockedFilename) : !isWheel());
+        && (ArchiveFileExtensions.isWheel(lockedFilename)
+            ? filename.equals(lockedFilename)
+            : !isWheel());
   }
 
   public boolean isWheel() {

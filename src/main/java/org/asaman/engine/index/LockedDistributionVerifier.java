@@ -226,8 +226,6 @@ public final class LockedDistributionVerifier {
     return Digest.ofLines("listed file 1", locations, pin.release().toString(), pin.filename());
   }
 
-
-
   private boolean isListedIn(Pin pin, List<DistributionFile> files) {
     return files.stream()
         .anyMatch(file ->

@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import java.util.function.Predicate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -244,7 +244,13 @@ public final class PackageIndexClient {
         Stream.of(name)
             .filter(_ -> hashes.isEmpty() && hasLaterIndexes(name))
             .flatMap(_ -> findProjectOnIndex(name).flatMap(IndexProjectPage::index).stream())
-            .map(index -> Hint.of("asaman searched only " + index + ", the first index that has " + name + "; to use another, add the file's hash to the requirement"));
+            .map(index ->
+                Hint.of(
+                    "asaman searched only "
+                        + index
+                        + ", the first index that has "
+                        + name
+                        + "; to use another, add the file's hash to the requirement"));
     return Stream.concat(firstIndex, Stream.of(hints)).toArray(Hint[]::new);
   }
 
@@ -262,8 +268,8 @@ public final class PackageIndexClient {
     return listFiles(release.name()).stream().filter(file -> file.belongsTo(release)).toList();
   }
 
-  /// Like [#findProject(ProjectName)], but bypasses the in-memory cache, so that a long-running server sees new
-  /// releases. If the request fails, this throws and keeps the cached page.
+  /// Like [#findProject(ProjectName)], but bypasses the in-memory cache, so that a long-running
+  /// server sees new releases. If the request fails, this throws and keeps the cached page.
   public Optional<IndexProjectPage> refreshProject(ProjectName name) {
     flatIndexReaders.clear();
     Lazy<Optional<IndexProjectPage>> freshPage = new Lazy<>(() -> fetchProjectPage(name));

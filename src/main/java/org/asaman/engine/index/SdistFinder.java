@@ -127,9 +127,14 @@ public record SdistFinder(PackageIndexClient index) {
     }
   }
 
-  private IndexProjectPage requireProject(ProjectName project, VersionSpecifierSet specifier, List<Hash> hashes) {
+  private IndexProjectPage requireProject(
+      ProjectName project, VersionSpecifierSet specifier, List<Hash> hashes) {
     return index
-        .findProject(project, hashes, file -> !file.isWheel() && file.version(project).filter(specifier::contains).isPresent())
+        .findProject(
+            project,
+            hashes,
+            file ->
+                !file.isWheel() && file.version(project).filter(specifier::contains).isPresent())
         .orElseThrow(() ->
             AsamanException.notFound(
                 ReasonCode.UNKNOWN_PROJECT.with(project.value(), index.describeLocations()),
@@ -182,7 +187,8 @@ public record SdistFinder(PackageIndexClient index) {
     List<DistributionFile> files =
         findLinksFiles.stream().filter(DistributionFile::isWheel).anyMatch(isAllowed)
             ? findLinksFiles
-            : index.listFiles(requirement.name(), line.hashes(), isAllowed.and(DistributionFile::isWheel));
+            : index.listFiles(
+                requirement.name(), line.hashes(), isAllowed.and(DistributionFile::isWheel));
     return files.stream()
         .filter(DistributionFile::isWheel)
         .filter(isAllowed)
@@ -222,10 +228,16 @@ public record SdistFinder(PackageIndexClient index) {
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
           ? new Problem.NotFound(
-                  subject, page.location(), index.withIndexHint(page.name(), allowedHashes, Hint.of("check the version and the index URL")))
+                  subject,
+                  page.location(),
+                  index.withIndexHint(
+                      page.name(), allowedHashes, Hint.of("check the version and the index URL")))
               .withReason(ReasonCode.UNKNOWN_VERSION.with(subject, page.location()))
           : Problem.NotFound.missingSdist(
-                  subject, page.location(), index.withIndexHint(page.name(), allowedHashes, onlyBinaryHint(page.name().value())))
+                  subject,
+                  page.location(),
+                  index.withIndexHint(
+                      page.name(), allowedHashes, onlyBinaryHint(page.name().value())))
               .withCause("this version has only wheels")
               .withReason(
                   ReasonCode.ONLY_WHEELS.with(page.name().value(), version, page.location()));
@@ -248,8 +260,6 @@ public record SdistFinder(PackageIndexClient index) {
                 onlyBinaryHint(page.name().value()))
             .withCause("your hashes match only " + joinTruncated(allowedWheels.stream()));
   }
-
-
 
   private static Problem explainNoMatch(
       IndexProjectPage page, VersionSpecifierSet specifier, List<SdistCandidate> candidates) {

@@ -108,7 +108,12 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
       PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
     List<DistributionFile> findLinksFiles = index.listFindLinksFiles(release);
     List<String> filenames =
-        index.listFiles(release.name(), wheel.hashes(), listed -> listed.hasAnyHash(wheel.hashes()) && !findLinksFiles.contains(listed)).stream()
+        index
+            .listFiles(
+                release.name(),
+                wheel.hashes(),
+                listed -> listed.hasAnyHash(wheel.hashes()) && !findLinksFiles.contains(listed))
+            .stream()
             .map(DistributionFile::filename)
             .toList();
     if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {

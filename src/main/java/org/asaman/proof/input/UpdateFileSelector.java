@@ -108,13 +108,16 @@ public record UpdateFileSelector(
                     .thenComparing(WheelToVerify.Published::filename));
     // The last name is usually for Windows, where no two builds give the same bytes.
     Optional<String> lastName =
-        otherNames.stream().max(Comparator.naturalOrder()).filter(_ -> otherWheels == OtherWheels.SECOND_PLATFORM);
+        otherNames.stream()
+            .max(Comparator.naturalOrder())
+            .filter(_ -> otherWheels == OtherWheels.SECOND_PLATFORM);
     return own.add(
         all.retain(
             wheel ->
                 otherWheels == OtherWheels.ALL
                     || wheel.name().isForAnyPlatform()
-                    || closestWheel.equals(Optional.of(wheel)) || lastName.equals(Optional.of(wheel.filename())),
+                    || closestWheel.equals(Optional.of(wheel))
+                    || lastName.equals(Optional.of(wheel.filename())),
             VerificationScope.SkipReason.PLATFORM));
   }
 

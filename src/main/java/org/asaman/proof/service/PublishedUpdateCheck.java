@@ -77,13 +77,13 @@ record PublishedUpdateCheck(
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     List<CheckedRelease> releases = new ArrayList<>(run(dependencies, OtherWheels.SAMPLE));
     for (OtherWheels more : List.of(OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
-    List<DependencyToVerify> incomplete =
-        releases.stream()
-            .filter(CheckedRelease::needsMoreWheels)
-            .map(CheckedRelease::dependency)
-            .toList();
-    releases.removeIf(CheckedRelease::needsMoreWheels);
-    releases.addAll(run(incomplete, more));
+      List<DependencyToVerify> incomplete =
+          releases.stream()
+              .filter(CheckedRelease::needsMoreWheels)
+              .map(CheckedRelease::dependency)
+              .toList();
+      releases.removeIf(CheckedRelease::needsMoreWheels);
+      releases.addAll(run(incomplete, more));
     }
     return releases;
   }

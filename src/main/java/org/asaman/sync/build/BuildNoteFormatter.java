@@ -22,7 +22,8 @@ record BuildNoteFormatter(
 
   /// @param suggested the packages whose published wheels the note's command takes
   /// @param instruction what to do with the command, such as `run`
-  Message note(List<ProjectName> longBuilds, Collection<ProjectName> suggested, String instruction) {
+  Message note(
+      List<ProjectName> longBuilds, Collection<ProjectName> suggested, String instruction) {
     return Message.of(
             "compiling "
                 + longBuilds.stream().map(ProjectName::toString).collect(Collectors.joining(", "))

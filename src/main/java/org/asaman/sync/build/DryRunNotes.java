@@ -28,8 +28,8 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
   /// @param failure why the sync would fail
   public record Result(List<Message> notes, Optional<AsamanException> failure) {}
 
-  /// Returns the messages about these builds. Like a sync, it throws if an `only-binary`
-  /// package has no wheel, or if a target cannot use a wheel that was built with `build-python`.
+  /// Returns the messages about these builds. Like a sync, it throws if an `only-binary` package
+  /// has no wheel, or if a target cannot use a wheel that was built with `build-python`.
   ///
   /// @param builds the wheels that no wheelhouse is expected to supply
   public Result of(List<PlannedWheel> builds) throws InterruptedException {

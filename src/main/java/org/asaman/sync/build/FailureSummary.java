@@ -37,8 +37,12 @@ record FailureSummary(
 
   /// Returns empty if no package has failed.
   static Optional<AsamanException> of(
-      BuildResults results, List<String> command, PublishedWheelFinder wheels, DiskCacheStore store) {
-    FailureSummary summary = new FailureSummary(results.plan(), command, wheels, store, results.failedOn());
+      BuildResults results,
+      List<String> command,
+      PublishedWheelFinder wheels,
+      DiskCacheStore store) {
+    FailureSummary summary =
+        new FailureSummary(results.plan(), command, wheels, store, results.failedOn());
     return Optional.of(results.failures()).filter(all -> !all.isEmpty()).map(summary::of);
   }
 
@@ -101,8 +105,8 @@ record FailureSummary(
     return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
   }
 
-  /// Returns one command that addresses as many of the failures as possible, after any step
-  /// that it needs.
+  /// Returns one command that addresses as many of the failures as possible, after any step that it
+  /// needs.
   private List<Hint> nextSteps(List<PackageBuildOutcome.Failed> failures) {
     boolean hasFix = failures.stream().anyMatch(this::isFixable);
     List<OnlyBinaryOptionValue> onlyBinary =
@@ -118,9 +122,7 @@ record FailureSummary(
               .map(failure -> failure.problem().rootCause())
               .anyMatch(cause ->
                   cause instanceof Problem.IndexFailed || cause instanceof Problem.RemoteFailed);
-      return hasServerFailure
-          ? List.of(Hint.command("to try again, run", commandLine))
-          : List.of();
+      return hasServerFailure ? List.of(Hint.command("to try again, run", commandLine)) : List.of();
     }
     List<String> purposes = new ArrayList<>();
     if (hasFix) {

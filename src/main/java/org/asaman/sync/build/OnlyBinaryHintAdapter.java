@@ -16,9 +16,7 @@ record OnlyBinaryHintAdapter(
     SyncPlan plan, PublishedWheelFinder publishedWheels, SyncCommandLine commandLine) {
 
   Message adapt(Message message) {
-    return message
-        .withoutHints()
-        .withHints(message.hints().stream().flatMap(this::adapt).toList());
+    return message.withoutHints().withHints(message.hints().stream().flatMap(this::adapt).toList());
   }
 
   private Stream<Hint> adapt(Hint hint) {

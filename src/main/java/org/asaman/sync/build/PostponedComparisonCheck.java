@@ -96,7 +96,8 @@ public final class PostponedComparisonCheck implements WheelCheck<PlannedWheel> 
     List<PlannedWheel> others =
         wheels.stream()
             .filter(wheel ->
-                failures.stream().noneMatch(failure -> failure.project().equals(wheel.line().project())))
+                failures.stream()
+                    .noneMatch(failure -> failure.project().equals(wheel.line().project())))
             .toList();
     if (!others.isEmpty() && others.size() < wheels.size()) {
       compare(target, others, log);

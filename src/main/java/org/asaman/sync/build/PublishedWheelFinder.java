@@ -199,7 +199,10 @@ final class PublishedWheelFinder {
   private Hint lockWheelHint(ProjectName name, RequirementLine line, Set<DistributionFile> files) {
     String purpose = "to use the published wheel of " + name + ", first ";
     List<String> hashes =
-        files.stream().flatMap(file -> file.sha256().stream()).map("--hash=sha256:"::concat).toList();
+        files.stream()
+            .flatMap(file -> file.sha256().stream())
+            .map("--hash=sha256:"::concat)
+            .toList();
     boolean isRequirementsFile =
         line.files().isEmpty() && plan.request().installer() == PackageManager.PIP;
     return isRequirementsFile && hashes.size() == files.size()
@@ -234,13 +237,15 @@ final class PublishedWheelFinder {
                 .filter(
                     all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
-          throw noWheelError(planned, name, stored.contains(name) ? "only-binary" : "--only-binary");
+          throw noWheelError(
+              planned, name, stored.contains(name) ? "only-binary" : "--only-binary");
         }
       }
     }
   }
 
-  private AsamanException noWheelError(PlannedWheel planned, OnlyBinaryOptionValue name, String origin) {
+  private AsamanException noWheelError(
+      PlannedWheel planned, OnlyBinaryOptionValue name, String origin) {
     Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
     List<Hint> hints = new ArrayList<>(lockWheelHints(name));
     hints.add(Hint.of("to build it from source, remove " + name + " from `" + origin + "`"));

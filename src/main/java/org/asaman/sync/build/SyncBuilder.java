@@ -49,7 +49,8 @@ public record SyncBuilder(
     BuildResults unbuildable =
         new UnbuildablePackageFinder(plan, published, engine.store())
             .find(plan.wheels(PlannedWheel.Action.BUILD));
-    Optional<AsamanException> refusal = FailureSummary.of(unbuildable, command, published, engine.store());
+    Optional<AsamanException> refusal =
+        FailureSummary.of(unbuildable, command, published, engine.store());
     if (refusal.isPresent()) {
       // Hints refer to the project's `sync` table, which a first sync has yet to write.
       SettingsWriter.savePending(plan.project(), request, log);

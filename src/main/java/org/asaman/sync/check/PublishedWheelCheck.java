@@ -35,7 +35,8 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
   private final NewWheelChecker.Context context;
 
   /// A wheel is judged after the last build, when the wheels of its dependencies are known.
-  private final SortedMap<String, Supplier<DifferingWheel>> wheelsByFileName = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, Supplier<DifferingWheel>> wheelsByFileName =
+      new ConcurrentSkipListMap<>();
 
   PublishedWheelCheck(NewWheelChecker.Context context) {
     this.context = context;

@@ -112,7 +112,8 @@ record WheelFileComparer(
       return Optional.empty();
     }
     if (!published.has(path) || !built.has(path)) {
-      return Optional.of(describe(path, isMinorIfOnlyInOneWheel(path) || isUnusedDocumentation(path, mentions)));
+      return Optional.of(
+          describe(path, isMinorIfOnlyInOneWheel(path) || isUnusedDocumentation(path, mentions)));
     }
     if (hasOtherInterpreter(path)) {
       return Optional.of(describe(path, /* isMinor= */ false));

@@ -99,7 +99,8 @@ public final class SyncLog implements ProgressListener {
         switch (event) {
           case ProgressEvent.Warning(Message message) ->
               new ProgressEvent.Warning(adapter.apply(message));
-          case ProgressEvent.Note(Message message) -> new ProgressEvent.Note(adapter.apply(message));
+          case ProgressEvent.Note(Message message) ->
+              new ProgressEvent.Note(adapter.apply(message));
           default -> event;
         });
   }

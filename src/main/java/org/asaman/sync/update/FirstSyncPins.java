@@ -31,12 +31,23 @@ final class FirstSyncPins {
 
   /// @param revision supplies the commit whose history has the first sync
   /// @param usesCache false for a verification, which trusts only git
-  FirstSyncPins(SyncProject project, DiskCacheStore store, Supplier<Optional<SyncRevision>> revision, boolean usesCache) {
+  FirstSyncPins(
+      SyncProject project,
+      DiskCacheStore store,
+      Supplier<Optional<SyncRevision>> revision,
+      boolean usesCache) {
     sources =
         new Lazy<>(() ->
             Stream.concat(
-                    revision.get().flatMap(head -> head.findFirstSynced(store)).map(first -> toPins(first.lines())).stream(),
-                    JsonCache.find(store, cacheKey(project), Pins.class).filter(_ -> usesCache).map(Pins::pins).stream())
+                    revision
+                        .get()
+                        .flatMap(head -> head.findFirstSynced(store))
+                        .map(first -> toPins(first.lines()))
+                        .stream(),
+                    JsonCache.find(store, cacheKey(project), Pins.class)
+                        .filter(_ -> usesCache)
+                        .map(Pins::pins)
+                        .stream())
                 .toList());
   }
 
@@ -46,14 +57,18 @@ final class FirstSyncPins {
   }
 
   private static Digest cacheKey(SyncProject project) {
-    return Digest.ofLines("first sync pins 1", PathCanonicalizer.of(project.request().input()).toString());
+    return Digest.ofLines(
+        "first sync pins 1", PathCanonicalizer.of(project.request().input()).toString());
   }
 
   private static List<Pin> toPins(List<RequirementLine> lines) {
     return lines.stream()
         .flatMap(line ->
             DependencyToVerify.of(line)
-                .map(pin -> new Pin(pin.release().withoutLocal().toString(), line.allHashes().stream().map(Hash::toString).toList()))
+                .map(pin ->
+                    new Pin(
+                        pin.release().withoutLocal().toString(),
+                        line.allHashes().stream().map(Hash::toString).toList()))
                 .stream())
         .toList();
   }
@@ -63,11 +78,18 @@ final class FirstSyncPins {
   /// @param needsHash whether a pin without hashes is too little
   boolean contains(PlannedWheel planned, boolean needsHash) {
     String release = planned.lockedRelease().withoutLocal().toString();
-    List<String> hashes = planned.line().allHashes().stream().filter(hash -> UpdateBaseline.lockedFile(planned).mayHaveAnyHash(List.of(hash))).map(Hash::toString).toList();
+    List<String> hashes =
+        planned.line().allHashes().stream()
+            .filter(hash -> UpdateBaseline.lockedFile(planned).mayHaveAnyHash(List.of(hash)))
+            .map(Hash::toString)
+            .toList();
     Predicate<Pin> matches =
         pin ->
             pin.release().equals(release)
-                && (pin.hashes().isEmpty() ? !needsHash : !hashes.isEmpty() && pin.hashes().containsAll(hashes));
-    return !sources.get().isEmpty() && sources.get().stream().allMatch(pins -> pins.stream().anyMatch(matches));
+                && (pin.hashes().isEmpty()
+                    ? !needsHash
+                    : !hashes.isEmpty() && pin.hashes().containsAll(hashes));
+    return !sources.get().isEmpty()
+        && sources.get().stream().allMatch(pins -> pins.stream().anyMatch(matches));
   }
 }

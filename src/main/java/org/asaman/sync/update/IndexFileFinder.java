@@ -1,7 +1,7 @@
 package org.asaman.sync.update;
 
-import java.util.Comparator;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -40,7 +40,8 @@ final class IndexFileFinder {
     DistributionFile locked = UpdateBaseline.lockedFile(planned);
     return listFiles(planned)
         .filter(file ->
-            file.matchesName(planned.lockedRelease(), locked.filename()) && file.mayHaveAnyHash(locked.hashes()))
+            file.matchesName(planned.lockedRelease(), locked.filename())
+                && file.mayHaveAnyHash(locked.hashes()))
         .max(Comparator.comparing(file -> file.filename().equals(locked.filename())))
         .map(file -> locked.sha256().map(Hash::sha256).map(file::withHash).orElse(file));
   }

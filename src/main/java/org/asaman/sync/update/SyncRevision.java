@@ -187,7 +187,8 @@ public final class SyncRevision {
   /// Returns the revision of the lock file's first sync. Returns empty if the project had lost a
   /// verified file by then, as the lock file may replace one that was synced earlier.
   Optional<SyncRevision> findFirstSynced(DiskCacheStore store) {
-    return git().findFirstAddition(snapshot.root().relativize(verifiedFile()))
+    return git()
+        .findFirstAddition(snapshot.root().relativize(verifiedFile()))
         .filter(commit -> !commit.hasDeleted("verified-*.txt"))
         .map(commit -> extract(commit, store));
   }

@@ -1,6 +1,5 @@
 package org.asaman.sync.update;
 
-import org.asaman.proof.result.DependencyToVerify;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +21,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -68,8 +68,11 @@ public final class UpdateBaseline {
     FirstSyncPins firstPins = new FirstSyncPins(project, store, head, /* usesCache= */ true);
     if (index.text().isEmpty()) {
       // A first sync that failed has left a build lock, but no wheel and no commit.
-      Supplier<Boolean> hasFailed = new Lazy<>(() -> project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
-      Predicate<PlannedWheel> keepsPin = planned -> !replacesPin(planned, project) || hasFailed.get();
+      Supplier<Boolean> hasFailed =
+          new Lazy<>(() ->
+              project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
+      Predicate<PlannedWheel> keepsPin =
+          planned -> !replacesPin(planned, project) || hasFailed.get();
       return head.get()
           .map(revision -> ofRevision(revision, project, store, keepsPin, firstPins, List.of()))
           .orElseGet(() ->
@@ -102,7 +105,9 @@ public final class UpdateBaseline {
                       .isPresent();
           return releases.isEmpty() || hasLostNote ? history.listCommitted(name) : releases;
         },
-        Optional.empty(), firstPins, List.of());
+        Optional.empty(),
+        firstPins,
+        List.of());
   }
 
   private static long countNotes(VerifiedFileIndex index, ProjectName name) {
@@ -163,7 +168,9 @@ public final class UpdateBaseline {
                                 .mayHaveAnyHash(
                                     Stream.concat(
                                             old.sdistHashes().stream(), old.wheelHashes().stream())
-                                        .toList())), new FirstSyncPins(project, store, () -> Optional.of(base), /* usesCache= */ false), pinned);
+                                        .toList())),
+        new FirstSyncPins(project, store, () -> Optional.of(base), /* usesCache= */ false),
+        pinned);
   }
 
   /// A lock file gets a first sync only if it was never synced, and replaces no other lock file.
@@ -171,7 +178,9 @@ public final class UpdateBaseline {
       SyncRevision revision,
       SyncProject project,
       DiskCacheStore store,
-      Predicate<PlannedWheel> keepsPin, FirstSyncPins firstPins, List<Replaced> pinned) {
+      Predicate<PlannedWheel> keepsPin,
+      FirstSyncPins firstPins,
+      List<Replaced> pinned) {
     Optional<SyncRevision> lastSynced = revision.findLastSynced(store);
     List<SyncRevision> revisions =
         Stream.concat(lastSynced.stream(), revision.siblings().stream()).toList();
@@ -180,7 +189,8 @@ public final class UpdateBaseline {
     return new UpdateBaseline(
         history,
         history::listCommitted,
-        Optional.of(keepsPin).filter(_ -> isNew), firstPins,
+        Optional.of(keepsPin).filter(_ -> isNew),
+        firstPins,
         lastSynced.isEmpty() ? pinned : List.of());
   }
 
@@ -271,7 +281,8 @@ public final class UpdateBaseline {
                     ? extendsFirstSync(planned, old)
                     : isStillLocked(old.release()))
         && firstPins.contains(
-            planned, /* needsHash= */ listed.stream().anyMatch(old -> old.release().equals(release)));
+            planned,
+            /* needsHash= */ listed.stream().anyMatch(old -> old.release().equals(release)));
   }
 
   /// A first sync's trust in a published wheel does not extend to a build of the release's sdist.

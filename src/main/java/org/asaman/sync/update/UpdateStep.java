@@ -201,9 +201,11 @@ public final class UpdateStep {
       if (verdict.fails()) {
         earlierStops.add(release);
         if (project.listed().has(planned.chosenWheel())) {
-          log.warn(Message.of(
-              release.displayName()
-                  + ": an earlier sync has already installed this release, unchecked", Hint.of("if you do not trust it, lock another version and run `asaman sync`")));
+          log.warn(
+              Message.of(
+                  release.displayName()
+                      + ": an earlier sync has already installed this release, unchecked",
+                  Hint.of("if you do not trust it, lock another version and run `asaman sync`")));
         }
       }
     }

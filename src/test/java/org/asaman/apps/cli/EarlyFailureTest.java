@@ -138,7 +138,8 @@ final class EarlyFailureTest {
         fixture.publishSdist(
             new SdistBuilder("demo", "1.0").appendToBackend("assert False"), "demo", "1.0");
     Path wheel = fixture.publishWheel("demo", "1.0");
-    String hash = "requirements.txt:2:\n  --hash=sha256:" + LockAndBuildCommandFixture.sha256(wheel);
+    String hash =
+        "requirements.txt:2:\n  --hash=sha256:" + LockAndBuildCommandFixture.sha256(wheel);
     require("demo", sdist);
 
     assertThat(assertExitCode(1, sync()))

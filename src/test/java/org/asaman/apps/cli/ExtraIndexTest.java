@@ -1,17 +1,17 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.testing.FakeIndex;
-import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 
 /// Tests a sync of a package whose name is on two indexes.
 final class ExtraIndexTest {
@@ -26,12 +26,23 @@ final class ExtraIndexTest {
       Upload upload = project.demo.publish("2.0");
       upload.delete();
       for (Path file : List.of(upload.sdist, upload.wheel)) {
-        FakeIndex _ = extra.add("demo", file.getFileName().toString(), Files.readAllBytes(file), Map.of("core-metadata", false));
+        FakeIndex _ =
+            extra.add(
+                "demo",
+                file.getFileName().toString(),
+                Files.readAllBytes(file),
+                Map.of("core-metadata", false));
       }
-      String[] options = {"--extra-index-url", extra.url("/simple/").toString(), "--only-binary", onlyBinary};
+      String[] options = {
+        "--extra-index-url", extra.url("/simple/").toString(), "--only-binary", onlyBinary
+      };
 
       project.write("requirements.txt", "demo==2.0\n");
-      assertExitCode(1, project.run(List.of("sync", project.app.toString(), "--no-install", "--no-hash"), options), "the first index that has demo");
+      assertExitCode(
+          1,
+          project.run(
+              List.of("sync", project.app.toString(), "--no-install", "--no-hash"), options),
+          "the first index that has demo");
 
       project.lock(upload);
       assertExitCode(0, project.sync(options));

@@ -116,9 +116,7 @@ final class SyncAnnouncementTest {
     for (String name : List.of("bundler", "large", "small")) {
       assertThat(output)
           .containsSubsequence(
-              "--no-install -v --fix",
-              " --only-binary bundler,large\n",
-              "build  " + name + " 1.0");
+              "--no-install -v --fix", " --only-binary bundler,large\n", "build  " + name + " 1.0");
       assertThat(downloadsOf(name)).isOne();
     }
     assertExitCode(0, sync("--fix", "--only-binary", "bundler,large"), "2 downloaded");

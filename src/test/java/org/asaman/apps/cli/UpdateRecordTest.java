@@ -674,7 +674,8 @@ final class UpdateRecordTest {
   void firstSyncThatIsRunAgainIsStillTheFirst() throws Exception {
     // The build lock spells this file's name with an underscore.
     byte[] sdist = Files.readAllBytes(new SdistBuilder("old_name", "1.0").write(directory));
-    FakeIndex _ = demo.index.add("old-name", "old-name-1.0.tar.gz", sdist, Map.of("core-metadata", false));
+    FakeIndex _ =
+        demo.index.add("old-name", "old-name-1.0.tar.gz", sdist, Map.of("core-metadata", false));
     project.otherRequirements = "old-name==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
     project.lock(demo.publish("1.0"));
     assertExitCode(0, project.sync());
@@ -698,6 +699,4 @@ final class UpdateRecordTest {
         demo.index.add("helper", "helper-1.0.tar.gz", sdist, Map.of("core-metadata", false));
     return "helper==1.0 --hash=sha256:" + FakeIndex.sha256(sdist) + "\n";
   }
-
-
 }

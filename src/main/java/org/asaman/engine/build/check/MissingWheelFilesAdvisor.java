@@ -164,7 +164,9 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
             .filter(name -> !source.environment().containsKey(name))
             .findFirst()
             .map(name ->
-                Message.of("the build compiles them only if " + name + " is set", switchHint(source, name)));
+                Message.of(
+                    "the build compiles them only if " + name + " is set",
+                    switchHint(source, name)));
   }
 
   private static Hint switchHint(SourcePackage source, String variable) {

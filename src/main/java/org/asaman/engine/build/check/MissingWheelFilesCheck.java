@@ -40,7 +40,9 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
   public Optional<Problem> check(NewWheel newWheel) {
     BuiltWheel wheel = newWheel.built();
     if (newWheel.published().files().isEmpty()) {
-      warnOfFailedExtension(wheel).or(() -> advisor.warnOfSkippedProgram(wheel)).ifPresent(warnings::add);
+      warnOfFailedExtension(wheel)
+          .or(() -> advisor.warnOfSkippedProgram(wheel))
+          .ifPresent(warnings::add);
       return Optional.empty();
     }
     WheelContentsComparison comparison = newWheel.comparison().orElseThrow();
@@ -104,7 +106,8 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
                 .withCause(diagnosis));
   }
 
-  /// Warns of skipped extension modules and programs, and notes missing libraries once for each cause.
+  /// Warns of skipped extension modules and programs, and notes missing libraries once for each
+  /// cause.
   @Override
   public void finish(ProgressListener listener) {
     warnings.stream()

@@ -36,7 +36,8 @@ public final class PublishedWheelLister {
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
 
   private static final String WHEEL_KEY = "published wheel 1";
-  private static final String INDEX_FAILED = "a request to the index failed; the next run tries again";
+  private static final String INDEX_FAILED =
+      "a request to the index failed; the next run tries again";
 
   private final BestWheelSelector wheelSelector;
   private final ComputeOnceMap<Digest, WheelContents> listingsBySdist = new ComputeOnceMap<>();
@@ -88,7 +89,8 @@ public final class PublishedWheelLister {
         wheel =
             tryDownload(
                 source,
-                () -> findPublishedWheel(source).filter(file -> !replacesLockedWheel(source, file)));
+                () ->
+                    findPublishedWheel(source).filter(file -> !replacesLockedWheel(source, file)));
       }
       if (wheel.isEmpty()) {
         unavailable.add(source.sdist().digest());

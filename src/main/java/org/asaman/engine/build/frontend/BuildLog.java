@@ -15,8 +15,8 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelContents;
 
-/// The lines of a build's log, without terminal escape sequences, and the first real error
-/// among them.
+/// The lines of a build's log, without terminal escape sequences, and the first real error among
+/// them.
 ///
 /// A real error is one that stopped the build. Errors in probes (small programs that test the
 /// compiler) do not count, nor do errors after which the build started its next step.

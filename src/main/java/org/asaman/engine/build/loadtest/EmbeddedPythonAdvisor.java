@@ -55,7 +55,9 @@ public record EmbeddedPythonAdvisor(SourcePackage source, String python) {
     List<Hint> hints = new ArrayList<>();
     hints.add(
         settings.tableHint(
-            "to keep the other builds hermetic, remove " + name + " from your dependencies, and lock again. Next",
+            "to keep the other builds hermetic, remove "
+                + name
+                + " from your dependencies, and lock again. Next",
             List.of("sync", name + ".txt"),
             Map.of("python", List.of(python), "hermetic", false, "output", "wheels-" + name)));
     hints.add(

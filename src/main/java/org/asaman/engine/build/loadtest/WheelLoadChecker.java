@@ -240,8 +240,8 @@ public record WheelLoadChecker(
             : severity(failures.getFirst(), hasAllDependencies));
   }
 
-  /// Whether the missing module has the name of a compiled program in the wheel. Such a module, like
-  /// `uwsgi`, exists only while that program runs.
+  /// Whether the missing module has the name of a compiled program in the wheel. Such a module,
+  /// like `uwsgi`, exists only while that program runs.
   private boolean lacksModuleOfOwnProgram(WheelLoadFailure failure, BuiltWheel wheel) {
     if (failure.kind() != WheelLoadFailure.Kind.DEPENDENCY) {
       return false;

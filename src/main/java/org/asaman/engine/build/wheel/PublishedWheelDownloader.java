@@ -87,8 +87,18 @@ public record PublishedWheelDownloader(
     return switch (line.target()) {
       case RequirementTarget.Named(Requirement requirement) -> {
         sourceFetcher.index().requireNotQuarantined(requirement.name());
-BestWheelSelector selector = createSelector();
-        yield sourceFetcher.index().listFiles(requirement.name(), line.hashes(), file -> selector.isCompatible(file) && file.version(requirement.name()).filter(line.target()::allows).isPresent()).stream()
+        BestWheelSelector selector = createSelector();
+        yield sourceFetcher
+            .index()
+            .listFiles(
+                requirement.name(),
+                line.hashes(),
+                file ->
+                    selector.isCompatible(file)
+                        && file.version(requirement.name())
+                            .filter(line.target()::allows)
+                            .isPresent())
+            .stream()
             .filter(file ->
                 requirement.specifier().pinnedVersion().isPresent()
                     || (file.yanked().isEmpty()
@@ -127,10 +137,11 @@ BestWheelSelector selector = createSelector();
   private AsamanException noWheelError(RequirementLine line, ProjectName name) {
     PackageIndexClient index = sourceFetcher.index();
     Hint[] hints = {
-        platform
-            .map(tag -> tag.noWheelHint(interpreter.platform()))
-            .orElse(Hint.of("check the version and the hashes of the requirement")),
-        Hint.of("to build it from source, remove " + name + " from `only-binary`")};
+      platform
+          .map(tag -> tag.noWheelHint(interpreter.platform()))
+          .orElse(Hint.of("check the version and the hashes of the requirement")),
+      Hint.of("to build it from source, remove " + name + " from `only-binary`")
+    };
     return AsamanException.notFound(
         "a wheel of "
             + line.target()
@@ -138,6 +149,8 @@ BestWheelSelector selector = createSelector();
             + platform.map(tag -> " on " + tag).orElse("")
             + (line.hashes().isEmpty() ? "" : " with a listed hash"),
         index.describeLocations(),
-        line.target() instanceof RequirementTarget.Named && !index.isOffline() ? index.withIndexHint(name, line.hashes(), hints) : hints);
+        line.target() instanceof RequirementTarget.Named && !index.isOffline()
+            ? index.withIndexHint(name, line.hashes(), hints)
+            : hints);
   }
 }

@@ -178,22 +178,35 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// Returns the commit that first added a file. Returns empty in a shallow clone, whose oldest
   /// commit seems to add every file.
   public Optional<LocalGitRevision> findFirstAddition(Path file) {
-    return log("--reverse", "--no-renames", "--diff-filter=A", commit, "--", toPathspec(file)).stream().findFirst().filter(_ -> !isShallow(git));
+    return log("--reverse", "--no-renames", "--diff-filter=A", commit, "--", toPathspec(file))
+        .stream()
+        .findFirst()
+        .filter(_ -> !isShallow(git));
   }
 
   /// Whether this commit or an earlier one has deleted or moved a file whose name matches a glob.
   public boolean hasDeleted(String glob) {
-    return !log("-1", "--no-renames", "--diff-filter=D", commit, "--", ":(glob)**/" + glob).isEmpty();
+    return !log("-1", "--no-renames", "--diff-filter=D", commit, "--", ":(glob)**/" + glob)
+        .isEmpty();
   }
 
   private static String toPathspec(Path file) {
     return ":(literal)" + file.toString().replace(file.getFileSystem().getSeparator(), "/");
   }
 
-
-
   private List<LocalGitRevision> log(String... arguments) {
-    List<String> command = new ArrayList<>(List.of("log", "--first-parent", "-m", "--root", "--text", "--no-patch", "--no-textconv", "--no-show-signature", "--format=%H"));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "log",
+                "--first-parent",
+                "-m",
+                "--root",
+                "--text",
+                "--no-patch",
+                "--no-textconv",
+                "--no-show-signature",
+                "--format=%H"));
     command.addAll(List.of(arguments));
     return ExceptionTranslator.tryGet(() -> git.run(command.toArray(String[]::new))).stream()
         .flatMap(String::lines)
@@ -201,15 +214,14 @@ public record LocalGitRevision(GitRunner git, String commit) {
         .toList();
   }
 
-
-
   private static boolean isShallow(GitRunner git) {
     return git.run("rev-parse", "--is-shallow-repository").equals("true");
   }
 
   private static AsamanException unknownRevisionError(GitRunner git, String revision) {
     return new AsamanException(
-        isShallow(git) ? new Problem.Usage(
+        isShallow(git)
+            ? new Problem.Usage(
                 "the git revision '" + revision + "' is missing from this shallow clone",
                 Hint.of("fetch the branch or commit, as in `git fetch --depth=1 origin main`"),
                 Hint.of("then pass `FETCH_HEAD` as the revision"))

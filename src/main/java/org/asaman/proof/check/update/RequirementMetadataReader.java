@@ -85,7 +85,10 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
   List<Requirement> readLocked(DistributionFile locked, List<DistributionFile> files) {
     Optional<Instant> cutoff =
         files.stream()
-            .filter(file -> !file.isWheel() && (file.filename().equals(locked.filename()) || file.url().equals(locked.url())))
+            .filter(file ->
+                !file.isWheel()
+                    && (file.filename().equals(locked.filename())
+                        || file.url().equals(locked.url())))
             .findFirst()
             .flatMap(DistributionFile::uploadTime)
             .map(time -> time.plus(1, ChronoUnit.DAYS));

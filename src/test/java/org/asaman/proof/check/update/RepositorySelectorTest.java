@@ -533,4 +533,3 @@ final class RepositorySelectorTest {
         .allMatch(merged -> merged.isIncomplete() && merged.sourceDiffers());
   }
 }
-
