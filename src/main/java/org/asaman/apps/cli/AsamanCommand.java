@@ -12,14 +12,14 @@ import picocli.CommandLine.Command;
     customSynopsis = "asaman COMMAND [OPTIONS]",
     header = "Is the Python wheel that you install really built from its source?",
     description =
-        "`asaman sync` builds your application's dependencies from source, and `asaman"
-            + " verify wheels` proves that they came from your lock file. asaman also compares"
-            + " published wheels with their source distribution and Git repository.",
+        "asaman builds wheels that anybody can rebuild to the byte (`asaman sync`, `asaman verify"
+            + " wheels`), and it checks the published wheels that you keep (`asaman review`,"
+            + " `asaman verify`). What a review must leave unchecked, a sync can build.",
     exitCodeList = "0:success",
     footer = {
-      "asaman review                check what an update of your lock file changes",
       "asaman sync                  build your locked dependencies, and install them",
       "asaman verify wheels         rebuild your own wheels, and compare the results",
+      "asaman review                check what an update of your lock file changes",
       "asaman verify --quick        compare published wheels with their source",
       "asaman verify --repository   rebuild published wheels, and check their commits",
       "asaman stress .              test whether your project builds reproducibly",
