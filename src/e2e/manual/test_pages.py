@@ -22,6 +22,7 @@ from harness.project import as_user
 pytestmark = [pytest.mark.faketime, pytest.mark.micromamba, pytest.mark.slow, pytest.mark.rotating, pytest.mark.empty_cache]
 SYNC_GUIDES = [f"docs/guides/{name}.md" for name in ("first-sync", "ci", "deploy")]
 PUBLISHED_WHEEL_GUIDES = [f"docs/guides/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
+REVIEW_GUIDE = "docs/guides/first-review.md"
 ELLIPSIS = "…"
 OUTCOME_PATTERN = re.compile(
     r"\b(match|matches|matched|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal"
@@ -32,7 +33,12 @@ OUTCOME_PATTERN = re.compile(
 BLOCKED_HOST_WARNING = re.compile(
     r"^(warning: could not fetch the repository of |note: some updates are still unchecked: ).*?^hint: [^\n]*\n", re.MULTILINE | re.DOTALL
 )
+# A review prints the same warning without a hint.
+BLOCKED_HOST_REVIEW_WARNING = re.compile(r"^warning: could not fetch the repository of .*\n  cause: .*\n", re.MULTILINE)
 OUTPUT_MASKS = {
+    # An update that passes for the reader stays unchecked here, so compare only its versions and line counts. A stop still fails.
+    r"^passed( .* -\d+) +tag \S+$": r"unchecked\1 repository unreachable",
+    r"^1 update: 1 passed$": "1 update: 1 unchecked",
     r"commit [0-9a-f]{40}": "commit HASH",
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
@@ -87,7 +93,7 @@ def is_result_already_documented(line: str, expected_lines: list[str]) -> bool:
 def find_output_mismatches(step: DocumentedCommand, output: str, code: int) -> list[str]:
     """Compares a command's actual output and exit code with those on the documentation page. Returns one message per difference."""
     expected_lines = [normalize_output_line(line) for line in step.expected_lines if line and line != ELLIPSIS]
-    output = BLOCKED_HOST_WARNING.sub("", output)
+    output = BLOCKED_HOST_REVIEW_WARNING.sub("", BLOCKED_HOST_WARNING.sub("", output))
     unmatched_lines = [normalize_output_line(line) for line in output.splitlines() if line and not line.startswith("running ")]
     mismatches = [] if code == step.code else [f"the exit code is {code}, not {step.code}"]
     for line in expected_lines:
@@ -140,7 +146,9 @@ def run_and_check_documented_commands(pages, project, home, subtests):
             directory = directory.at(home.read("folder").rstrip("\n"))
 
 
-@pytest.mark.parametrize("pages", [["README.md"], SYNC_GUIDES[:2], PUBLISHED_WHEEL_GUIDES], ids=["readme", "own", "published"])
+@pytest.mark.parametrize(
+    "pages", [["README.md"], SYNC_GUIDES[:2], [REVIEW_GUIDE], PUBLISHED_WHEEL_GUIDES], ids=["readme", "own", "review", "published"]
+)
 def test_documented_commands_print_documented_output(shared, workspace, project, subtests, pages):
     run_and_check_documented_commands(
         pages, project.at(PATH=f"{shared.install_python('3.14')}:{project.env['PATH']}"), workspace.at("home"), subtests
