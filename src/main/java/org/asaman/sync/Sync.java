@@ -82,7 +82,7 @@ public record Sync(
     watchLocalTools(plan, log);
     new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
     new WriteStep(engine, log)
-        .run(plan, GeneratedFiles.render(plan, updates.releaseNotes()).verified());
+        .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
     Optional<EnvironmentReport> environment = Optional.empty();
     if (target.isPresent()) {
       BuildPlanner planner = engine.newPlanner(plan.project().files(), log);

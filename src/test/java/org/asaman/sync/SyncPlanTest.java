@@ -315,13 +315,13 @@ final class SyncPlanTest {
     Files.delete(projectDirectory.resolve(WEB_WHEEL_PATH + ".build.json"));
     assertThat(previewSync().build()).containsExactly("web==1.0");
 
-    String note =
+    String comment =
         "$0    # wheel: web-1.0-py3-none-any.whl %d 28d609f999037cb9\n"
             .formatted(Files.size(projectDirectory.resolve(WEB_WHEEL_PATH)));
     Files.writeString(
         projectDirectory.resolve(VERIFIED_FILE),
         Files.readString(projectDirectory.resolve(VERIFIED_FILE))
-            .replaceFirst("web==.*\n.*\n.*inputs.*\n", note));
+            .replaceFirst("web==.*\n.*\n.*inputs.*\n", comment));
 
     assertThat(previewSync().build()).isEmpty();
   }

@@ -16,7 +16,7 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
 import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
 
-/// Formats the lines below an update's row: why it stops, and its news.
+/// Formats the lines below an update's row: why it stops, and its remarks.
 ///
 /// @param width the column at which sentences wrap. A line of code never does
 /// @param maxLines the limit for all lines below one row
@@ -25,25 +25,25 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   static final int SHORT_LINES = 7;
 
   private static final String INDENT = "  ";
-  private static final String NEWS_LABEL = INDENT + "new: ";
+  private static final String REMARK_LABEL = INDENT + "new: ";
   private static final int MAX_PREVIEW_LINES = 8;
   private static final int SHORT_PREVIEW_LINES = 3;
   private static final int MAX_LOG_LINES = 5;
-  private static final int MAX_NEWS_LINES = 3;
+  private static final int MAX_REMARK_LINES = 3;
 
   /// The lines on some files, or on the release as a whole if there are no findings.
   private record Block(List<String> lines, List<VerificationFinding> findings) {}
 
   List<String> format() {
-    List<String> news =
-        formatNews(maxLines > SHORT_LINES ? maxLines : row.stops().isEmpty() ? MAX_NEWS_LINES : 1);
-    return Stream.concat(formatStops(maxLines - Math.min(news.size(), 1)).stream(), news.stream())
+    List<String> remarks =
+        formatRemarks(maxLines > SHORT_LINES ? maxLines : row.stops().isEmpty() ? MAX_REMARK_LINES : 1);
+    return Stream.concat(formatStops(maxLines - Math.min(remarks.size(), 1)).stream(), remarks.stream())
         .toList();
   }
 
   /// Fills each line with whole items, and counts those that do not fit.
-  private List<String> formatNews(int lineLimit) {
-    List<String> items = row.listNews().stream().map(DisplayTextSanitizer::escape).toList();
+  private List<String> formatRemarks(int lineLimit) {
+    List<String> items = row.listRemarks().stream().map(DisplayTextSanitizer::escape).toList();
     List<String> lines = new ArrayList<>();
     int next = 0;
     while (next < items.size() && lines.size() < lineLimit) {
@@ -51,7 +51,7 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
       int start = next++;
       IntFunction<String> rest =
           end -> isLast && end < items.size() ? "; and " + (items.size() - end) + " more" : "";
-      IntFunction<String> line = end -> NEWS_LABEL + String.join("; ", items.subList(start, end));
+      IntFunction<String> line = end -> REMARK_LABEL + String.join("; ", items.subList(start, end));
       while (next < items.size()
           && (line.apply(next + 1) + rest.apply(next + 1)).length() <= width) {
         next++;

@@ -15,7 +15,7 @@ import org.asaman.proof.result.UpdateOutcome;
 /// Formats the updates of a report as Markdown: the stops first, and the passed updates folded.
 record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output) {
   private static final int MAX_STOP_LINES = 20;
-  private static final int MAX_NEWS = 6;
+  private static final int MAX_REMARKS = 6;
   private static final int WIDTH = 100;
 
   void appendStops() {
@@ -38,9 +38,9 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
         });
   }
 
-  void appendNews() {
+  void appendRemarks() {
     List<UpdateRow> rows =
-        report.updates().stream().filter(row -> !row.listNews().isEmpty()).toList();
+        report.updates().stream().filter(row -> !row.listRemarks().isEmpty()).toList();
     if (!rows.isEmpty()) {
       output.appendParagraph("### New");
       appendEach(
@@ -51,8 +51,8 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
                       + formatCodeSpan(row.displayName())
                       + ": "
                       + ProblemFormatter.abbreviateList(
-                          row.listNews().stream().map(MarkdownBuilder::formatCodeSpan).toList(),
-                          MAX_NEWS)));
+                          row.listRemarks().stream().map(MarkdownBuilder::formatCodeSpan).toList(),
+                          MAX_REMARKS)));
       output.appendLine("");
     }
   }

@@ -63,7 +63,7 @@ public record UpdateRow(
                         results.getFirst(), UpdateOutcome.UNCHECKED, List.of(), List.of())))
         .sorted(
             Comparator.comparing(UpdateRow::outcome)
-                .thenComparing(row -> row.listNews().isEmpty())
+                .thenComparing(row -> row.listRemarks().isEmpty())
                 .thenComparing(UpdateRow::name))
         .toList();
   }
@@ -236,7 +236,7 @@ public record UpdateRow(
   }
 
   /// Returns what the reviewer should know, although it does not stop the update.
-  List<String> listNews() {
+  List<String> listRemarks() {
     return Stream.concat(
             wheels.stream()
                 .flatMap(wheel -> wheel.result().publication().yankReason().stream())

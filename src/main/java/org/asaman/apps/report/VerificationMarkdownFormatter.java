@@ -49,7 +49,7 @@ public final class VerificationMarkdownFormatter {
     report
         .formatMissingSdistSummary()
         .ifPresent(line -> formatter.output.appendParagraph(formatCodeSpan(line)));
-    updates.appendNews();
+    updates.appendRemarks();
     updates.appendUnchecked();
     updates.appendPassed();
     report.listHintsOfStops().forEach(formatter.output::appendHint);

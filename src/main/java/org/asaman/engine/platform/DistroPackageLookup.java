@@ -200,7 +200,7 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
         : packageName;
   }
 
-  /// Reads the rows of `system-packages.tsv`, which all have the same number of columns.
+  /// Reads the lines of `system-packages.tsv`, which all have the same number of columns.
   static List<List<String>> readRows() {
     return ClasspathResources.lines("engine/platform/system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))

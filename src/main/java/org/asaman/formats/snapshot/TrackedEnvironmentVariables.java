@@ -38,7 +38,7 @@ public final class TrackedEnvironmentVariables extends AbstractMap<String, Strin
             variables, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
   }
 
-  /// Returns a copy with one variable set. The copy and the original share one record of which
+  /// Returns a copy with one variable set. The copy and the original share one log of which
   /// variables were read.
   public TrackedEnvironmentVariables with(String name, String value) {
     Map<String, String> copy = new HashMap<>(variables);

@@ -39,7 +39,7 @@ record PublishedUpdateFactory(
         PackageUpdate.WheelOrigin.PUBLISHED,
         fetcher.findSdistOrWheel(wheel),
         lockedHashes,
-        PackageHistory.withoutRecord(
+        PackageHistory.withoutComments(
             replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,
@@ -69,7 +69,7 @@ record PublishedUpdateFactory(
         new PackageHistory(
             replaced.map(old -> toReplaced(old, Optional.empty())),
             Optional.empty(),
-            /* isRecorded= */ false,
+            /* writesComment= */ false,
             trustsOldSdist),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,

@@ -26,7 +26,7 @@ import org.asaman.sync.read.SavedOptions;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verifiedfile.VerifiedFile;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 
 /// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
 /// `asaman sync`.
@@ -82,7 +82,7 @@ final class FolderHashes implements HashSource {
     return AvailableWheelInventory.scan(
         wheels,
         layout.input(),
-        VerifiedNotes.noted(List.of(layout.verifiedFile()))
+        VerifiedComments.readBuiltWheels(List.of(layout.verifiedFile()))
             .or(file -> published.contains(String.valueOf(file.getFileName()))));
   }
 

@@ -38,7 +38,7 @@ import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedFileCheck;
 import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 
 /// `asaman-generate`: writes or checks the verified file for wheels that are already built.
 ///
@@ -80,7 +80,7 @@ public record VerifiedFileWriter(
         && PathCanonicalizer.resolveParent(path)
             .equals(PathCanonicalizer.resolveParent(OutputFormat.REQUIREMENTS.beside(input)))) {
       if (format.means(new VerifiedFileCheck(path, format, "asaman sync").text(), text)) {
-        return new Generated(path, content); // Writing it again would lose the notes of the sync.
+        return new Generated(path, content); // A rewrite would lose the sync's comments.
       }
       listener.warn(
           path + " is being overwritten, and will no longer match your sync settings",
@@ -107,7 +107,7 @@ public record VerifiedFileWriter(
             source
                 .savedSelection()
                 .orElseGet(
-                    () -> VerifiedNotes.selection(output.orElseGet(() -> format.beside(input)))));
+                    () -> VerifiedComments.selection(output.orElseGet(() -> format.beside(input)))));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);

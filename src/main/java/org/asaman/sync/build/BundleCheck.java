@@ -102,7 +102,7 @@ public final class BundleCheck {
     require(file.filename(), file.sha256().stream().toList());
   }
 
-  /// Notes a missing file, unless the bundle has one with any of these SHA-256 hashes.
+  /// Lists a file as missing, unless the bundle has one with any of these SHA-256 hashes.
   private void require(String name, List<String> hashes) {
     if (!hashes.isEmpty() && hashes.stream().noneMatch(bundle::has)) {
       missing.add(name);

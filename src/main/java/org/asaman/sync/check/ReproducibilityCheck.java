@@ -86,9 +86,9 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
     WheelSeal current =
         planned.target().seal(planned.lockedRelease(), wheel.hash(), project.request());
     List<WheelSeal> seals =
-        project.listed().notesOf(wheel.release()).stream()
-            .filter(note -> wheel.inputs().equals(Optional.of(note.inputs())))
-            .flatMap(note -> note.seal().stream())
+        project.listed().wheelCommentsOf(wheel.release()).stream()
+            .filter(comment -> wheel.inputs().equals(Optional.of(comment.inputs())))
+            .flatMap(comment -> comment.seal().stream())
             .filter(seal -> seal.toolFiles().isPresent())
             .toList();
     return seals.isEmpty()

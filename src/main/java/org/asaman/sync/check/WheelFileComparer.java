@@ -89,7 +89,7 @@ record WheelFileComparer(
   }
 
   /// Returns true unless `side` has something at `path` that the other wheel's users would miss.
-  /// Backends differ in where they put a license, and in which notes about the build they add.
+  /// Backends differ in where they put a license, and in which files about the build they add.
   private boolean isExpectedInDistInfo(String path, ComparedWheel side, ComparedWheel other) {
     return !side.has(path)
         || other.files().pathsUnder(InstalledLayout.DIST_INFO).stream()

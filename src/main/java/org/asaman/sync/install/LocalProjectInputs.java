@@ -31,7 +31,7 @@ final class LocalProjectInputs {
   private final UvCacheKeys keys;
   private final Instant start = Instant.now();
 
-  /// Notes the state of the inputs. Call this before the project is installed.
+  /// Captures the state of the inputs. Call this before the project is installed.
   LocalProjectInputs(
       LocalProjectFolder folder,
       Map<String, String> variables,

@@ -277,8 +277,8 @@ public final class SyncPlan {
     Release release = planned.lockedRelease();
     List<WheelName> names =
         Stream.concat(
-                project.listed().notesOf(release).stream()
-                    .map(note -> WheelName.parse(note.fileName())),
+                project.listed().wheelCommentsOf(release).stream()
+                    .map(comment -> WheelName.parse(comment.fileName())),
                 project.wheelsOf(release).stream()
                     .filter(project.listed()::has)
                     .map(WheelFile::name))

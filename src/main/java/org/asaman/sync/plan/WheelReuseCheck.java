@@ -24,16 +24,16 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
-import org.asaman.sync.verifiedfile.WheelNote;
+import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Decides whether an existing wheel can be reused instead of building it again.
 ///
-/// The verified file must list its hash, with a note that ties that hash to asaman's lock. Only in
-/// a file without such notes does the wheel's build record take their place. Both are claims, which
-/// `asaman verify wheels` checks with a rebuild. A sync that may build also rebuilds or downloads a
-/// wheel whose record is wrong.
+/// The verified file must list its hash, with a `# wheel:` comment that ties that hash to asaman's
+/// lock. Only in a file without such comments does the wheel's build record take their place. Both
+/// are claims, which `asaman verify wheels` checks with a rebuild. A sync that may build also
+/// rebuilds or downloads a wheel whose record is wrong.
 public final class WheelReuseCheck {
   private final SyncProject project;
   private final VerifiedFileIndex listed;
@@ -85,9 +85,9 @@ public final class WheelReuseCheck {
     if (name.hasAutoBuildTag() != autoBuildTag) {
       return Optional.empty();
     }
-    Optional<WheelFile> noted = notedInputs(planned, wheel).map(wheel::withInputs);
+    Optional<WheelFile> commented = findListedInputs(planned, wheel).map(wheel::withInputs);
     if (!wheel.hasRecordFile()) {
-      return noted;
+      return commented;
     }
     ExpectedBuildInputs expected = planned.expectedInputs(name);
     Optional<WheelFile> recorded =
@@ -97,12 +97,12 @@ public final class WheelReuseCheck {
                 expected.findMismatches(build.record().inputs()).isEmpty()
                     && hasOptions(build, expected, project.request()))
             .map(_ -> wheel);
-    if (listed.notesOf(wheel.release()).isEmpty()) {
+    if (listed.wheelCommentsOf(wheel.release()).isEmpty()) {
       return recorded;
     }
-    return noted.equals(recorded)
-        ? noted
-        : noted.filter(_ -> !rewritesRecords()).map(WheelFile::withoutRecord);
+    return commented.equals(recorded)
+        ? commented
+        : commented.filter(_ -> !rewritesRecords()).map(WheelFile::withoutRecord);
   }
 
   /// Whether this run replaces a wrong build record, for which it must get the wheel again. Other
@@ -111,17 +111,17 @@ public final class WheelReuseCheck {
     return !project.request().locked() && project.request().sources().mayBuild();
   }
 
-  private Optional<String> notedInputs(PlannedWheel planned, WheelFile wheel) {
+  private Optional<String> findListedInputs(PlannedWheel planned, WheelFile wheel) {
     WheelSeal seal = seal(planned, wheel.hash());
     List<String> inputs = listed.inputsOf(wheel.release());
-    return listed.notesOf(wheel.release()).stream()
-        .filter(note -> note.matches(seal) && note.fileName().equals(wheel.fileName()))
-        .map(WheelNote::inputs)
+    return listed.wheelCommentsOf(wheel.release()).stream()
+        .filter(comment -> comment.matches(seal) && comment.fileName().equals(wheel.fileName()))
+        .map(WheelComment::inputs)
         .findFirst()
         // An old verified file does not say which wheel a digest of inputs belongs to. That is
         // clear only if the package has a single digest.
         .or(() ->
-            Optional.of(inputs.size() == 1 ? inputs.getFirst() : VerifiedNotes.UNKNOWN)
+            Optional.of(inputs.size() == 1 ? inputs.getFirst() : VerifiedComments.UNKNOWN)
                 .filter(_ -> listed.assumedSeals().contains(seal) && wheel.hasOriginalTags()));
   }
 
@@ -147,12 +147,12 @@ public final class WheelReuseCheck {
               new WheelhouseClient.WheelRequest(
                   release, hash, Optional.empty(), WheelhouseClient.MAX_WHEEL_BYTES));
         }
-        listed.notesOf(release).stream()
-            .filter(note -> note.matches(seal))
-            .forEach(note ->
+        listed.wheelCommentsOf(release).stream()
+            .filter(comment -> comment.matches(seal))
+            .forEach(comment ->
                 files.add(
                     new WheelhouseClient.WheelRequest(
-                        release, hash, Optional.of(note.fileName()), note.size())));
+                        release, hash, Optional.of(comment.fileName()), comment.size())));
       }
     }
     return files;

@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 
 /// The paths and settings that belong to one lock or requirements file of a project.
 ///
@@ -74,7 +74,7 @@ public record ProjectLayout(
       // file.
       case LOCK ->
           FileAccessTracker.exists(BuildLockFile.pathFor(input))
-                  && !VerifiedNotes.inputs(
+                  && !VerifiedComments.inputs(
                           ProjectDependencyFiles.readPrefix(
                               OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()

@@ -216,7 +216,7 @@ public final class ProjectReader {
           .orElse(Map.of())
           .forEach((line, entry) -> {
             Release release = entry.release();
-            if (listed.notesOf(release).isEmpty()
+            if (listed.wheelCommentsOf(release).isEmpty()
                 && wheels.getOrDefault(release.withoutLocal(), List.of()).stream()
                     .noneMatch(wheel ->
                         listed.has(wheel)

@@ -20,11 +20,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.ReleaseNote;
-import org.asaman.sync.verifiedfile.ReleaseNoteFormat;
+import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.CheckCommentFormat;
 import org.asaman.sync.verifiedfile.SealMigration;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
-import org.asaman.sync.verifiedfile.WheelNote;
+import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// The parsed verified file, as it was when the sync began. After a merge conflict, it has the
@@ -32,16 +32,16 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 ///
 /// @param hashes the wheel hashes, by name and public version
 /// @param inputs the digests in the `# inputs:` comments, by package name
-/// @param notes the `# wheel:` comments, with each built wheel's file name and size
+/// @param wheelComments the `# wheel:` comments, with each built wheel's file name and size
 /// @param assumedSeals in-memory substitutes for those comments, for files that lack them
-/// @param releaseNotes the record of the update check, by name and public version
+/// @param checkComments the results of the update check, by name and public version
 public record VerifiedFileIndex(
     String text,
     Map<Release, Set<Hash>> hashes,
     Map<String, List<String>> inputs,
-    Map<Release, List<WheelNote>> notes,
+    Map<Release, List<WheelComment>> wheelComments,
     Set<WheelSeal> assumedSeals,
-    Map<Release, ReleaseNote> releaseNotes) {
+    Map<Release, CheckComment> checkComments) {
   public static final VerifiedFileIndex NONE =
       new VerifiedFileIndex("", Map.of(), Map.of(), Map.of(), Set.of(), Map.of());
   private static final Hint HINT =
@@ -65,10 +65,10 @@ public record VerifiedFileIndex(
                       entry -> entry.release().withoutLocal(),
                       Collectors.flatMapping(
                           entry -> entry.hashes().stream(), Collectors.toSet()))),
-          VerifiedNotes.inputs(text),
-          parseNotes(text),
+          VerifiedComments.inputs(text),
+          parseWheelComments(text),
           Set.of(),
-          ReleaseNoteFormat.parse(text));
+          CheckCommentFormat.parse(text));
     } catch (AsamanException e) {
       throw AsamanException.badFile(
           file,
@@ -77,47 +77,47 @@ public record VerifiedFileIndex(
     }
   }
 
-  private static Map<Release, List<WheelNote>> parseNotes(String text) {
-    return VerifiedNotes.wheels(text).stream()
+  private static Map<Release, List<WheelComment>> parseWheelComments(String text) {
+    return VerifiedComments.wheels(text).stream()
         .collect(
             Collectors.groupingBy(
-                note -> WheelName.parse(note.fileName()).release().withoutLocal()));
+                comment -> WheelName.parse(comment.fileName()).release().withoutLocal()));
   }
 
   VerifiedFileIndex withMigratedSeals(SealMigration migration) {
     return new VerifiedFileIndex(
-        text, hashes, inputs, parseNotes(migration.update(text)), assumedSeals, releaseNotes);
+        text, hashes, inputs, parseWheelComments(migration.update(text)), assumedSeals, checkComments);
   }
 
   VerifiedFileIndex withAssumedSeals(Set<WheelSeal> seals) {
-    return new VerifiedFileIndex(text, hashes, inputs, notes, seals, releaseNotes);
+    return new VerifiedFileIndex(text, hashes, inputs, wheelComments, seals, checkComments);
   }
 
   public Set<Hash> hashesOf(Release release) {
     return hashes.getOrDefault(release.withoutLocal(), Set.of());
   }
 
-  public List<WheelNote> notesOf(Release release) {
-    return notes.getOrDefault(release.withoutLocal(), List.of());
+  public List<WheelComment> wheelCommentsOf(Release release) {
+    return wheelComments.getOrDefault(release.withoutLocal(), List.of());
   }
 
   /// Returns the listed seal that still holds for a wheel whose seal would now be `current`. An
   /// older asaman version may have written it.
   public Optional<WheelSeal> findSeal(Release release, WheelSeal current) {
-    return notesOf(release).stream()
-        .filter(note -> note.matches(current))
+    return wheelCommentsOf(release).stream()
+        .filter(comment -> comment.matches(current))
         .findFirst()
-        .flatMap(WheelNote::seal);
+        .flatMap(WheelComment::seal);
   }
 
-  public Optional<ReleaseNote> findReleaseNote(Release release) {
-    return Optional.ofNullable(releaseNotes.get(release.withoutLocal()));
+  public Optional<CheckComment> findCheckComment(Release release) {
+    return Optional.ofNullable(checkComments.get(release.withoutLocal()));
   }
 
   /// Returns a digest of the build inputs for each of this package's listed wheels.
   public List<String> inputsOf(Release release) {
     return inputs.getOrDefault(release.name().value(), List.of()).stream()
-        .filter(digest -> !digest.equals(VerifiedNotes.UNKNOWN))
+        .filter(digest -> !digest.equals(VerifiedComments.UNKNOWN))
         .toList();
   }
 
@@ -131,22 +131,22 @@ public record VerifiedFileIndex(
 
   /// Whether the verified file already names a wheel with this file name.
   public boolean hasName(WheelFile wheel) {
-    return notesOf(wheel.release()).stream()
-        .anyMatch(note -> note.fileName().equals(wheel.fileName()));
+    return wheelCommentsOf(wheel.release()).stream()
+        .anyMatch(comment -> comment.fileName().equals(wheel.fileName()));
   }
 
   /// Whether this file lists the wheel, but the build record beside it has another hash, or other
-  /// inputs than the wheel's note.
+  /// inputs than the wheel's `# wheel:` comment.
   boolean contradictsRecordOf(WheelFile wheel) {
-    List<WheelNote> noted = notesOf(wheel.release());
+    List<WheelComment> comments = wheelCommentsOf(wheel.release());
     return wheel.hasRecordFile()
         && has(wheel)
         && (wheel.record().isEmpty()
-            || (!noted.isEmpty()
-                && noted.stream()
-                    .noneMatch(note ->
-                        note.fileName().equals(wheel.fileName())
-                            && wheel.inputs().equals(Optional.of(note.inputs())))));
+            || (!comments.isEmpty()
+                && comments.stream()
+                    .noneMatch(comment ->
+                        comment.fileName().equals(wheel.fileName())
+                            && wheel.inputs().equals(Optional.of(comment.inputs())))));
   }
 
   public Set<Hash> allHashes() {

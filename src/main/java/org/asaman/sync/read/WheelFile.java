@@ -25,7 +25,7 @@ import org.asaman.proof.input.AvailableWheelInventory;
 
 /// A wheel in the output folder or in the cache.
 ///
-/// @param record the JSON file beside the wheel that says how it was built, if its hash matches
+/// @param record the build record beside the wheel, if it names the wheel's hash
 /// @param inputs a digest of its sdist, build tools and settings; empty if these are unknown, as
 ///   for a published wheel
 /// @param hasRecordFile whether that JSON file exists, valid or not

@@ -19,7 +19,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedFileCheck;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 
 /// The expected text of a file that asaman generates.
 ///
@@ -111,7 +111,7 @@ public record GeneratedFile(
     for (String line : lines(actual)) {
       while (!remaining.isEmpty()
           && !remaining.getFirst().equals(line)
-          && VerifiedNotes.isOptional(remaining.getFirst())) {
+          && VerifiedComments.isOptional(remaining.getFirst())) {
         remaining.removeFirst();
       }
       if (!line.equals(remaining.pollFirst())) {
@@ -119,7 +119,7 @@ public record GeneratedFile(
       }
     }
     return remaining.stream()
-        .filter(line -> !VerifiedNotes.isOptional(line))
+        .filter(line -> !VerifiedComments.isOptional(line))
         .findFirst()
         .map(line -> "it is missing the line " + quote(line));
   }
@@ -127,7 +127,7 @@ public record GeneratedFile(
   /// Git and editors on Windows may add a byte order mark and carriage returns.
   private static List<String> lines(String text) {
     return Stream.of(text.replaceFirst("^\uFEFF", "").split("\r?\n"))
-        .filter(line -> !HEADERS.contains(line) && !VerifiedNotes.hasUnknownInputs(line))
+        .filter(line -> !HEADERS.contains(line) && !VerifiedComments.hasUnknownInputs(line))
         .toList();
   }
 

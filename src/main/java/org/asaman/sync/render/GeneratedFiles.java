@@ -23,11 +23,11 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
-import org.asaman.sync.verifiedfile.WheelNote;
+import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// The expected text of the files that asaman generates. `asaman sync` writes these texts, and
@@ -35,26 +35,27 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
 public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
-  /// Renders the files of a plan that has a wheel for each requirement. The record of the update
-  /// check stays as the project has it.
+  /// Renders the files of a plan that has a wheel for each requirement. The check comments stay as
+  /// they are.
   public static GeneratedFiles render(SyncPlan plan) {
-    Map<Release, ReleaseNote> notes = new HashMap<>(plan.project().listed().releaseNotes());
-    // Nothing confirms a note for a dependency from git, a URL or a path, so it must have none.
-    notes
+    Map<Release, CheckComment> comments = new HashMap<>(plan.project().listed().checkComments());
+    // Nothing confirms a check comment for a dependency from git, a URL or a path, so it must have
+    // none.
+    comments
         .keySet()
         .retainAll(
             plan.wheels().stream()
                 .filter(PlannedWheel::isFromIndex)
                 .map(planned -> planned.lockedRelease().withoutLocal())
                 .collect(Collectors.toSet()));
-    return render(plan, notes);
+    return render(plan, comments);
   }
 
-  /// Renders the files with a new record of the update check.
-  public static GeneratedFiles render(SyncPlan plan, Map<Release, ReleaseNote> releaseNotes) {
+  /// Renders the files with new check comments.
+  public static GeneratedFiles render(SyncPlan plan, Map<Release, CheckComment> checkComments) {
     return new GeneratedFiles(
-        verified(plan, releaseNotes, OutputFormat.REQUIREMENTS),
-        () -> verified(plan, releaseNotes, OutputFormat.PYLOCK));
+        verified(plan, checkComments, OutputFormat.REQUIREMENTS),
+        () -> verified(plan, checkComments, OutputFormat.PYLOCK));
   }
 
   /// Throws unless the verified requirements file lists exactly the wheels of this plan. If the
@@ -85,18 +86,18 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   }
 
   private static GeneratedFile verified(
-      SyncPlan plan, Map<Release, ReleaseNote> releaseNotes, OutputFormat format) {
+      SyncPlan plan, Map<Release, CheckComment> checkComments, OutputFormat format) {
     return new GeneratedFile(
         format.beside(plan.request().input()),
         Optional.of(format),
-        text(plan, releaseNotes, format, true),
-        () -> text(plan, releaseNotes, format, false));
+        text(plan, checkComments, format, true),
+        () -> text(plan, checkComments, format, false));
   }
 
   /// @param withMarkers false to list all wheels of a package on one line, as older versions did
   private static String text(
       SyncPlan plan,
-      Map<Release, ReleaseNote> releaseNotes,
+      Map<Release, CheckComment> checkComments,
       OutputFormat format,
       boolean withMarkers) {
     Path file = format.beside(plan.request().input());
@@ -118,7 +119,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     GroupAndExtraSelection selection = plan.request().build().packages().selection();
     VerifiedFile merged =
         VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
-    return format.text(merged.withNotes(notes(plan), releaseNotes), file);
+    return format.text(merged.withComments(comments(plan), checkComments), file);
   }
 
   /// Whether this hash is listed under the marker of this Python and platform. Each gets only its
@@ -160,8 +161,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   }
 
   /// Returns the data for each built wheel's `# wheel:` comment, by file name.
-  private static Map<String, WheelNote> notes(SyncPlan plan) {
-    Map<String, WheelNote> notes = new HashMap<>();
+  private static Map<String, WheelComment> comments(SyncPlan plan) {
+    Map<String, WheelComment> comments = new HashMap<>();
     for (PlannedWheel planned : plan.wheels()) {
       WheelFile wheel = planned.chosenWheel();
       if (planned.action() != PlannedWheel.Action.SHARE && planned.entry().isPresent()) {
@@ -170,15 +171,15 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         VerifiedFileIndex listed = plan.project().listed();
         boolean assumed = wheel.record().isEmpty() && listed.assumedSeals().contains(current);
         WheelSeal seal = listed.findSeal(planned.lockedRelease(), current).orElse(current);
-        notes.putIfAbsent(
+        comments.putIfAbsent(
             wheel.fileName(),
-            new WheelNote(
+            new WheelComment(
                 wheel.fileName(),
                 wheel.digest().size(),
-                wheel.inputs().orElse(VerifiedNotes.UNKNOWN),
+                wheel.inputs().orElse(VerifiedComments.UNKNOWN),
                 Optional.of(seal).filter(_ -> !assumed)));
       }
     }
-    return notes;
+    return comments;
   }
 }

@@ -28,7 +28,7 @@ import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
-import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.CheckComment;
 
 /// Checks the updates among the wheels of a plan, for `asaman sync` and `asaman verify wheels`.
 public record ProjectUpdateCheck(
@@ -47,7 +47,7 @@ public record ProjectUpdateCheck(
     this(engine, planner, plan, settings, mayBuild, new IndexFileFinder(plan.project(), planner));
   }
 
-  /// Checks again the releases that the working tree's record calls pending.
+  /// Checks again the releases whose check comment in the working tree is pending.
   ///
   /// @param filter must accept all wheels of a release for it to be checked
   public Map<Release, UpdateCheckResult> runPending(
@@ -58,8 +58,8 @@ public record ProjectUpdateCheck(
         .removeIf(release ->
             plan.project()
                 .listed()
-                .findReleaseNote(release)
-                .filter(ReleaseNote::isPending)
+                .findCheckComment(release)
+                .filter(CheckComment::isPending)
                 .isEmpty());
     plan.wheels().stream()
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE && !filter.test(planned))
@@ -67,8 +67,8 @@ public record ProjectUpdateCheck(
     return run(releases, baseline, _ -> true);
   }
 
-  /// Returns a note for each of these releases that a first sync trusts without a check.
-  Map<Release, ReleaseNote> findTrusted(
+  /// Returns a check comment for each of these releases that a first sync trusts without a check.
+  Map<Release, CheckComment> findTrusted(
       Map<Release, List<PlannedWheel>> releases, UpdateBaseline baseline)
       throws InterruptedException {
     return ParallelTasks.mapIo(
@@ -78,19 +78,19 @@ public record ProjectUpdateCheck(
             wheels ->
                 Optional.of(wheels)
                     .filter(_ -> wheels.stream().allMatch(files::isOld))
-                    .map(new ReleaseNoteFactory(this, baseline)::ofFirstSync))
+                    .map(new CheckCommentFactory(this, baseline)::ofFirstSync))
         .stream()
         .flatMap(Optional::stream)
-        .collect(Collectors.toMap(ReleaseNote::release, note -> note));
+        .collect(Collectors.toMap(CheckComment::release, comment -> comment));
   }
 
   /// Returns one result for each release. The keys have no local version label.
   ///
-  /// @param isRecorded tests whether the verified file gets a note with the release's result
+  /// @param writesComment tests whether the verified file gets a comment with the release's result
   Map<Release, UpdateCheckResult> run(
       Map<Release, List<PlannedWheel>> releases,
       UpdateBaseline baseline,
-      Predicate<Release> isRecorded)
+      Predicate<Release> writesComment)
       throws InterruptedException {
     List<PlannedWheel> wheels = releases.values().stream().flatMap(List::stream).toList();
     if (wheels.isEmpty()) {
@@ -99,7 +99,7 @@ public record ProjectUpdateCheck(
     SyncProject project = plan.project();
     PackageIndexClient index = files.index();
     Function<Release, PackageHistory> histories =
-        release -> baseline.describe(release, isRecorded.test(release));
+        release -> baseline.describe(release, writesComment.test(release));
     HiddenRequirementFinder hiddenRequirements =
         AddedPackages.createFinder(
             this,

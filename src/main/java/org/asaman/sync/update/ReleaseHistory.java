@@ -28,8 +28,8 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.ListedRelease;
-import org.asaman.sync.verifiedfile.ReleaseNote;
-import org.asaman.sync.verifiedfile.ReleaseNote.Status;
+import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.CheckComment.Status;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Finds the sdists and wheels of the releases that a project has used, in its files and in git.
@@ -40,7 +40,7 @@ record ReleaseHistory(
     SyncProject project, DiskCacheStore store, Supplier<List<SyncRevision>> revisions) {
   /// Returns a package's releases in a verified file.
   ///
-  /// @param sdistFinder returns the sdists that a release without a note was built from
+  /// @param sdistFinder returns the sdists that a release without a check comment was built from
   static List<ListedRelease> list(
       VerifiedFileIndex listed, ProjectName name, Function<Release, Set<Hash>> sdistFinder) {
     return listed.hashes().entrySet().stream()
@@ -49,9 +49,9 @@ record ReleaseHistory(
         .map(entry ->
             new ListedRelease(
                 listed
-                    .findReleaseNote(entry.getKey())
+                    .findCheckComment(entry.getKey())
                     .orElseGet(() ->
-                        ReleaseNote.of(
+                        CheckComment.of(
                             entry.getKey(), Status.UNRECORDED, sdistFinder.apply(entry.getKey()))),
                 entry.getValue()))
         .toList();
@@ -70,8 +70,8 @@ record ReleaseHistory(
         .orElse(List.of());
   }
 
-  /// Whether an earlier commit had the same wheel, inputs and note for this release as the working
-  /// tree has. That is so after a revert, and on a branch that is behind.
+  /// Whether an earlier commit had the same wheel, inputs and check comment for this release as the
+  /// working tree has. That is so after a revert, and on a branch that is behind.
   boolean wasCommitted(Release release) {
     VerifiedFileIndex current = project.listed();
     return current.hashesOf(release).stream()
@@ -79,7 +79,7 @@ record ReleaseHistory(
         .map(SyncRevision::listed)
         .anyMatch(old ->
             old.inputsOf(release).equals(current.inputsOf(release))
-                && old.findReleaseNote(release).equals(current.findReleaseNote(release)));
+                && old.findCheckComment(release).equals(current.findCheckComment(release)));
   }
 
   /// Returns the sdists that the listed wheels of a release were built from. A failed sync or
@@ -87,7 +87,7 @@ record ReleaseHistory(
   /// wheel's seal.
   Set<Hash> findSdists(
       Release release, VerifiedFileIndex listed, Supplier<Optional<MultiTargetBuildLock>> lock) {
-    if (!listed.notes().isEmpty() && listed.notesOf(release).isEmpty()) {
+    if (!listed.wheelComments().isEmpty() && listed.wheelCommentsOf(release).isEmpty()) {
       return Set.of();
     }
     return Stream.of(lock, () -> findAddition(listed.hashesOf(release)).flatMap(SyncRevision::lock))
@@ -111,8 +111,8 @@ record ReleaseHistory(
   /// oldest verified files have no seals.
   private boolean isSealed(Release release, BuildLock lock, VerifiedFileIndex listed) {
     Set<String> seals =
-        listed.notesOf(release).stream()
-            .flatMap(note -> note.seal().stream())
+        listed.wheelCommentsOf(release).stream()
+            .flatMap(comment -> comment.seal().stream())
             .map(WheelSeal::wheelAndPins)
             .collect(Collectors.toSet());
     String pins = lock.canonicalPinsText(release);
@@ -138,13 +138,13 @@ record ReleaseHistory(
 
   /// Returns what an update of this release is compared with.
   Replaced describe(ListedRelease old) {
-    ReleaseNote note = old.note();
+    CheckComment comment = old.comment();
     Supplier<Optional<SyncRevision>> addition = new Lazy<>(() -> findAddition(old.wheels()));
     return new Replaced(
         old.release(),
-        note.sdists().isEmpty()
+        comment.sdists().isEmpty()
             ? addition.get().map(revision -> findLockedHashes(old, revision)).orElse(List.of())
-            : List.copyOf(note.sdists()),
+            : List.copyOf(comment.sdists()),
         List.copyOf(old.wheels()),
         Stream.<Supplier<List<Path>>>of(
                 () ->
@@ -161,12 +161,12 @@ record ReleaseHistory(
             .filter(wheels -> !wheels.isEmpty())
             .findFirst()
             .orElse(List.of()),
-        note.repository(),
-        switch (note.status()) {
+        comment.repository(),
+        switch (comment.status()) {
           case COMPARED -> RepositoryEvidence.COMPARED;
           case NEW_REPOSITORY -> RepositoryEvidence.UNCONFIRMED;
           case UNRECORDED, UNREADABLE -> RepositoryEvidence.NONE;
-          default -> RepositoryEvidence.RECORDED;
+          default -> RepositoryEvidence.IN_COMMENT;
         });
   }
 

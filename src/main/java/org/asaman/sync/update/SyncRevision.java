@@ -36,7 +36,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.WheelNote;
+import org.asaman.sync.verifiedfile.WheelComment;
 
 /// The files of one synced lock file, as a git commit has them. An unreadable file counts as empty.
 public final class SyncRevision {
@@ -220,7 +220,7 @@ public final class SyncRevision {
             .normalize();
     List<Path> files =
         Stream.concat(
-                listed.notesOf(release.release()).stream().map(WheelNote::fileName),
+                listed.wheelCommentsOf(release.release()).stream().map(WheelComment::fileName),
                 lock().stream()
                     .flatMap(targets -> targets.locks().stream())
                     .flatMap(target -> target.publishedWheels().stream())

@@ -28,7 +28,7 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.ListedRelease;
-import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.CheckComment;
 
 /// The releases that a project has used so far. A planned wheel of any other release is an update.
 ///
@@ -97,21 +97,21 @@ public final class UpdateBaseline {
         name -> {
           List<ListedRelease> releases =
               ReleaseHistory.list(index, name, release -> findSdists(release, plan, history));
-          boolean hasLostNote =
-              releases.stream().anyMatch(old -> !old.note().isRecorded())
+          boolean hasLostComment =
+              releases.stream().anyMatch(old -> !old.comment().isInFile())
                   && head.get()
                       .filter(
-                          revision -> countNotes(revision.listed(), name) > countNotes(index, name))
+                          revision -> countComments(revision.listed(), name) > countComments(index, name))
                       .isPresent();
-          return releases.isEmpty() || hasLostNote ? history.listCommitted(name) : releases;
+          return releases.isEmpty() || hasLostComment ? history.listCommitted(name) : releases;
         },
         Optional.empty(),
         firstPins,
         List.of());
   }
 
-  private static long countNotes(VerifiedFileIndex index, ProjectName name) {
-    return index.releaseNotes().keySet().stream()
+  private static long countComments(VerifiedFileIndex index, ProjectName name) {
+    return index.checkComments().keySet().stream()
         .filter(release -> release.name().equals(name))
         .count();
   }
@@ -217,12 +217,12 @@ public final class UpdateBaseline {
     return planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist());
   }
 
-  /// Returns the note that covers a wheel, or empty if the wheel is an update.
-  Optional<ReleaseNote> findNote(PlannedWheel planned) {
+  /// Returns the check comment that covers a wheel, or empty if the wheel is an update.
+  Optional<CheckComment> findComment(PlannedWheel planned) {
     Release release = planned.lockedRelease().withoutLocal();
     return listTrusted(release.name())
         .filter(old -> old.release().equals(release) && covers(old, planned))
-        .map(ListedRelease::note)
+        .map(ListedRelease::comment)
         .findFirst();
   }
 
@@ -230,35 +230,35 @@ public final class UpdateBaseline {
     boolean isListed = old.wheels().contains(planned.chosenWheel().hash());
     return planned.published().isPresent()
         ? isListed
-        : !Collections.disjoint(lockedFile(planned).hashes(), old.note().sdists())
-            && (isListed || old.note().scope() == ReleaseNote.Scope.SDIST);
+        : !Collections.disjoint(lockedFile(planned).hashes(), old.comment().sdists())
+            && (isListed || old.comment().scope() == CheckComment.Scope.SDIST);
   }
 
   boolean isKnown(PlannedWheel planned) {
-    return findNote(planned).isPresent();
+    return findComment(planned).isPresent();
   }
 
-  /// Whether the wheel is known, and the working tree has the same note for it.
+  /// Whether the wheel is known, and the working tree has the same comment for it.
   boolean isUnchanged(PlannedWheel planned) {
     return isKnown(planned)
-        && findNote(planned).filter(ReleaseNote::isRecorded).equals(findCurrentNote(planned));
+        && findComment(planned).filter(CheckComment::isInFile).equals(findCurrentComment(planned));
   }
 
-  /// Whether the working tree changes what the record says about a wheel, or has a new wheel.
+  /// Whether the working tree changes a wheel's check comment, or has a new wheel.
   public boolean needsConfirmation(PlannedWheel planned) {
     boolean isStillPending =
-        findCurrentNote(planned)
-            .filter(ReleaseNote::isPending)
-            .filter(note ->
-                list(note.release().name()).stream()
-                    .map(ListedRelease::note)
-                    .anyMatch(note::equals))
+        findCurrentComment(planned)
+            .filter(CheckComment::isPending)
+            .filter(comment ->
+                list(comment.release().name()).stream()
+                    .map(ListedRelease::comment)
+                    .anyMatch(comment::equals))
             .isPresent();
     return planned.isFromIndex() && !isStillPending && !isUnchanged(planned);
   }
 
-  private Optional<ReleaseNote> findCurrentNote(PlannedWheel planned) {
-    return history.project().listed().findReleaseNote(planned.lockedRelease());
+  private Optional<CheckComment> findCurrentComment(PlannedWheel planned) {
+    return history.project().listed().findCheckComment(planned.lockedRelease());
   }
 
   /// If this is the lock file's first sync, saves its pins for the syncs that build more of it.
@@ -287,7 +287,7 @@ public final class UpdateBaseline {
 
   /// A first sync's trust in a published wheel does not extend to a build of the release's sdist.
   private static boolean extendsFirstSync(PlannedWheel planned, ListedRelease old) {
-    return old.note().status() == ReleaseNote.Status.FIRST_SYNC
+    return old.comment().status() == CheckComment.Status.FIRST_SYNC
         && (planned.published().isPresent() || covers(old, planned));
   }
 
@@ -304,7 +304,7 @@ public final class UpdateBaseline {
   /// Lists a package's releases. In place of one whose check is pending, it lists the one before.
   private Stream<ListedRelease> listTrusted(ProjectName name) {
     return list(name).stream()
-        .flatMap(old -> old.note().isPending() ? old.note().previous().stream() : Stream.of(old));
+        .flatMap(old -> old.comment().isPending() ? old.comment().previous().stream() : Stream.of(old));
   }
 
   ReleaseHistory history() {
@@ -329,18 +329,18 @@ public final class UpdateBaseline {
   Optional<String> findPendingRepository(ProjectName name) {
     return list(name).stream()
         .filter(_ -> listTrusted(name).findAny().isEmpty())
-        .flatMap(old -> old.note().repository().stream())
+        .flatMap(old -> old.comment().repository().stream())
         .findFirst();
   }
 
-  /// @param isRecorded whether the verified file gets a note with the result of the check
-  PackageHistory describe(Release release, boolean isRecorded) {
+  /// @param writesComment whether the verified file gets a comment with the result of the check
+  PackageHistory describe(Release release, boolean writesComment) {
     return new PackageHistory(
         findPrevious(release)
             .map(history::describe)
             .or(() ->
                 LockFileChangeDetector.selectReplaced(pinned.stream(), Replaced::release, release)),
         findPendingRepository(release.name()),
-        isRecorded);
+        writesComment);
   }
 }

@@ -40,22 +40,22 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.CheckComment;
 
 /// The step of `asaman sync` that stops a suspicious update before its wheel leaves the cache.
 public final class UpdateStep {
   private final WheelBuildService engine;
   private final SyncLog log;
-  private final Map<Release, ReleaseNote> releaseNotes = new HashMap<>();
+  private final Map<Release, CheckComment> checkComments = new HashMap<>();
 
   public UpdateStep(WheelBuildService engine, SyncLog log) {
     this.engine = engine;
     this.log = log;
   }
 
-  /// Returns the record that the last [#run] has made for the verified file.
-  public Map<Release, ReleaseNote> releaseNotes() {
-    return Map.copyOf(releaseNotes);
+  /// Returns the check comments that the last [#run] has made for the verified file.
+  public Map<Release, CheckComment> checkComments() {
+    return Map.copyOf(checkComments);
   }
 
   /// Checks the updates of a plan that has all its wheels.
@@ -64,9 +64,9 @@ public final class UpdateStep {
   public void run(SyncPlan plan) throws InterruptedException {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
-    releaseNotes.clear();
+    checkComments.clear();
     if (request.locked()) {
-      releaseNotes.putAll(listed.releaseNotes());
+      checkComments.putAll(listed.checkComments());
       reportPending(request);
       return;
     }
@@ -80,7 +80,7 @@ public final class UpdateStep {
         && !listed.hashes().keySet().containsAll(updates.keySet())) {
       suggestCheckOnce(request);
     }
-    if (!isEnabled && listed.releaseNotes().isEmpty()) {
+    if (!isEnabled && listed.checkComments().isEmpty()) {
       return;
     }
     UpdateBaseline baseline = UpdateBaseline.ofWorkingTree(plan, engine.store());
@@ -89,9 +89,9 @@ public final class UpdateStep {
         .values()
         .forEach(wheels ->
             baseline
-                .findNote(wheels.getFirst())
-                .filter(ReleaseNote::isRecorded)
-                .ifPresent(this::addNote));
+                .findComment(wheels.getFirst())
+                .filter(CheckComment::isInFile)
+                .ifPresent(this::addComment));
     updates.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isKnown));
     if (updates.isEmpty()) {
       return;
@@ -121,8 +121,8 @@ public final class UpdateStep {
                         && !PackageUpdate.isRecent(
                             UpdateBaseline.lockedFile(planned), Instant.now())));
     updates.values().stream()
-        .map(new ReleaseNoteFactory(check, baseline)::ofSkipped)
-        .forEach(this::addNote);
+        .map(new CheckCommentFactory(check, baseline)::ofSkipped)
+        .forEach(this::addComment);
     if (isEnabled && !updates.isEmpty()) {
       log.skippedOffline(OnlineCheck.REPOSITORIES);
     }
@@ -130,9 +130,9 @@ public final class UpdateStep {
 
   private void reportPending(SyncRequest request) {
     List<String> names =
-        releaseNotes.values().stream()
-            .filter(ReleaseNote::isPending)
-            .map(note -> note.release().displayName())
+        checkComments.values().stream()
+            .filter(CheckComment::isPending)
+            .map(comment -> comment.release().displayName())
             .sorted()
             .toList();
     if (!names.isEmpty()
@@ -148,8 +148,8 @@ public final class UpdateStep {
     }
   }
 
-  private void addNote(ReleaseNote note) {
-    releaseNotes.put(note.release(), note);
+  private void addComment(CheckComment comment) {
+    checkComments.put(comment.release(), comment);
   }
 
   private void check(
@@ -158,8 +158,8 @@ public final class UpdateStep {
       ProjectUpdateCheck check,
       VerificationPolicy policy)
       throws InterruptedException {
-    Map<Release, ReleaseNote> trusted = check.findTrusted(updates, baseline);
-    releaseNotes.putAll(trusted);
+    Map<Release, CheckComment> trusted = check.findTrusted(updates, baseline);
+    checkComments.putAll(trusted);
     updates.keySet().removeAll(trusted.keySet());
     Map<Release, UpdateCheckResult> results = check.run(updates, baseline, _ -> true);
     VerificationRunResult run =
@@ -171,9 +171,9 @@ public final class UpdateStep {
     if (!run.passes()) {
       throw new StoppedUpdateException(policy, run);
     }
-    ReleaseNoteFactory notes = new ReleaseNoteFactory(check, baseline);
+    CheckCommentFactory comments = new CheckCommentFactory(check, baseline);
     updates.forEach((release, wheels) ->
-        addNote(notes.ofResult(wheels, Objects.requireNonNull(results.get(release)))));
+        addComment(comments.ofResult(wheels, Objects.requireNonNull(results.get(release)))));
     report(run);
   }
 

@@ -1,7 +1,7 @@
-/// Finds the releases that a project is about to update, checks them, and records the results.
+/// Finds the releases that a project is about to update, checks them, and saves the results.
 ///
 /// [UpdateBaseline] defines what counts as an update, and [ReleaseHistory] finds the files of the
-/// release that it replaces. [ProjectUpdateCheck] runs the check. In a sync, [UpdateStep] records
-/// each result as a note in the verified file. For `verify wheels --since`, [ReleaseNoteVerifier]
-/// creates the notes again, and compares them.
+/// release that it replaces. [ProjectUpdateCheck] runs the check. In a sync, [UpdateStep] saves
+/// each result as a check comment in the verified file. For `verify wheels --since`,
+/// [CheckCommentVerifier] creates the comments again, and compares them.
 package org.asaman.sync.update;

@@ -5,8 +5,8 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
 /// A release in a verified file, with the hashes of its wheels.
-public record ListedRelease(ReleaseNote note, Set<Hash> wheels) {
+public record ListedRelease(CheckComment comment, Set<Hash> wheels) {
   public Release release() {
-    return note.release();
+    return comment.release();
   }
 }

@@ -32,7 +32,7 @@ public record SealMigration(MultiTargetBuildLock oldLock, MultiTargetBuildLock n
 
   /// Returns the text of a verified file with the completed seals.
   public String update(String text) {
-    return VerifiedNotes.addToolFiles(text, this::findReplacedToolFiles);
+    return VerifiedComments.addToolFiles(text, this::findReplacedToolFiles);
   }
 
   private Optional<String> findReplacedToolFiles(WheelName wheel) {

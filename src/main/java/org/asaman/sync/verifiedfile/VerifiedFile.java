@@ -29,15 +29,15 @@ import org.asaman.proof.input.AvailableWheelInventory;
 
 /// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
 ///
-/// @param notes the data of the `# wheel:` comments, by file name; empty for `asaman-generate`,
-///   which writes none
-/// @param releaseNotes the record of the update check, by name and public version
+/// @param wheelComments the data of the `# wheel:` comments, by file name; empty for
+///   `asaman-generate`, which writes none
+/// @param checkComments the results of the update check, by name and public version
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
     GroupAndExtraSelection selection,
-    Optional<Map<String, WheelNote>> notes,
-    Map<Release, ReleaseNote> releaseNotes) {
+    Optional<Map<String, WheelComment>> wheelComments,
+    Map<Release, CheckComment> checkComments) {
   private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync";
 
   static final Comparator<Line> ORDER =
@@ -151,13 +151,13 @@ public record VerifiedFile(
               line.published(),
               exact));
     }
-    return new VerifiedFile(options, pinned, selection, notes, releaseNotes);
+    return new VerifiedFile(options, pinned, selection, wheelComments, checkComments);
   }
 
   /// Returns the file as a sync writes it, with the comments on its wheels and releases.
-  public VerifiedFile withNotes(
-      Map<String, WheelNote> newNotes, Map<Release, ReleaseNote> newReleaseNotes) {
-    return new VerifiedFile(options, lines, selection, Optional.of(newNotes), newReleaseNotes);
+  public VerifiedFile withComments(
+      Map<String, WheelComment> newWheelComments, Map<Release, CheckComment> newCheckComments) {
+    return new VerifiedFile(options, lines, selection, Optional.of(newWheelComments), newCheckComments);
   }
 
   public List<Release> published() {
@@ -171,9 +171,9 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return (notes.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED_HEADER + "-generate")
+    return (wheelComments.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED_HEADER + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
-        + VerifiedNotes.of(selection)
+        + VerifiedComments.of(selection)
         + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());
   }
 
@@ -189,18 +189,18 @@ public record VerifiedFile(
         + lines.stream()
             .map(line ->
                 line.toText()
-                    + notes.map(known -> VerifiedNotes.of(line, known)).orElse("")
-                    + formatReleaseNote(line))
-            .collect(Collectors.joining(notes.isPresent() ? "\n" : ""));
+                    + wheelComments.map(known -> VerifiedComments.of(line, known)).orElse("")
+                    + formatCheckComment(line))
+            .collect(Collectors.joining(wheelComments.isPresent() ? "\n" : ""));
   }
 
-  /// Renders a release's note below the first of its requirements.
-  private String formatReleaseNote(Line line) {
+  /// Renders a release's check comment below the first of its requirements.
+  private String formatCheckComment(Line line) {
     Release release = line.release().withoutLocal();
     SortedSet<Line> earlier = lines.headSet(line);
-    return Stream.ofNullable(releaseNotes.get(release))
+    return Stream.ofNullable(checkComments.get(release))
         .filter(_ -> earlier.isEmpty() || !earlier.last().release().withoutLocal().equals(release))
-        .flatMap(note -> ReleaseNoteFormat.format(note).stream())
+        .flatMap(comment -> CheckCommentFormat.format(comment).stream())
         .map(comment -> "    " + comment + "\n")
         .collect(Collectors.joining());
   }

@@ -41,7 +41,7 @@ import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.update.SyncRevision;
 import org.asaman.sync.update.UpdateBaseline;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.WheelNote;
+import org.asaman.sync.verifiedfile.WheelComment;
 
 /// The project at the tip of the revision that `--since` names. Its wheels count as verified.
 ///
@@ -165,8 +165,8 @@ record TrustedRevision(
         && before.hasSameVerifyPolicy(now);
   }
 
-  /// Whether this wheel, its requirement, its pins and the record of its update check are unchanged
-  /// since `--since`.
+  /// Whether this wheel, its requirement, its pins and its check comment are unchanged since
+  /// `--since`.
   boolean has(PlannedWheel planned) {
     BuildLock current = planned.target().lock();
     Optional<BuildLock> old = lock.flatMap(targets -> targets.find(current.target()));
@@ -194,11 +194,11 @@ record TrustedRevision(
                 old.get().hasSamePins(release, current)
                     && !hasEarlierCutoff
                     && planned.hasInstallerSettings()
-                    && Set.copyOf(listed.notesOf(release))
-                        .equals(Set.copyOf(project.listed().notesOf(release)))
-                    && (listed.notesOf(release).isEmpty()
+                    && Set.copyOf(listed.wheelCommentsOf(release))
+                        .equals(Set.copyOf(project.listed().wheelCommentsOf(release)))
+                    && (listed.wheelCommentsOf(release).isEmpty()
                         ? wheel.hasOriginalTags()
-                        : isNoted(planned, wheel)));
+                        : hasWheelComment(planned, wheel)));
   }
 
   /// Whether `tool` is new among the build dependencies of `release`. Returns false if there is no
@@ -232,12 +232,12 @@ record TrustedRevision(
   }
 
   /// Whether the revision's verified file names this wheel, as built with the same pins.
-  private boolean isNoted(PlannedWheel planned, WheelFile wheel) {
+  private boolean hasWheelComment(PlannedWheel planned, WheelFile wheel) {
     Release release = planned.lockedRelease();
     return listed
-        .notesOf(release)
+        .wheelCommentsOf(release)
         .contains(
-            new WheelNote(
+            new WheelComment(
                 wheel.fileName(),
                 wheel.digest().size(),
                 wheel.inputs().orElse(""),

@@ -15,12 +15,12 @@ import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.update.ProjectUpdateCheck;
-import org.asaman.sync.update.ReleaseNoteVerifier;
+import org.asaman.sync.update.CheckCommentVerifier;
 import org.asaman.sync.update.UpdateBaseline;
-import org.asaman.sync.verifiedfile.ReleaseNote;
+import org.asaman.sync.verifiedfile.CheckComment;
 
 /// Runs the update check for one lock file of `asaman verify wheels`. With `--since`, it checks the
-/// new releases and confirms their notes. In any case, it retries the pending checks.
+/// new releases and confirms their check comments. In any case, it retries the pending checks.
 final class UpdateVerifier {
   private final WheelBuildService engine;
   private final BuildPlanner planner;
@@ -64,7 +64,7 @@ final class UpdateVerifier {
   Map<Release, UpdateCheckResult> run(SyncPlan plan, TrustedRevision base)
       throws InterruptedException {
     boolean hasPending =
-        plan.project().listed().releaseNotes().values().stream().anyMatch(ReleaseNote::isPending);
+        plan.project().listed().checkComments().values().stream().anyMatch(CheckComment::isPending);
     if (!options.policy().checksUpdates() || (base.updateBaseline().isEmpty() && !hasPending)) {
       return results;
     }
@@ -72,7 +72,7 @@ final class UpdateVerifier {
       planner.listener().skippedOffline(OnlineCheck.REPOSITORIES);
     } else if (base.updateBaseline().isPresent()) {
       results.putAll(
-          new ReleaseNoteVerifier(createCheck(plan), base.updateBaseline().get(), errors::add)
+          new CheckCommentVerifier(createCheck(plan), base.updateBaseline().get(), errors::add)
               .run(results.keySet()));
     } else {
       results.putAll(

@@ -155,7 +155,7 @@ final class WheelVerifier {
     return rebuilds.fileInFolder(planned).isEmpty() && !storage.isOutsideGit();
   }
 
-  /// Whether `--since` skips this wheel. Its note in the verified file cannot vouch for another
+  /// Whether `--since` skips this wheel. Its comment in the verified file cannot vouch for another
   /// file in the folder.
   private boolean isUnchanged(PlannedWheel planned) {
     return trusted.has(planned) && !hidesFileInFolder(planned);

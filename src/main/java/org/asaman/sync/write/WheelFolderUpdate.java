@@ -108,7 +108,7 @@ record WheelFolderUpdate(
     }
   }
 
-  /// Deletes these wheels. Each JSON record goes first, so an interrupted run leaves no orphan.
+  /// Deletes these wheels. Each build record goes first, so an interrupted run leaves no orphan.
   void remove(List<WheelFile> outdated) {
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());
@@ -225,7 +225,7 @@ record WheelFolderUpdate(
           Message.of("replacing a wheel that has unexpected content")
               .withCause(problem)
               .withHints(Hint.of("check who changed the wheel")));
-    } else if (!old.hasRecordFile() && !ownership.isNoted(old) && wheel.record().isPresent()) {
+    } else if (!old.hasRecordFile() && !ownership.hasWheelComment(old) && wheel.record().isPresent()) {
       log.note("replacing " + old.file() + " with a wheel built from source");
     }
     ownership

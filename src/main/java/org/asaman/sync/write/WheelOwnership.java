@@ -114,7 +114,7 @@ public final class WheelOwnership {
                 project.allWheels().stream().filter(old -> remembered.contains(identity(old))))
             .filter(wheel ->
                 wheel.isOwn()
-                    || isNoted(wheel)
+                    || hasWheelComment(wheel)
                     || remembered.contains(identity(wheel))
                     || isDownload(wheel))
             .map(WheelOwnership::identity)
@@ -145,7 +145,7 @@ public final class WheelOwnership {
   /// its history.
   public boolean wrote(WheelFile wheel) {
     return remembered.contains(identity(wheel))
-        || isNoted(wheel)
+        || hasWheelComment(wheel)
         || (!listed.has(wheel)
             && inHistory.computeIfAbsent(identity(wheel), _ -> isOfAnotherCommit(wheel)));
   }
@@ -160,7 +160,7 @@ public final class WheelOwnership {
   }
 
   /// Whether the verified file lists this wheel as one that asaman built.
-  boolean isNoted(WheelFile wheel) {
+  boolean hasWheelComment(WheelFile wheel) {
     return listed.has(wheel) && listed.hasName(wheel);
   }
 

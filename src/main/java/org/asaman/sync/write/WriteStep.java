@@ -37,8 +37,8 @@ import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.SealMigration;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
-import org.asaman.sync.verifiedfile.WheelNote;
+import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.WheelComment;
 
 /// Writes the generated files of a sync: asaman's lock, the wheels and the verified file.
 public record WriteStep(WheelBuildService engine, SyncLog log) {
@@ -162,27 +162,27 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       SyncPlan plan, GeneratedFile verified, ProgressListener listener) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
-    List<WheelNote> notes = VerifiedNotes.wheels(verified.text());
+    List<WheelComment> comments = VerifiedComments.wheels(verified.text());
     if (!request.locked()) {
       // Add `# wheel:` comments to an old file only if `--wheels-from` needs them to find wheels.
-      boolean needsNotes = request.sources().hasWheelhouse() || !listed.notes().isEmpty();
+      boolean needsComments = request.sources().hasWheelhouse() || !listed.wheelComments().isEmpty();
       return Files.isSymbolicLink(verified.path())
           || !verified.isCurrent(listed.text())
           || listed.text().isEmpty()
           || !OutputFormat.REQUIREMENTS.means(listed.text(), verified.text())
-          || (needsNotes && !notes.equals(VerifiedNotes.wheels(listed.text())));
+          || (needsComments && !comments.equals(VerifiedComments.wheels(listed.text())));
     }
     String _ = verified.requireSameMeaning("asaman sync", listener);
-    List<String> wrongNotes =
-        listed.notes().entrySet().stream()
+    List<String> wrongComments =
+        listed.wheelComments().entrySet().stream()
             .filter(entry ->
                 !entry.getValue().stream()
-                    .allMatch(note -> notes.stream().anyMatch(note::isSameWheel)))
+                    .allMatch(comment -> comments.stream().anyMatch(comment::isSameWheel)))
             .map(entry -> entry.getKey() + " has a `# wheel:` comment for a different wheel")
             .sorted()
             .toList();
-    if (request.sources().hasWheelhouse() && !wrongNotes.isEmpty()) {
-      throw request.wouldChange(verified.path(), wrongNotes);
+    if (request.sources().hasWheelhouse() && !wrongComments.isEmpty()) {
+      throw request.wouldChange(verified.path(), wrongComments);
     }
     return false;
   }

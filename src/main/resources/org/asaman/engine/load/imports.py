@@ -69,7 +69,7 @@ def watched_find(name: str) -> str | None:
 
 
 class Watcher:
-    """Notes which other packages an import uses or misses."""
+    """Logs which other packages an import uses or misses."""
 
     @staticmethod
     def find_spec(name: str, path: Any = None, target: Any = None) -> None:

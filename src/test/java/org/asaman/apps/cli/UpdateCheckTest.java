@@ -239,7 +239,7 @@ final class UpdateCheckTest {
   }
 
   @Test
-  void recordsTheBranchCommitOfATagThatOnlySetsTheVersion() throws Exception {
+  void savesTheBranchCommitOfATagThatOnlySetsTheVersion() throws Exception {
     try (UpdatedProjectFixture project = start(NONE, NONE)) {
       String commit = Files.readString(project.upstream.resolve(".git/refs/heads/main")).strip();
       GitTestCommands.git(project.upstream, "checkout", "-q", "--detach");
@@ -288,7 +288,7 @@ final class UpdateCheckTest {
       project.release("1.1", NONE, NONE);
       project.syncAndCommit();
 
-      // Without the record, nothing shows that a deleted release named none either.
+      // Without check comments, nothing shows that a deleted release named none either.
       String verified = project.read(HostedProjectFixture.VERIFIED);
       project.edit(
           HostedProjectFixture.VERIFIED,

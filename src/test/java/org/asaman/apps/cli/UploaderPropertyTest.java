@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Plays an uploader who makes up to three random moves, against a user who accepts nothing.
 ///
-/// A wheel may have the marker only while the real repository's host does not answer, and the
-/// record must then say so. Pass `-Dgames=N` for a longer run.
+/// A wheel may have the marker only while the real repository's host does not answer, and the check
+/// comment must then say so. Pass `-Dgames=N` for a longer run.
 final class UploaderPropertyTest {
   private static final List<String> URLS =
       List.of(REAL, REAL, COPY, COPY, SILENT, DISALLOWED, HOST + "stranger/missing", "");
@@ -65,7 +65,7 @@ final class UploaderPropertyTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void installsNoMarkerUnlessTheRecordNamesAnOutage(long seed) throws Exception {
+  void installsNoMarkerUnlessTheCheckCommentNamesAnOutage(long seed) throws Exception {
     random = new Random(seed);
     project = new HostedProjectFixture(directory);
     uploads.add(decide("only-binary") ? project.start("--only-binary", "demo") : project.start());

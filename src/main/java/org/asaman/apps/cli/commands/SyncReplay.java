@@ -20,7 +20,7 @@ import org.asaman.formats.snapshot.FileChangeProbe;
 /// The cached output of a sync that has nothing to do. While the inputs are unchanged, the Python
 /// launcher prints this output instead of starting a JVM.
 ///
-/// `src/python/asaman/replay.py` reads this record as JSON, so change both together.
+/// `src/python/asaman/replay.py` reads these fields as JSON, so change both together.
 ///
 /// @param context a hash of the inputs that only the launcher checks, such as the date
 /// @param variablePattern a regular expression for the names of the hashed environment variables

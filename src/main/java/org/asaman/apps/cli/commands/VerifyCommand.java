@@ -61,7 +61,7 @@ import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.SyncOutputFolder;
-import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verify.ProjectVerifier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -730,7 +730,7 @@ public class VerifyCommand extends AbstractCliCommand {
     return AvailableWheelInventory.scan(
         Path.of(wheelKindOrDirectory),
         selectedTargets.environments().getFirst().root(),
-        VerifiedNotes.noted(SyncOutputFolder.verifiedFilesOf(Path.of(wheelKindOrDirectory))));
+        VerifiedComments.readBuiltWheels(SyncOutputFolder.verifiedFilesOf(Path.of(wheelKindOrDirectory))));
   }
 
   /// Exports the verification results as signed attestations, if the user passed `--sign`. `asaman

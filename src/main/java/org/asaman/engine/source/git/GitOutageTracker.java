@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// Records which git servers and repositories were unreachable in this run, so that no later
 /// request waits for them again. Nothing is saved to disk. This class is thread-safe.
 final class GitOutageTracker {
-  /// A server counts as down once this many of its repositories fail in a row, even if the server
-  /// still responds to other requests.
+  /// A server counts as down once this many of its repositories fail consecutively, even if the
+  /// server still responds to other requests.
   private static final int MAX_CONSECUTIVE_FAILURES = 3;
 
   private final Map<String, AsamanException> errorsByUrl = new HashMap<>();

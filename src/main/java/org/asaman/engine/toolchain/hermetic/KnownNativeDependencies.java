@@ -24,9 +24,9 @@ enum KnownNativeDependencies {
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 
-  /// Finds the rows of `needs.tsv` whose name matches `nameFilter`, and returns the conda packages
+  /// Finds the lines of `needs.tsv` whose name matches `nameFilter`, and returns the conda packages
   /// that they list. For example, the library `blas` gives `openblas`. Returns `Optional.empty()`
-  /// if no row matches.
+  /// if no line matches.
   Optional<List<String>> findPackages(Predicate<String> nameFilter) {
     return ROWS.stream()
         .filter(row -> row.get(0).equalsIgnoreCase(name()) && nameFilter.test(row.get(1)))

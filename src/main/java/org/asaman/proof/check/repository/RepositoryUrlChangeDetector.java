@@ -138,9 +138,9 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
 
   private List<DistributionFile> selectReferenceReleases(
       Release release, Optional<Instant> uploadTime) {
-    // An attacker may publish several releases in a row, so select both the previous release and a
-    // much older one. For a young project that is the first release. Without upload times, go back
-    // a fixed number of releases.
+    // An attacker may publish several consecutive releases, so select both the previous release and
+    // a much older one. For a young project that is the first release. Without upload times, go
+    // back a fixed number of releases.
     List<DistributionFile> files = finder().listOneFilePerEarlierRelease(release, uploadTime);
     if (files.isEmpty()) {
       return files;

@@ -391,7 +391,7 @@ final class CallFollower {
     return new Invocation(function, parameters, findDepthKey());
   }
 
-  /// Whether to follow only a few calls in a row. The tests of a large package reach most of its
+  /// Whether to follow only short chains of calls. The tests of a large package reach most of its
   /// functions, and so does a search that starts at every function.
   private boolean isShallow() {
     return simulator.visitsAllCode || simulator.importsTests;

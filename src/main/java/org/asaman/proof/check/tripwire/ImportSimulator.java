@@ -253,7 +253,7 @@ final class ImportSimulator {
     return steps < stepLimit && steps < MAX_STEPS_PER_RELEASE;
   }
 
-  /// Notes that some code of the module was skipped, so that the report names it.
+  /// Marks the module as partly skipped, so that the report names it.
   void skipCodeOf(PackageModule module) {
     behavior.unreadable.add(module.path);
     behavior.unreadable.add(currentPath);

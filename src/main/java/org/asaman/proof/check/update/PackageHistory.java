@@ -11,25 +11,25 @@ import org.asaman.formats.requirements.Release;
 /// @param replaced empty if the package is new to the project
 /// @param pendingRepository the repository that a new package was to be compared with, when its
 ///   host did not answer
-/// @param isRecorded whether the project records this update's repository. If it does not, the next
-///   update can learn the repository only from this release's files
+/// @param writesComment whether a check comment will name this update's repository. Without one,
+///   the next update can learn the repository only from this release's files
 /// @param trustsOldSdist whether an unbuilt sdist may repeat the replaced sdist's differences from
 ///   its commit. False if the project took a wheel of that release, so that nothing read the sdist
 public record PackageHistory(
     Optional<Replaced> replaced,
     Optional<String> pendingRepository,
-    boolean isRecorded,
+    boolean writesComment,
     boolean trustsOldSdist) {
   public PackageHistory(
-      Optional<Replaced> replaced, Optional<String> pendingRepository, boolean isRecorded) {
-    this(replaced, pendingRepository, isRecorded, /* trustsOldSdist= */ false);
+      Optional<Replaced> replaced, Optional<String> pendingRepository, boolean writesComment) {
+    this(replaced, pendingRepository, writesComment, /* trustsOldSdist= */ false);
   }
 
   /// The release that the project has used so far. Only files with these hashes belong to it. If
   /// both lists are empty, the project's lock has no hashes, and any file does.
   ///
   /// @param wheels the project's own copies of the release's wheels
-  /// @param repository the repository that the project has recorded for the release
+  /// @param repository the repository that the release's check comment names
   public record Replaced(
       Release release,
       List<Hash> sdistHashes,
@@ -52,19 +52,19 @@ public record PackageHistory(
     }
   }
 
-  /// What the project has recorded about a release's repository.
+  /// What a release's check comment says about its repository.
   public enum RepositoryEvidence {
     /// The release was compared with a commit there.
     COMPARED,
     /// The project knows which repository the release has, if any, but has compared nothing.
-    RECORDED,
+    IN_COMMENT,
     /// An update introduced the repository, so it may be the uploader's own.
     UNCONFIRMED,
-    /// The project has no record of the release, or could not read the release.
+    /// The release has no check comment, or was unreadable.
     NONE
   }
 
-  public static PackageHistory withoutRecord(Optional<Replaced> replaced) {
-    return new PackageHistory(replaced, Optional.empty(), /* isRecorded= */ false);
+  public static PackageHistory withoutComments(Optional<Replaced> replaced) {
+    return new PackageHistory(replaced, Optional.empty(), /* writesComment= */ false);
   }
 }

@@ -67,9 +67,9 @@ final class PreviousRelease {
     this.replaced = update.history().replaced().or(this::findOnIndex);
   }
 
-  /// Picks an earlier release from the index. An attacker may upload several releases in a row, or
-  /// add a file to an old one, so this skips the files uploaded shortly before the update. If that
-  /// leaves no file, it returns the package's first release.
+  /// Picks an earlier release from the index. An attacker may upload several consecutive releases,
+  /// or add a file to an old one, so this skips the files uploaded shortly before the update. If
+  /// that leaves no file, it returns the package's first release.
   private Optional<Replaced> findOnIndex() {
     Release release = update.release();
     Function<DistributionFile, Version> versionOf =
@@ -206,7 +206,7 @@ final class PreviousRelease {
 
   private Optional<RepositoryClaims> loadRepositories() {
     Replaced old = replaced.orElseThrow();
-    RepositoryClaims recorded =
+    RepositoryClaims commented =
         RepositoryClaims.of(
             old
                 .repository()
@@ -218,9 +218,9 @@ final class PreviousRelease {
                 .toList());
     return Stream.<Supplier<RepositoryClaims>>of(
             () -> resources.findConfigured(old.release().name()),
-            () -> evidence() == RepositoryEvidence.COMPARED ? recorded : RepositoryClaims.NONE,
+            () -> evidence() == RepositoryEvidence.COMPARED ? commented : RepositoryClaims.NONE,
             sourceClaims,
-            () -> recorded,
+            () -> commented,
             () ->
                 old.wheels().isEmpty() || evidence() != RepositoryEvidence.NONE
                     ? RepositoryClaims.NONE
@@ -237,7 +237,7 @@ final class PreviousRelease {
         .findFirst()
         .or(() ->
             Optional.of(RepositoryClaims.NONE)
-                .filter(_ -> evidence() == RepositoryEvidence.RECORDED || hasSource()));
+                .filter(_ -> evidence() == RepositoryEvidence.IN_COMMENT || hasSource()));
   }
 
   /// Returns the repositories that the locked sdist names, or else the locked wheel on the index.

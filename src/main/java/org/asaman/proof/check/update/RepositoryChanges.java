@@ -22,13 +22,14 @@ import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
 ///
-/// @param isRecorded whether the project records an outage, so that a later run tries again
+/// @param writesComment whether a check comment will name an outage, so that a later run tries
+///   again
 /// @param outage the error of the selected repository's host, if it did not answer
 record RepositoryChanges(
     Selection selection,
     CommitComparison current,
     PreviousRelease previous,
-    boolean isRecorded,
+    boolean writesComment,
     Optional<RepositoryProblem> outage) {
   /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
   /// result keeps the previous release's repository for the next update.
@@ -54,7 +55,7 @@ record RepositoryChanges(
             new GitRepositoryCheckResult(
                 source, List.of(problem), List.of(), List.of(), Optional.empty())),
         previous,
-        update.history().isRecorded(),
+        update.history().writesComment(),
         Optional.empty());
   }
 
@@ -84,10 +85,11 @@ record RepositoryChanges(
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
-      // A recorded outage postpones the decision, unless the update has chosen the host.
+      // An outage that a check comment names postpones the decision, unless the update has chosen
+      // the host.
       return selection
           .change()
-          .filter(_ -> !isRecorded || selection.basis() == Basis.UPDATE)
+          .filter(_ -> !writesComment || selection.basis() == Basis.UPDATE)
           .stream()
           .toList();
     }

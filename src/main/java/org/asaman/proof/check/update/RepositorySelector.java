@@ -91,7 +91,7 @@ final class RepositorySelector {
                 update.release().version()
                     + " does not name "
                     + pending
-                    + ", which an earlier sync recorded"))
+                    + ", which an earlier sync saved"))
         .orElse(selection);
   }
 
@@ -176,26 +176,26 @@ final class RepositorySelector {
         .map(moved -> new Selection(moved, Basis.SAME_OWNER));
   }
 
-  /// The next update trusts the repository that this one names, unless the project records who
-  /// chose it. So a project without a record must decide now.
+  /// The next update trusts the repository that this one names, unless a check comment says who
+  /// chose it. So a project without check comments must decide now.
   private Optional<RepositoryProblem> findFirstRepository(
       RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     return previous
         .version()
-        .filter(_ -> update.history().replaced().isPresent() && !update.history().isRecorded())
+        .filter(_ -> update.history().replaced().isPresent() && !update.history().writesComment())
         .filter(
             _ -> !declared.repositories().isEmpty() || !declaredByWheel.repositories().isEmpty())
         .map(RepositoryProblem::ofUnconfirmedRepository);
   }
 
   /// Returns a repository that the next update would no longer know, because neither this update
-  /// nor the project's record names it.
+  /// nor a check comment names it.
   private Optional<GitRemote> findDropped(RepositoryClaims expected, RepositoryClaims declared) {
     boolean wasAlreadyDropped =
         previous.evidence() == PackageHistory.RepositoryEvidence.NONE
             && previous.hasSource()
             && previous.sourceClaims().isEmpty();
-    return update.history().isRecorded() || wasAlreadyDropped
+    return update.history().writesComment() || wasAlreadyDropped
         ? Optional.empty()
         : expected.remotes().stream()
             .filter(remote -> follow(remote, declared).isEmpty())
@@ -208,7 +208,7 @@ final class RepositorySelector {
       RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     ProjectName name = update.name().name();
     return update.origin() == PackageUpdate.WheelOrigin.PUBLISHED
-        && !update.history().isRecorded()
+        && !update.history().writesComment()
         && namesAny(declared, expected)
         && !namesAny(declaredByWheel, expected)
         && (update.source().provenance().isPresent() || !previous.wheelClaims().isEmpty())

@@ -55,7 +55,7 @@ import org.asaman.proof.result.VerificationFinding;
 ///
 /// It finds each update's commit, has [UpdateEvidence] collect the facts on each file, and has
 /// [VerdictTable] decide. Each command states the evidence that it allows: the builders in
-/// [Resources], and the record and the other files in each [PackageUpdate].
+/// [Resources], and the package's history and the other files in each [PackageUpdate].
 public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
 
@@ -255,7 +255,7 @@ public final class UpdateCheck {
         comparisons.compare(
             update.release(), update.source(), selection.candidates(), previous.toBaseline());
     return new RepositoryChanges(
-        selection, comparison, previous, update.history().isRecorded(), comparison.findOutage());
+        selection, comparison, previous, update.history().writesComment(), comparison.findOutage());
   }
 
   /// Returns the installed paths of the files that the commit of a confirmed repository gives.

@@ -81,7 +81,7 @@ record UpdateDescriber(
     if (repository.selection().basis() == RepositorySelector.Basis.SAME_OWNER) {
       remarks.add(new UpdateRemark(Kind.MOVED, changes.source().orElseThrow().repositoryUrl()));
     }
-    // All that a new package can do is new, so none of it is news.
+    // All that a new package can do is new, so it gets no remarks.
     if (!isNewPackage()) {
       remarks.addAll(
           ExceptionTranslator.tryGet(() -> tripwire.findRemarks(baseline.orElse(nothing)))

@@ -33,62 +33,62 @@ import java.util.List;
 import java.util.Set;
 import org.asaman.proof.result.UpdateReason;
 
-/// Gives each file of an update its verdict. The first row that fits decides, and the last row
-/// stops every other file. docs/concepts/updates.md has the same table for users.
+/// Gives each file of an update its verdict. The first clause that fits decides, and the last
+/// clause stops every other file. docs/concepts/updates.md has the same table for users.
 ///
 /// The policy then applies the user's decisions. A file passes if the user has accepted its very
 /// bytes, and is unchecked if a pattern covers it.
 final class VerdictTable {
-  static final List<Row> ROWS =
+  static final List<Clause> CLAUSES =
       List.of(
           // An attacker who can push has these files in the commit too.
-          row(UpdateReason.TRIPWIRE, SETS_OFF_TRIPWIRE),
-          row(UpdateReason.PATCH, PATCHED),
-          row(UpdateReason.STARTUP_FILE, NEW_STARTUP_FILE),
+          clause(UpdateReason.TRIPWIRE, SETS_OFF_TRIPWIRE),
+          clause(UpdateReason.PATCH, PATCHED),
+          clause(UpdateReason.STARTUP_FILE, NEW_STARTUP_FILE),
 
           // The source explains the file.
-          row(UpdateReason.NO_COMMIT, EQUALS_SDIST),
-          row(UpdateReason.UNCONFIRMED_REPOSITORY, UNCONFIRMED_REPOSITORY).unless(DIFFERS),
-          row(UpdateReason.UNREADABLE_MODULE, UNREADABLE_MODULE).unless(DIFFERS),
-          row(UpdateReason.COMMIT, EQUALS_COMMIT),
-          row(UpdateReason.RULE, MEETS_RULE),
-          row(UpdateReason.BUILT, BUILT_FROM_COMMIT),
-          row(UpdateReason.NO_EFFECT, HAS_NO_EFFECT),
+          clause(UpdateReason.NO_COMMIT, EQUALS_SDIST),
+          clause(UpdateReason.UNCONFIRMED_REPOSITORY, UNCONFIRMED_REPOSITORY).unless(DIFFERS),
+          clause(UpdateReason.UNREADABLE_MODULE, UNREADABLE_MODULE).unless(DIFFERS),
+          clause(UpdateReason.COMMIT, EQUALS_COMMIT),
+          clause(UpdateReason.RULE, MEETS_RULE),
+          clause(UpdateReason.BUILT, BUILT_FROM_COMMIT),
+          clause(UpdateReason.NO_EFFECT, HAS_NO_EFFECT),
 
           // The file differs from its source, but nothing new gets installed.
-          row(UpdateReason.NOT_BUILT, UNUSED_SDIST_FILE, SDIST_IS_SPARE),
-          row(UpdateReason.HIDES_MODULE, HIDES_MODULE),
-          row(UpdateReason.UNCHANGED, EQUALS_OLD).unless(SOURCE_CHANGED),
+          clause(UpdateReason.NOT_BUILT, UNUSED_SDIST_FILE, SDIST_IS_SPARE),
+          clause(UpdateReason.HIDES_MODULE, HIDES_MODULE),
+          clause(UpdateReason.UNCHANGED, EQUALS_OLD).unless(SOURCE_CHANGED),
 
           // Only a build could check machine code.
-          row(UpdateReason.MACHINE_CODE, MACHINE_CODE, HAD_MACHINE_CODE),
-          row(UpdateReason.FIRST_MACHINE_CODE, MACHINE_CODE),
-          row(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
+          clause(UpdateReason.MACHINE_CODE, MACHINE_CODE, HAD_MACHINE_CODE),
+          clause(UpdateReason.FIRST_MACHINE_CODE, MACHINE_CODE),
+          clause(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
           // A submodule is written by hand, although the commit lacks its files.
-          row(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
+          clause(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
           // We know as little about the file as we did in the old release.
-          row(
+          clause(
               UpdateReason.MACHINE_CODE_SOURCE,
               BESIDE_MACHINE_CODE,
               ADDED_COMPILER_INPUT,
               WAS_GENERATED),
-          row(UpdateReason.NEVER_LOADED, NEVER_LOADED),
-          row(UpdateReason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW),
-          row(UpdateReason.NEW_GENERATED, LIKE_GENERATED_FILES),
+          clause(UpdateReason.NEVER_LOADED, NEVER_LOADED),
+          clause(UpdateReason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW),
+          clause(UpdateReason.NEW_GENERATED, LIKE_GENERATED_FILES),
 
           // asaman has not read the archive.
-          row(UpdateReason.MISSING_FILE, HAS_NO_FILE),
-          row(UpdateReason.UNREAD_WHEEL, UNREAD_WHEEL),
-          row(UpdateReason.UNEXPLAINED));
+          clause(UpdateReason.MISSING_FILE, HAS_NO_FILE),
+          clause(UpdateReason.UNREAD_WHEEL, UNREAD_WHEEL),
+          clause(UpdateReason.UNEXPLAINED));
 
   private VerdictTable() {}
 
-  /// A row fits a file that has all `required` facts, and none of the `excluded` ones.
-  record Row(UpdateReason reason, Set<Fact> required, Set<Fact> excluded) {
-    Row unless(Fact fact) {
-      return new Row(reason, required, Set.of(fact));
+  /// A clause fits a file that has all `required` facts, and none of the `excluded` ones.
+  record Clause(UpdateReason reason, Set<Fact> required, Set<Fact> excluded) {
+    Clause unless(Fact fact) {
+      return new Clause(reason, required, Set.of(fact));
     }
 
     boolean fits(Set<Fact> facts) {
@@ -96,11 +96,11 @@ final class VerdictTable {
     }
   }
 
-  private static Row row(UpdateReason reason, Fact... required) {
-    return new Row(reason, Set.of(required), Set.of());
+  private static Clause clause(UpdateReason reason, Fact... required) {
+    return new Clause(reason, Set.of(required), Set.of());
   }
 
   static UpdateReason decide(Set<Fact> facts) {
-    return ROWS.stream().filter(row -> row.fits(facts)).findFirst().orElseThrow().reason();
+    return CLAUSES.stream().filter(clause -> clause.fits(facts)).findFirst().orElseThrow().reason();
   }
 }

@@ -118,7 +118,7 @@ final class ElfProcedureLinkageTable {
     return symbolsByStubAddress.get(address);
   }
 
-  /// Returns true if `unwindEntry` is the stack unwinding record that GNU ld generates for the
+  /// Returns true if `unwindEntry` is the stack unwinding entry that GNU ld generates for the
   /// procedure linkage table (PLT).
   boolean isPltUnwindEntry(UnwindEntry unwindEntry) {
     if (!unwindEntry.commonInfo().rules().equals("zR 017810 0c07089001")) {

@@ -112,7 +112,7 @@ class GitRequestWatchdogTest {
   }
 
   @Test
-  void skipsServerAfterThreeRepositoriesFailInARow() throws Exception {
+  void skipsServerAfterThreeRepositoriesFailConsecutively() throws Exception {
     server.statusByPathPrefix.put("/o/broken", 502);
     GitCloneCache cache = createCache();
     assertUnreachable(cache, "broken1");

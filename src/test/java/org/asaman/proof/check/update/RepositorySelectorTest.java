@@ -39,7 +39,7 @@ final class RepositorySelectorTest {
   private static final String HAS_MARKER = "stopped: module.py";
   private static final String OTHER = HOST + "team/other";
 
-  private static final PackageHistory NEW_PACKAGE = PackageHistory.withoutRecord(Optional.empty());
+  private static final PackageHistory NEW_PACKAGE = PackageHistory.withoutComments(Optional.empty());
 
   @TempDir Path directory;
   private HostedPackageFixture demo;
@@ -57,7 +57,7 @@ final class RepositorySelectorTest {
     demo.close();
   }
 
-  private static PackageHistory recorded(
+  private static PackageHistory commented(
       Upload old, String url, RepositoryEvidence evidence, Path... wheels) {
     return new PackageHistory(
         Optional.of(
@@ -73,7 +73,7 @@ final class RepositorySelectorTest {
   }
 
   private static PackageHistory compared(Upload old) {
-    return recorded(old, REAL, RepositoryEvidence.COMPARED);
+    return commented(old, REAL, RepositoryEvidence.COMPARED);
   }
 
   private String check(Upload upload, PackageHistory history) throws Exception {
@@ -247,7 +247,7 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void prefersRecordedRepositoryToTheOldMetadata() throws Exception {
+  void prefersCommentedRepositoryToTheOldMetadata() throws Exception {
     Upload old = demo.release("1.0").naming(DISALLOWED).upload();
     assertThat(check(demo.release("1.1").commitTo(REAL).naming(DISALLOWED).upload(), compared(old)))
         .isEqualTo(REAL);
@@ -257,7 +257,7 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void passesDroppedUrlOnlyIfTheProjectRecordsIt() throws Exception {
+  void passesDroppedUrlOnlyIfACheckCommentSaysSo() throws Exception {
     Upload old = demo.publish("1.0");
     Upload update = demo.release("1.1").commitTo(REAL).naming("").upload();
     assertThat(check(update, compared(old))).isEqualTo(REAL);
@@ -265,7 +265,7 @@ final class RepositorySelectorTest {
 
     Upload next = demo.release("1.2").commitTo(REAL).naming("").upload();
     assertThat(check(next, locked(update))).isEqualTo(REAL);
-    assertThat(check(next, PackageHistory.withoutRecord(compared(update).replaced())))
+    assertThat(check(next, PackageHistory.withoutComments(compared(update).replaced())))
         .isEqualTo(MOVED);
   }
 
@@ -280,8 +280,8 @@ final class RepositorySelectorTest {
     for (PackageHistory history :
         List.of(
             compared(old),
-            recorded(old, REAL, RepositoryEvidence.RECORDED),
-            recorded(old, "", RepositoryEvidence.NONE, old.wheel))) {
+            commented(old, REAL, RepositoryEvidence.IN_COMMENT),
+            commented(old, "", RepositoryEvidence.NONE, old.wheel))) {
       assertThat(check(unnamed, history)).isEqualTo(HAS_MARKER);
       assertThat(check(copied, history)).isEqualTo(MOVED);
       assertThat(check(silent, history)).isEqualTo(MOVED);
@@ -289,13 +289,13 @@ final class RepositorySelectorTest {
     assertThat(
             check(
                 unnamed,
-                PackageHistory.withoutRecord(
-                    recorded(old, "", RepositoryEvidence.NONE, old.wheel).replaced())))
+                PackageHistory.withoutComments(
+                    commented(old, "", RepositoryEvidence.NONE, old.wheel).replaced())))
         .startsWith(MOVED);
     assertThat(check(unnamed, locked(old))).isEqualTo("stopped: no-repository");
     assertThat(check(copied, locked(old))).isEqualTo("stopped: new-repository");
     assertThat(check(silent, locked(old))).isEqualTo("stopped: new-repository");
-    assertThat(check(unnamed, recorded(old, "", RepositoryEvidence.RECORDED)))
+    assertThat(check(unnamed, commented(old, "", RepositoryEvidence.IN_COMMENT)))
         .isEqualTo("unchecked: no-repository");
   }
 
@@ -328,18 +328,18 @@ final class RepositorySelectorTest {
     assertThat(
             check(
                 demo.release("1.2").commitTo(COPY).naming(COPY).upload(),
-                PackageHistory.withoutRecord(Optional.of(wheelOnly))))
+                PackageHistory.withoutComments(Optional.of(wheelOnly))))
         .isEqualTo(MOVED);
   }
 
   @Test
-  void releaseThatWasNeverLockedCannotOverruleTheRecord() throws Exception {
+  void releaseThatWasNeverLockedCannotOverruleTheCheckComment() throws Exception {
     demo.release("0.9").naming(COPY).upload();
     Upload old = demo.release("1.0").naming("").wheelNaming(COPY).upload();
     assertThat(
             check(
                 demo.release("1.1").commitTo(COPY).naming(COPY).upload(),
-                recorded(old, "", RepositoryEvidence.RECORDED, old.wheel)))
+                commented(old, "", RepositoryEvidence.IN_COMMENT, old.wheel)))
         .isEqualTo("unchecked: new-repository");
   }
 
@@ -348,8 +348,8 @@ final class RepositorySelectorTest {
     Upload old = demo.release("1.0").naming("").upload();
     Upload first = demo.publish("1.1");
     Upload second = demo.publish("1.2");
-    PackageHistory unconfirmed = recorded(first, REAL, RepositoryEvidence.UNCONFIRMED);
-    assertThat(check(first, recorded(old, "", RepositoryEvidence.RECORDED)))
+    PackageHistory unconfirmed = commented(first, REAL, RepositoryEvidence.UNCONFIRMED);
+    assertThat(check(first, commented(old, "", RepositoryEvidence.IN_COMMENT)))
         .isEqualTo("unchecked: new-repository");
     // Without a record, the next update would take the repository for a confirmed one.
     assertThat(check(first, locked(old))).isEqualTo("stopped: new-repository");
@@ -362,10 +362,10 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void outageOfTheOldHostPostponesAMoveOnlyIfItIsRecorded() throws Exception {
+  void outageOfTheOldHostPostponesAMoveOnlyIfACheckCommentNamesIt() throws Exception {
     Upload old = demo.release("1.0").naming(SILENT).upload();
     Upload update = demo.release("1.1").commitTo(COPY).naming(COPY).upload();
-    assertThat(check(update, recorded(old, SILENT, RepositoryEvidence.COMPARED)))
+    assertThat(check(update, commented(old, SILENT, RepositoryEvidence.COMPARED)))
         .isEqualTo("pending");
     assertThat(check(update, locked(old))).isEqualTo(MOVED);
   }
@@ -412,7 +412,7 @@ final class RepositorySelectorTest {
     Files.writeString(update.sdist, "no archive");
     demo.delete(update.wheel);
 
-    assertThat(check(update, recorded(old, REAL, RepositoryEvidence.RECORDED)))
+    assertThat(check(update, commented(old, REAL, RepositoryEvidence.IN_COMMENT)))
         .isEqualTo("stopped: unreadable");
     old.delete();
     config = new GitRepositoryConfig(Map.of(ProjectName.of("demo"), REAL), List.of());
@@ -460,7 +460,7 @@ final class RepositorySelectorTest {
     assertThat(
             check(
                 second,
-                PackageHistory.withoutRecord(
+                PackageHistory.withoutComments(
                     Optional.of(Replaced.ofLock(first.release(), first.hashes().subList(1, 2))))))
         .isEqualTo("unchecked: no-commit");
     demo.delete(first.wheel);
@@ -482,7 +482,7 @@ final class RepositorySelectorTest {
   void lockWithoutHashesAllowsOnlyTheFilesOfItsVersion() throws Exception {
     demo.release("0.9").naming(COPY).upload();
     Replaced old = Replaced.ofLock(demo.publish("1.0").release(), List.of());
-    assertThat(check(demo.publish("1.1"), PackageHistory.withoutRecord(Optional.of(old))))
+    assertThat(check(demo.publish("1.1"), PackageHistory.withoutComments(Optional.of(old))))
         .isEqualTo(REAL);
   }
 
@@ -514,7 +514,7 @@ final class RepositorySelectorTest {
     demo.delete(old.wheel);
     assertThat(check(update, compared(old))).isEqualTo("stopped: static/b.js");
     demo.delete(old.sdist);
-    assertThat(check(update, recorded(old, REAL, RepositoryEvidence.COMPARED, old.wheel)))
+    assertThat(check(update, commented(old, REAL, RepositoryEvidence.COMPARED, old.wheel)))
         .isEqualTo("stopped: static/b.js");
   }
 
@@ -522,7 +522,7 @@ final class RepositorySelectorTest {
   void missingGitLeavesTheWholeReleasePending() throws Exception {
     Upload old = demo.release("1.0").naming("").upload();
     Upload update = demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n").upload();
-    PackageHistory history = recorded(old, "", RepositoryEvidence.RECORDED);
+    PackageHistory history = commented(old, "", RepositoryEvidence.IN_COMMENT);
     check(update, history);
     UpdateCheckResult finished = result;
     assertThat(finished.findBlockingChanges(VerificationStrictness.STRICT)).isEmpty();

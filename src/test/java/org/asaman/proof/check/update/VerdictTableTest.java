@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.proof.check.update.VerdictTable.Row;
+import org.asaman.proof.check.update.VerdictTable.Clause;
 import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateReason;
 import org.junit.jupiter.api.Test;
@@ -57,18 +57,18 @@ final class VerdictTableTest {
       unexplained: DIFFERS
       """;
 
-  /// Returns the examples that get another reason from these rows, or none.
-  private static List<String> findWrongExamples(List<Row> rows) {
+  /// Returns the examples that get another reason from these clauses, or none.
+  private static List<String> findWrongExamples(List<Clause> clauses) {
     return EXAMPLES
         .lines()
         .filter(line -> {
           String[] parts = line.split(": ", 2);
           Set<Fact> facts =
               Stream.of(parts[1].split(" ")).map(Fact::valueOf).collect(Collectors.toSet());
-          return !rows.stream()
-              .filter(row -> row.fits(facts))
+          return !clauses.stream()
+              .filter(clause -> clause.fits(facts))
               .findFirst()
-              .map(row -> row.reason().toString())
+              .map(clause -> clause.reason().toString())
               .equals(Optional.of(parts[0]));
         })
         .toList();
@@ -76,7 +76,7 @@ final class VerdictTableTest {
 
   @Test
   void givesEachExampleItsReason() {
-    assertThat(findWrongExamples(VerdictTable.ROWS)).isEmpty();
+    assertThat(findWrongExamples(VerdictTable.CLAUSES)).isEmpty();
   }
 
   @Test
@@ -85,18 +85,18 @@ final class VerdictTableTest {
   }
 
   @Test
-  void hasAnExampleThatNeedsEachRowAndEachCondition() {
-    for (int i = 0; i < VerdictTable.ROWS.size(); i++) {
-      List<Row> rows = new ArrayList<>(VerdictTable.ROWS);
-      Row row = rows.remove(i);
-      assertThat(findWrongExamples(rows)).as("without %s", row).isNotEmpty();
-      rows.add(i, row);
+  void hasAnExampleThatNeedsEachClauseAndEachCondition() {
+    for (int i = 0; i < VerdictTable.CLAUSES.size(); i++) {
+      List<Clause> clauses = new ArrayList<>(VerdictTable.CLAUSES);
+      Clause clause = clauses.remove(i);
+      assertThat(findWrongExamples(clauses)).as("without %s", clause).isNotEmpty();
+      clauses.add(i, clause);
       for (Fact fact : Fact.values()) {
-        if (row.required().contains(fact) || row.excluded().contains(fact)) {
-          rows.set(
+        if (clause.required().contains(fact) || clause.excluded().contains(fact)) {
+          clauses.set(
               i,
-              new Row(row.reason(), without(row.required(), fact), without(row.excluded(), fact)));
-          assertThat(findWrongExamples(rows)).as("%s without %s", row, fact).isNotEmpty();
+              new Clause(clause.reason(), without(clause.required(), fact), without(clause.excluded(), fact)));
+          assertThat(findWrongExamples(clauses)).as("%s without %s", clause, fact).isNotEmpty();
         }
       }
     }

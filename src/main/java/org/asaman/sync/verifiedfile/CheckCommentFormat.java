@@ -15,18 +15,18 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.sync.verifiedfile.ReleaseNote.Scope;
-import org.asaman.sync.verifiedfile.ReleaseNote.Status;
+import org.asaman.sync.verifiedfile.CheckComment.Scope;
+import org.asaman.sync.verifiedfile.CheckComment.Status;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes the comments that hold a [ReleaseNote]:
+/// Reads and writes the comments that hold a [CheckComment]:
 ///
 /// ```text
 /// # checked: six 1.17.0 repository=URL commit=ID sdist=SHA256
 /// # unchecked: idna 3.11 reason=unreachable repository=URL
 /// # previous: idna 3.10 repository=URL commit=ID sdist=SHA256 wheel=SHA256
 /// ```
-public final class ReleaseNoteFormat {
+public final class CheckCommentFormat {
   private static final int MAX_URL_LENGTH = 1000;
   private static final String URL_CHARACTERS = "\\w.:/@~%+-";
   private static final Pattern LINE_PATTERN =
@@ -40,33 +40,33 @@ public final class ReleaseNoteFormat {
               + "(?<scope> scope=wheels)?"
               + "(?: wheel=(?<wheels>[0-9a-f,]{64,6500}))?");
 
-  private ReleaseNoteFormat() {}
+  private CheckCommentFormat() {}
 
-  /// Returns the lines of a note, without indentation.
-  public static List<String> format(ReleaseNote note) {
+  /// Returns the lines of a comment, without indentation.
+  public static List<String> format(CheckComment comment) {
     return Stream.concat(
             Stream.of(
-                (note.status() == Status.COMPARED ? "# checked: " : "# unchecked: ")
-                    + formatFields(note)),
-            note.previous().stream().map(ReleaseNoteFormat::formatPrevious))
+                (comment.status() == Status.COMPARED ? "# checked: " : "# unchecked: ")
+                    + formatFields(comment)),
+            comment.previous().stream().map(CheckCommentFormat::formatPrevious))
         .toList();
   }
 
   private static String formatPrevious(ListedRelease previous) {
     return "# previous: "
-        + formatFields(previous.note())
+        + formatFields(previous.comment())
         + formatHashes("wheel", previous.wheels());
   }
 
-  private static String formatFields(ReleaseNote note) {
-    return note.release().name()
+  private static String formatFields(CheckComment comment) {
+    return comment.release().name()
         + " "
-        + note.release().version()
-        + (note.status() == Status.COMPARED ? "" : " reason=" + note.status())
-        + note.repository().map(" repository="::concat).orElse("")
-        + note.commit().map(" commit="::concat).orElse("")
-        + formatHashes("sdist", note.sdists())
-        + (note.scope() == Scope.WHEELS ? " scope=wheels" : "");
+        + comment.release().version()
+        + (comment.status() == Status.COMPARED ? "" : " reason=" + comment.status())
+        + comment.repository().map(" repository="::concat).orElse("")
+        + comment.commit().map(" commit="::concat).orElse("")
+        + formatHashes("sdist", comment.sdists())
+        + (comment.scope() == Scope.WHEELS ? " scope=wheels" : "");
   }
 
   private static String formatHashes(String key, Set<Hash> hashes) {
@@ -90,33 +90,33 @@ public final class ReleaseNoteFormat {
         .replaceAll("[^" + URL_CHARACTERS + "]", "_");
   }
 
-  /// Parses the notes of a verified file, and skips malformed ones. If the two sides of a merge
-  /// conflict disagree about a release, the pending note wins.
-  public static Map<Release, ReleaseNote> parse(String text) {
-    Map<Release, ReleaseNote> notes = new HashMap<>();
+  /// Parses the check comments of a verified file, and skips malformed ones. If the two sides of a
+  /// merge conflict disagree about a release, the pending comment wins.
+  public static Map<Release, CheckComment> parse(String text) {
+    Map<Release, CheckComment> comments = new HashMap<>();
     for (String side : GitMergeConflictParser.splitSides(text)) {
       List<String> lines = (side + "\n\n").lines().map(String::strip).toList();
       for (int i = 0; i + 1 < lines.size(); i++) {
-        parseNote(lines.get(i), lines.get(i + 1))
-            .ifPresent(note ->
-                notes.merge(
-                    note.release(), note, (first, second) -> first.isPending() ? first : second));
+        parseComment(lines.get(i), lines.get(i + 1))
+            .ifPresent(comment ->
+                comments.merge(
+                    comment.release(), comment, (first, second) -> first.isPending() ? first : second));
       }
     }
-    return notes;
+    return comments;
   }
 
-  private static Optional<ReleaseNote> parseNote(String line, String nextLine) {
+  private static Optional<CheckComment> parseComment(String line, String nextLine) {
     return parseLine(line)
-        .map(ListedRelease::note)
-        .filter(note -> note.isRecorded() && format(note).equals(List.of(line)))
-        .map(note ->
-            note.withPrevious(
+        .map(ListedRelease::comment)
+        .filter(comment -> comment.isInFile() && format(comment).equals(List.of(line)))
+        .map(comment ->
+            comment.withPrevious(
                 parseLine(nextLine)
                     .filter(previous ->
-                        note.isPending()
-                            && previous.release().name().equals(note.release().name())
-                            && !previous.note().isPending()
+                        comment.isPending()
+                            && previous.release().name().equals(comment.release().name())
+                            && !previous.comment().isPending()
                             && !previous.wheels().isEmpty())));
   }
 
@@ -126,7 +126,7 @@ public final class ReleaseNoteFormat {
         ? Optional.empty()
         : ExceptionTranslator.tryParse(() ->
             new ListedRelease(
-                new ReleaseNote(
+                new CheckComment(
                     Release.parse(fields.group("name") + "==" + fields.group("version")),
                     Optional.ofNullable(fields.group("reason"))
                         .map(reason ->

@@ -13,15 +13,16 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.sync.plan.PlannedWheel;
-import org.asaman.sync.verifiedfile.ReleaseNote;
-import org.asaman.sync.verifiedfile.ReleaseNote.Status;
-import org.asaman.sync.verifiedfile.ReleaseNoteFormat;
+import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.CheckComment.Status;
+import org.asaman.sync.verifiedfile.CheckCommentFormat;
 
-/// Checks the updates since a revision, and confirms each note of the verified file that differs
-/// from that revision's. Later runs trust the notes, so none may claim more than this run finds.
+/// Checks the updates since a revision, and confirms each check comment of the verified file that
+/// differs from that revision's. Later runs trust the comments, so none may claim more than this
+/// run finds.
 ///
-/// @param errors receives each release whose note is wrong, or cannot be confirmed
-public record ReleaseNoteVerifier(
+/// @param errors receives each release whose comment is wrong, or cannot be confirmed
+public record CheckCommentVerifier(
     ProjectUpdateCheck check, UpdateBaseline baseline, BiConsumer<Release, Message> errors) {
   /// Returns the result for each release that was checked.
   ///
@@ -32,8 +33,8 @@ public record ReleaseNoteVerifier(
     releases.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isUnchanged));
     check
         .findTrusted(releases, baseline)
-        .forEach((release, note) -> {
-          if (findNote(release).orElse(note).equals(note)) {
+        .forEach((release, comment) -> {
+          if (findComment(release).orElse(comment).equals(comment)) {
             releases.remove(release);
           }
         });
@@ -41,12 +42,12 @@ public record ReleaseNoteVerifier(
         check.run(
             releases,
             baseline,
-            release -> hasResultNote(release) || baseline.history().wasCommitted(release));
+            release -> hasResultComment(release) || baseline.history().wasCommitted(release));
     releases.values().removeIf(wheels -> wheels.stream().noneMatch(baseline::needsConfirmation));
     releases.forEach((release, wheels) -> {
-      ReleaseNote expected = notes().ofResult(wheels, Objects.requireNonNull(results.get(release)));
-      if (!(hasResultNote(release)
-          ? isConfirmed(findNote(release).orElseThrow(), expected)
+      CheckComment expected = comments().ofResult(wheels, Objects.requireNonNull(results.get(release)));
+      if (!(hasResultComment(release)
+          ? isConfirmed(findComment(release).orElseThrow(), expected)
           : mayLackResult(expected, wheels))) {
         errors.accept(release, describeMismatch(expected));
       }
@@ -54,21 +55,21 @@ public record ReleaseNoteVerifier(
     return results;
   }
 
-  private ReleaseNoteFactory notes() {
-    return new ReleaseNoteFactory(check, baseline);
+  private CheckCommentFactory comments() {
+    return new CheckCommentFactory(check, baseline);
   }
 
-  private Optional<ReleaseNote> findNote(Release release) {
-    return check.plan().project().listed().findReleaseNote(release);
+  private Optional<CheckComment> findComment(Release release) {
+    return check.plan().project().listed().findCheckComment(release);
   }
 
-  private boolean hasResultNote(Release release) {
-    return findNote(release).filter(note -> note.status() != Status.FIRST_SYNC).isPresent();
+  private boolean hasResultComment(Release release) {
+    return findComment(release).filter(comment -> comment.status() != Status.FIRST_SYNC).isPresent();
   }
 
-  /// Whether the project's syncs write notes. They do not if only `--check-updates` asks for the
-  /// check.
-  private boolean keepsRecord() {
+  /// Whether the project's syncs write check comments. They do not if only `--check-updates` asks
+  /// for the check.
+  private boolean writesComments() {
     return check
         .plan()
         .request()
@@ -78,51 +79,52 @@ public record ReleaseNoteVerifier(
         .isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
   }
 
-  private boolean isConfirmed(ReleaseNote note, ReleaseNote expected) {
-    if (note.isPending()) {
-      return note.previous().equals(baseline.findPrevious(note.release()))
-          && (note.previous().isPresent() || note.repository().equals(expected.repository()));
+  private boolean isConfirmed(CheckComment comment, CheckComment expected) {
+    if (comment.isPending()) {
+      return comment.previous().equals(baseline.findPrevious(comment.release()))
+          && (comment.previous().isPresent() || comment.repository().equals(expected.repository()));
     }
-    // The user may have named the repository after the sync. The setting then overrules the note.
+    // The user may have named the repository after the sync. The setting then overrules the
+    // comment.
     boolean isOverruled =
-        note.status() != Status.COMPARED
+        comment.status() != Status.COMPARED
             && !expected.isPending()
-            && check.settings().repository().repositories().containsKey(note.release().name());
-    return (note.scope() == expected.scope() || note.scope() == ReleaseNote.Scope.WHEELS)
+            && check.settings().repository().repositories().containsKey(comment.release().name());
+    return (comment.scope() == expected.scope() || comment.scope() == CheckComment.Scope.WHEELS)
         && (isOverruled
-            ? note.sdists().equals(expected.sdists())
-            : note.equals(expected.withScope(note.scope())));
+            ? comment.sdists().equals(expected.sdists())
+            : comment.equals(expected.withScope(comment.scope())));
   }
 
-  /// Whether the release may have no note, or only that of a first sync. Later runs trust such a
+  /// Whether the release may have no comment, or only that of a first sync. Later runs trust such a
   /// release, with every wheel that its sdist gives.
-  private boolean mayLackResult(ReleaseNote expected, List<PlannedWheel> wheels) {
-    Optional<ReleaseNote> note = findNote(expected.release());
+  private boolean mayLackResult(CheckComment expected, List<PlannedWheel> wheels) {
+    Optional<CheckComment> comment = findComment(expected.release());
     List<SyncRevision> base = baseline.history().revisions().get();
     if (!expected.isPending() && baseline.history().wasCommitted(expected.release())) {
       return true;
     }
-    if (note.isPresent()) {
+    if (comment.isPresent()) {
       // The project's first sync has come in one change with an update of its lock file.
       return base.isEmpty()
           && wheels.stream().allMatch(check.files()::isOld)
-          && note.get().equals(notes().ofFirstSync(wheels));
+          && comment.get().equals(comments().ofFirstSync(wheels));
     }
-    // An asaman that keeps no record has synced the project.
-    return base.stream().allMatch(revision -> revision.listed().releaseNotes().isEmpty())
-        && (!expected.isPending() || !keepsRecord());
+    // An asaman that writes no check comments has synced the project.
+    return base.stream().allMatch(revision -> revision.listed().checkComments().isEmpty())
+        && (!expected.isPending() || !writesComments());
   }
 
-  private Message describeMismatch(ReleaseNote expected) {
+  private Message describeMismatch(CheckComment expected) {
     Path file = check.plan().request().verifiedFile();
-    Optional<ReleaseNote> note = findNote(expected.release());
+    Optional<CheckComment> comment = findComment(expected.release());
     Hint replacement =
         Hint.snippet(
-            "to correct the record, give the release this text in that file, and run `asaman sync`",
-            ReleaseNoteFormat.format(expected));
+            "to correct the check comment, give the release this text in that file, and run `asaman sync`",
+            CheckCommentFormat.format(expected));
     Message unconfirmed =
         Message.of("cannot confirm what " + file + " says about its update check");
-    if (note.filter(ReleaseNote::isPending).isPresent()) {
+    if (comment.filter(CheckComment::isPending).isPresent()) {
       return unconfirmed
           .withCause("its unfinished check does not start from the base revision")
           .withHints(
@@ -136,7 +138,7 @@ public record ReleaseNoteVerifier(
                 Hint.of("run the verification again when git can reach the host"), replacement)
         : Message.of(file + " does not say what its update check found")
             .withCause(
-                note.map(ReleaseNoteFormat::format)
+                comment.map(CheckCommentFormat::format)
                     .map(lines -> "it has " + lines.getFirst())
                     .orElse("it has no comment on that check"))
             .withHints(replacement);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class ReleaseNoteFormatTest {
+final class CheckCommentFormatTest {
   private static final Release RELEASE = Release.parse("demo==1.1");
   private static final String HASH = "ab".repeat(32);
   private static final String FIELDS =
@@ -21,8 +21,8 @@ final class ReleaseNoteFormatTest {
   private static final String PREVIOUS = "# previous: demo 1.0" + FIELDS + " wheel=" + HASH;
 
   private static List<String> reformat(String... lines) {
-    return ReleaseNoteFormat.parse(String.join("\r\n", lines)).values().stream()
-        .flatMap(note -> ReleaseNoteFormat.format(note).stream())
+    return CheckCommentFormat.parse(String.join("\r\n", lines)).values().stream()
+        .flatMap(comment -> CheckCommentFormat.format(comment).stream())
         .toList();
   }
 
@@ -54,7 +54,7 @@ final class ReleaseNoteFormatTest {
   }
 
   @Test
-  void skipsMalformedNotes() {
+  void skipsMalformedComments() {
     assertThat(
             reformat(
                 PREVIOUS,
@@ -84,7 +84,7 @@ final class ReleaseNoteFormatTest {
   })
   void writesNoSecretLocalPathOrSecondLine(String url, String expected) {
     assertThat(
-            ReleaseNote.of(RELEASE, ReleaseNote.Status.COMPARED, Set.of())
+            CheckComment.of(RELEASE, CheckComment.Status.COMPARED, Set.of())
                 .withSource(Optional.of(url), Optional.empty())
                 .repository())
         .contains(expected);

@@ -6,14 +6,14 @@ import java.util.Optional;
 ///
 /// @param inputs a digest of the wheel's sdist, build tools and settings
 /// @param seal empty if it is unknown which pins the wheel was built with
-public record WheelNote(String fileName, long size, String inputs, Optional<WheelSeal> seal) {
+public record WheelComment(String fileName, long size, String inputs, Optional<WheelSeal> seal) {
   /// Whether this comment still holds for a wheel whose seal would now be `current`.
   public boolean matches(WheelSeal current) {
     return seal.filter(listed -> listed.matches(current)).isPresent();
   }
 
   /// Whether both comments describe the same wheel file, ignoring `inputs`.
-  public boolean isSameWheel(WheelNote other) {
+  public boolean isSameWheel(WheelComment other) {
     return fileName.equals(other.fileName) && size == other.size && seal.equals(other.seal);
   }
 }

@@ -19,21 +19,21 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.sync.plan.PlannedWheel;
-import org.asaman.sync.verifiedfile.ReleaseNote;
-import org.asaman.sync.verifiedfile.ReleaseNote.Scope;
-import org.asaman.sync.verifiedfile.ReleaseNote.Status;
+import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.CheckComment.Scope;
+import org.asaman.sync.verifiedfile.CheckComment.Status;
 
-/// Creates the note that the verified file gets for a new release. Each method takes the planned
-/// wheels of one release.
-record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
-  ReleaseNote ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
+/// Creates the check comment that the verified file gets for a new release. Each method takes the
+/// planned wheels of one release.
+record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
+  CheckComment ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
     Optional<SourceRevision> source = result.changes().source();
-    Status status = result.obstacle().map(ReleaseNoteFactory::toStatus).orElse(Status.COMPARED);
-    ReleaseNote note =
+    Status status = result.obstacle().map(CheckCommentFactory::toStatus).orElse(Status.COMPARED);
+    CheckComment comment =
         create(wheels, status)
             .withSource(
                 source.map(SourceRevision::repositoryUrl), source.flatMap(SourceRevision::commit));
-    return result.sourceDiffers() ? note.withScope(Scope.WHEELS) : note;
+    return result.sourceDiffers() ? comment.withScope(Scope.WHEELS) : comment;
   }
 
   private static Status toStatus(RepositoryProblem problem) {
@@ -48,23 +48,24 @@ record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
     };
   }
 
-  /// Returns the note for a release that a sync could not or must not check. This needs no network.
-  ReleaseNote ofSkipped(List<PlannedWheel> wheels) {
+  /// Returns the comment for a release that a sync could not or must not check. This needs no
+  /// network.
+  CheckComment ofSkipped(List<PlannedWheel> wheels) {
     Release release = releaseOf(wheels);
     return check
         .plan()
         .project()
         .listed()
-        .findReleaseNote(release)
-        .filter(ReleaseNote::isPending)
+        .findCheckComment(release)
+        .filter(CheckComment::isPending)
         .orElseGet(() ->
             create(wheels, Status.SKIPPED)
                 .withSource(baseline.findPendingRepository(release.name()), Optional.empty()));
   }
 
-  /// Returns the note for a release that a first sync trusts. It names the release's repository,
+  /// Returns the comment for a release that a first sync trusts. It names the release's repository,
   /// which an uploader could otherwise hide by deleting the release.
-  ReleaseNote ofFirstSync(List<PlannedWheel> wheels) {
+  CheckComment ofFirstSync(List<PlannedWheel> wheels) {
     PlannedWheel planned = wheels.getFirst();
     ProjectName name = planned.lockedRelease().name();
     DiskCacheStore store = check.engine().store();
@@ -92,13 +93,13 @@ record ReleaseNoteFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
             claims.remotes().stream().map(GitRemote::toString).findFirst(), Optional.empty());
   }
 
-  private ReleaseNote create(List<PlannedWheel> wheels, Status status) {
+  private CheckComment create(List<PlannedWheel> wheels, Status status) {
     Release release = releaseOf(wheels);
-    ReleaseNote note = ReleaseNote.of(release, status, Set.of());
-    if (note.isPending()) {
-      return note.withPrevious(baseline.findPrevious(release));
+    CheckComment comment = CheckComment.of(release, status, Set.of());
+    if (comment.isPending()) {
+      return comment.withPrevious(baseline.findPrevious(release));
     }
-    return ReleaseNote.of(
+    return CheckComment.of(
             release,
             status,
             wheels.stream()

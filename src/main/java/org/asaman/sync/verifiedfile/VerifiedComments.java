@@ -26,22 +26,22 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.AvailableWheelInventory;
 
-/// Reads and writes the comments in which a verified file records its options, build inputs and
+/// Reads and writes the comments in which a verified file lists its options, build inputs and
 /// wheels. A file without these comments still counts as up to date.
-public final class VerifiedNotes {
-  /// The value in an `# inputs:` comment for a wheel whose build inputs were never recorded.
+public final class VerifiedComments {
+  /// The value in an `# inputs:` comment for a wheel whose build inputs are not known.
   public static final String UNKNOWN = "unknown";
 
   private static final String OPTIONS = "# Options: ";
   private static final String INPUTS = "    # inputs:";
   private static final String WHEEL = "    # wheel: ";
   private static final String PUBLISHED = "published";
-  private static final Pattern NOTE =
+  private static final Pattern WHEEL_PATTERN =
       Pattern.compile(
           WHEEL.strip() + " ([\\w.+!-]{1,255}) ([0-9]{1,15}) ([0-9a-f]{16})(?:-([0-9a-f]{16}))?");
   private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
 
-  private VerifiedNotes() {}
+  private VerifiedComments() {}
 
   /// Whether a line is blank or an informational comment, which older asaman versions omitted.
   public static boolean isOptional(String line) {
@@ -63,80 +63,80 @@ public final class VerifiedNotes {
   /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
   ///
   /// @param known the data for the `# wheel:` lines, by file name
-  static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
-    Function<AvailableWheelInventory.CheckedWheel, Optional<WheelNote>> lookup =
+  static String of(VerifiedFile.Line line, Map<String, WheelComment> known) {
+    Function<AvailableWheelInventory.CheckedWheel, Optional<WheelComment>> lookup =
         wheel ->
             Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
-                .filter(note -> note.size() == wheel.size());
-    List<WheelNote> notes =
+                .filter(comment -> comment.size() == wheel.size());
+    List<WheelComment> comments =
         line.wheels().stream()
-            .flatMap(wheel -> lookup.apply(wheel).filter(note -> note.seal().isPresent()).stream())
-            .sorted(Comparator.comparing(WheelNote::inputs).thenComparing(WheelNote::fileName))
+            .flatMap(wheel -> lookup.apply(wheel).filter(comment -> comment.seal().isPresent()).stream())
+            .sorted(Comparator.comparing(WheelComment::inputs).thenComparing(WheelComment::fileName))
             .toList();
     return INPUTS
         + line.wheels().stream()
             .map(wheel ->
                 lookup
                     .apply(wheel)
-                    .map(WheelNote::inputs)
+                    .map(WheelComment::inputs)
                     .or(() ->
                         wheel.buildRecord().map(record -> record.inputs().lockedInputsDigest()))
                     .orElse(PUBLISHED))
             .sorted()
             .collect(Collectors.joining(" ", " ", "\n"))
-        + notes.stream()
-            .filter(_ -> notes.size() == line.wheels().size())
-            .map(note ->
+        + comments.stream()
+            .filter(_ -> comments.size() == line.wheels().size())
+            .map(comment ->
                 WHEEL
-                    + note.fileName()
+                    + comment.fileName()
                     + " "
-                    + note.size()
+                    + comment.size()
                     + " "
-                    + note.seal().orElseThrow()
+                    + comment.seal().orElseThrow()
                     + "\n")
             .collect(Collectors.joining());
   }
 
   /// Parses the `# wheel:` comments. Files from older asaman versions have none.
-  public static List<WheelNote> wheels(String text) {
-    List<WheelNote> notes = new ArrayList<>();
+  public static List<WheelComment> wheels(String text) {
+    List<WheelComment> comments = new ArrayList<>();
     Iterator<String> inputs = Collections.emptyIterator();
     for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
       String line = lines.next().strip();
-      Matcher note = NOTE.matcher(line);
+      Matcher comment = WHEEL_PATTERN.matcher(line);
       if (line.startsWith(INPUTS.strip())) {
         inputs = digests(line).iterator();
-      } else if (note.matches()
+      } else if (comment.matches()
           && inputs.hasNext()
-          && WheelName.tryParse(note.group(1)).isPresent()) {
-        notes.add(
-            new WheelNote(
-                note.group(1),
-                Long.parseLong(note.group(2)),
+          && WheelName.tryParse(comment.group(1)).isPresent()) {
+        comments.add(
+            new WheelComment(
+                comment.group(1),
+                Long.parseLong(comment.group(2)),
                 inputs.next(),
-                Optional.of(new WheelSeal(note.group(3), Optional.ofNullable(note.group(4))))));
+                Optional.of(new WheelSeal(comment.group(3), Optional.ofNullable(comment.group(4))))));
       }
     }
-    return notes;
+    return comments;
   }
 
   /// Adds a digest of tool files to each seal that has none, if `digestFinder` has one for its
   /// wheel.
   static String addToolFiles(String text, Function<WheelName, Optional<String>> digestFinder) {
-    return NOTE.matcher(text)
-        .replaceAll(note ->
-            WheelName.tryParse(note.group(1))
-                .filter(_ -> note.group(4) == null)
+    return WHEEL_PATTERN.matcher(text)
+        .replaceAll(comment ->
+            WheelName.tryParse(comment.group(1))
+                .filter(_ -> comment.group(4) == null)
                 .flatMap(digestFinder)
                 .map(digest -> "$0-" + digest)
                 .orElse("$0"));
   }
 
   /// Returns a test for whether one of these verified files names a wheel as built by asaman.
-  public static Predicate<Path> noted(List<Path> files) {
+  public static Predicate<Path> readBuiltWheels(List<Path> files) {
     String text =
         files.stream().map(ProjectDependencyFiles::readText).collect(Collectors.joining("\n"));
-    Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
+    Set<String> names = wheels(text).stream().map(WheelComment::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
             && text.contains(WheelWithBuildRecord.hashWheel(wheel).hash());

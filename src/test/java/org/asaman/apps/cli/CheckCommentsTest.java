@@ -24,10 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the record of checked releases: what a sync writes, and what later runs make of it.
-final class UpdateRecordTest {
+/// Tests the check comments of the verified file: what a sync writes, and what later runs make of
+/// them.
+final class CheckCommentsTest {
   private static final String FOUND = "MARKER = 1";
-  private static final String WRONG_NOTE = "does not say what its update check found";
+  private static final String WRONG_COMMENT = "does not say what its update check found";
   private static final String UNCONFIRMED = "cannot confirm what";
   private static final String UPDATE_TOTALS = "\\d updates?: ";
   private static final String BUILD_LOCK = "requirements.build.toml";
@@ -54,7 +55,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void recordsEachReleaseAndConfirmsEachChangedNote() throws Exception {
+  void commentsOnEachReleaseAndConfirmsEachChangedComment() throws Exception {
     Upload old = project.start();
     assertThat(project.read(VERIFIED))
         .endsWith(
@@ -62,18 +63,18 @@ final class UpdateRecordTest {
                 .formatted(REAL, old.hashes().getFirst().hex()));
     assertThat(demo.host.requests).isEmpty();
     project.replace(VERIFIED, REAL, COPY);
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     project.git("checkout .");
 
     Upload update = project.lock(demo.publish("1.1"));
     assertExitCode(0, project.sync());
-    String note =
+    String comment =
         "# checked: demo 1.1 repository=%s commit=%s sdist=%s"
             .formatted(REAL, update.commit, update.hashes().getFirst().hex());
-    assertThat(project.read(VERIFIED)).endsWith(note + "\n");
+    assertThat(project.read(VERIFIED)).endsWith(comment + "\n");
     assertThat(assertExitCode(0, project.verifyChange())).doesNotContain("review");
     project.replace(VERIFIED, update.commit, old.commit);
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE, note);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT, comment);
     project.replace(VERIFIED, old.commit, update.commit);
     demo.setHostAnswers(false);
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
@@ -130,7 +131,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void pullRequestCannotEditOrDropAPendingNote() throws Exception {
+  void pullRequestCannotEditOrDropAPendingComment() throws Exception {
     project.start();
     project.lock(demo.publish("1.1"));
     project.syncDuringOutage();
@@ -140,7 +141,7 @@ final class UpdateRecordTest {
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
 
     project.removeRecord();
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     demo.setHostAnswers(false);
     assertExitCode(
         1, project.verifyChange(), UNCONFIRMED, verified.lines().toList().getLast().strip());
@@ -241,7 +242,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void projectWithoutRecordKeepsItsBytesButNoPinMakesAnSdistKnown() throws Exception {
+  void projectWithoutCheckCommentsKeepsItsBytesButNoPinMakesAnSdistKnown() throws Exception {
     project.start();
     project.removeRecord();
     project.commit();
@@ -269,9 +270,9 @@ final class UpdateRecordTest {
     project.commit();
     assertThat(assertExitCode(0, project.sync())).doesNotContainPattern(UPDATE_TOTALS);
     project.replace(VERIFIED, " scope=wheels", "");
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     project.removeRecord();
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     project.git("checkout .");
 
     assertExitCode(1, project.sync("--source-date-epoch", "1600000000"), FOUND);
@@ -290,7 +291,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void firstSyncRecordsTheRepositoryOfAnEarlierRelease() throws Exception {
+  void firstSyncSavesTheRepositoryOfAnEarlierRelease() throws Exception {
     Upload earlier = demo.publish("0.9");
     project.lock(demo.release("1.0").naming("").upload());
     assertExitCode(0, project.sync());
@@ -332,7 +333,7 @@ final class UpdateRecordTest {
     demo.setHostAnswers(true);
     project.write(VERIFIED, verified);
     project.replace(VERIFIED, "unchecked: .* sdist", "checked: demo 1.1 sdist");
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     project.write(VERIFIED, verified);
 
     project.git("checkout " + SETTINGS);
@@ -443,7 +444,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void pullRequestMayNarrowANoteButNotHideItsRepository() throws Exception {
+  void pullRequestMayNarrowACommentButNotHideItsRepository() throws Exception {
     project.start();
     project.lock(demo.release("1.1").commitTo(REAL).naming("").upload());
     assertExitCode(0, project.sync());
@@ -452,11 +453,11 @@ final class UpdateRecordTest {
 
     project.replace(
         VERIFIED, "checked: .* sdist", "unchecked: demo 1.1 reason=no-repository sdist");
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
   }
 
   @Test
-  void updateWithoutANoteMustBeComparedUnlessNoSyncKeepsARecord() throws Exception {
+  void updateWithoutACommentMustBeComparedUnlessNoSyncWritesComments() throws Exception {
     project.start();
     project.removeRecord();
     project.replace(SETTINGS, "check-updates = true\n", "");
@@ -486,7 +487,7 @@ final class UpdateRecordTest {
     assertExitCode(0, project.sync());
     assertExitCode(0, project.verifyChange(), "1 passed");
     project.replace(VERIFIED, REAL, COPY);
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
   }
 
   @Test
@@ -501,7 +502,7 @@ final class UpdateRecordTest {
     assertExitCode(0, project.sync());
     project.removeRecord();
 
-    assertExitCode(1, project.verifyChange(), WRONG_NOTE);
+    assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
   }
 
   @Test
@@ -534,7 +535,7 @@ final class UpdateRecordTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"demo", ":none:"})
-  void projectWithoutRecordFindsItsOldSdistInGit(String onlyBinary) throws Exception {
+  void projectWithoutCheckCommentsFindsItsOldSdistInGit(String onlyBinary) throws Exception {
     project.lock(demo.release("1.0").commitTo(REAL).wheelNaming("").upload());
     assertExitCode(0, project.sync("--only-binary", onlyBinary));
     project.removeRecord();
@@ -556,7 +557,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void skippedCheckDoesNotReuseTheNoteOfAnotherWheel() throws Exception {
+  void skippedCheckDoesNotReuseTheCommentOfAnotherWheel() throws Exception {
     project.start();
     project.lock(demo.publish("1.1"));
     assertExitCode(0, project.sync());
@@ -582,7 +583,7 @@ final class UpdateRecordTest {
   }
 
   @Test
-  void dependencyFromAUrlGetsNoNote() throws Exception {
+  void dependencyFromAUrlGetsNoComment() throws Exception {
     Upload upload = demo.release("1.0").recent().upload();
     project.write(
         "requirements.txt",

@@ -6,13 +6,13 @@ import java.util.Set;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// What the verified file records about the update check of one release.
+/// A comment in the verified file that gives the result of the update check of one release.
 ///
 /// @param release the release, without a local version label
 /// @param repository the URL without credentials, or the name of a local repository's directory
 /// @param sdists the hashes of the release's locked sdists
-/// @param previous the last release that was not pending; present only in a pending note
-public record ReleaseNote(
+/// @param previous the last release that was not pending; present only in a pending comment
+public record CheckComment(
     Release release,
     Status status,
     Optional<String> repository,
@@ -29,7 +29,7 @@ public record ReleaseNote(
     SKIPPED,
     /// The release was older than two weeks at the project's first sync.
     FIRST_SYNC,
-    /// The project got the release before it kept a record.
+    /// The project got the release before it had check comments.
     UNRECORDED,
     NO_REPOSITORY,
     NEW_REPOSITORY,
@@ -53,9 +53,9 @@ public record ReleaseNote(
     WHEELS
   }
 
-  /// Creates a note that names no repository.
-  public static ReleaseNote of(Release release, Status status, Set<Hash> sdists) {
-    return new ReleaseNote(
+  /// Creates a comment that names no repository.
+  public static CheckComment of(Release release, Status status, Set<Hash> sdists) {
+    return new CheckComment(
         release, status, Optional.empty(), Optional.empty(), sdists, Scope.SDIST, Optional.empty());
   }
 
@@ -64,26 +64,27 @@ public record ReleaseNote(
     return status == Status.UNREACHABLE || status == Status.SKIPPED;
   }
 
-  public boolean isRecorded() {
+  /// False if this value only stands in for a check comment that the verified file never had.
+  public boolean isInFile() {
     return status != Status.UNRECORDED;
   }
 
-  public ReleaseNote withSource(Optional<String> url, Optional<String> newCommit) {
-    return new ReleaseNote(
+  public CheckComment withSource(Optional<String> url, Optional<String> newCommit) {
+    return new CheckComment(
         release,
         status,
-        url.map(ReleaseNoteFormat::formatRepository),
+        url.map(CheckCommentFormat::formatRepository),
         newCommit,
         sdists,
         scope,
         previous);
   }
 
-  public ReleaseNote withScope(Scope newScope) {
-    return new ReleaseNote(release, status, repository, commit, sdists, newScope, previous);
+  public CheckComment withScope(Scope newScope) {
+    return new CheckComment(release, status, repository, commit, sdists, newScope, previous);
   }
 
-  public ReleaseNote withPrevious(Optional<ListedRelease> newPrevious) {
-    return new ReleaseNote(release, status, repository, commit, sdists, scope, newPrevious);
+  public CheckComment withPrevious(Optional<ListedRelease> newPrevious) {
+    return new CheckComment(release, status, repository, commit, sdists, scope, newPrevious);
   }
 }
