@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /// Builds the URL of a code host's page that compares two commits.
 final class CommitComparisonUrl {
-  /// Matches a repository's URL only if no character of it has a meaning in Markdown's links.
+  /// Matches a repository URL that has no character with a special meaning in a Markdown link.
   private static final Pattern REPOSITORY_PATTERN =
       Pattern.compile("(https://([\\w.-]+)(?::\\d+)?(?:/[\\w~-][\\w.~-]*?){1,20})(?:\\.git)?/?");
 

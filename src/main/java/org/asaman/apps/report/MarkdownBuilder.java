@@ -60,7 +60,7 @@ final class MarkdownBuilder {
     }
   }
 
-  /// Only a plain word stays text, because a hint may quote a package.
+  /// Formats everything but a plain word as code, because a hint may quote untrusted text.
   private static String formatToken(MatchResult token) {
     String word = token.group(2);
     return word != null && PLAIN_WORD_PATTERN.matcher(word).matches()

@@ -21,7 +21,7 @@ import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
 /// @param width the column at which sentences wrap. A line of code never does
 /// @param maxLines the limit for all lines below one row
 record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width, int maxLines) {
-  /// With its row, a stop then takes eight lines.
+  /// The default limit. Together with its row, a stopped update then takes at most eight lines.
   static final int SHORT_LINES = 7;
 
   private static final String INDENT = "  ";
@@ -31,7 +31,7 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   private static final int MAX_LOG_LINES = 5;
   private static final int MAX_REMARK_LINES = 3;
 
-  /// The lines on some files, or on the release as a whole if there are no findings.
+  /// The lines that describe some files, or the whole release if `findings` is empty.
   private record Block(List<String> lines, List<VerificationFinding> findings) {}
 
   List<String> format() {
@@ -41,7 +41,7 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
         .toList();
   }
 
-  /// Fills each line with whole items, and counts those that do not fit.
+  /// Packs the remarks into lines without splitting any, and counts those that do not fit.
   private List<String> formatRemarks(int lineLimit) {
     List<String> items = row.listRemarks().stream().map(DisplayTextSanitizer::escape).toList();
     List<String> lines = new ArrayList<>();
@@ -64,7 +64,7 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     return lines;
   }
 
-  /// Cuts the middle, because a path ends with its most telling part.
+  /// Shortens a line by cutting its middle, because the end of a path says the most.
   private static String shorten(String line, int maxChars) {
     int tailChars = Math.max(0, maxChars / 3);
     return line.length() <= maxChars || tailChars == 0
@@ -73,8 +73,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
             + line.substring(line.length() - tailChars);
   }
 
-  /// Shows the worst blocks, and counts the files of the others. Only the first file's block is
-  /// cut.
+  /// Formats the most serious findings that fit, and counts the remaining files. Only the first
+  /// file's lines may be truncated.
   List<String> formatStops(int lineLimit) {
     List<Block> blocks =
         WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.UpdateOutcome;
 
-/// Formats the updates of a report as Markdown: the stops first, and the passed updates folded.
+/// Formats the updates of a report as Markdown. Stopped updates come first, and passed ones are in
+/// a collapsed section.
 record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output) {
   private static final int MAX_STOP_LINES = 20;
   private static final int MAX_REMARKS = 6;
@@ -81,7 +82,7 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
     return report.updates().stream().filter(row -> row.outcome() == outcome).toList();
   }
 
-  /// Leaves out each column that no row fills.
+  /// Appends the table, without the columns that are empty in every row.
   private void appendTable(List<UpdateRow> rows, String lastHeading) {
     Map<String, Function<UpdateRow, String>> columns = new LinkedHashMap<>();
     List<String> headings = List.of("package", "versions", "lines", lastHeading);

@@ -87,7 +87,8 @@ public record UpdateRow(
                 .toList()));
   }
 
-  /// Whether a row shows this failure. That of a rebuild, or of `--repository`, has its own entry.
+  /// Whether this failure is shown with an update's row. Failures of a rebuild or of `--repository`
+  /// are printed outside the table.
   static boolean isInRow(WheelsWithSameFindings failure) {
     WheelVerificationResult result = failure.firstResult();
     return result
@@ -140,7 +141,7 @@ public record UpdateRow(
     return firstResult.update().flatMap(update -> update.changes().source());
   }
 
-  /// Returns the texts of the columns: outcome, name, versions, size, and the commit or the reason.
+  /// Returns the texts of the columns: result, name, versions, size, and the commit or the reason.
   List<String> cells() {
     return Stream.of(
             outcome.toString(),
@@ -235,7 +236,8 @@ public record UpdateRow(
     };
   }
 
-  /// Returns what the reviewer should know, although it does not stop the update.
+  /// Returns the remarks for the `new:` lines, which inform the reviewer but do not stop the
+  /// update.
   List<String> listRemarks() {
     return Stream.concat(
             wheels.stream()

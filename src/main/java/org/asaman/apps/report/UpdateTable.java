@@ -16,11 +16,11 @@ record UpdateTable(List<Integer> columnWidths, int maxWidth) {
   private static final int SIZE_COLUMN = 3;
   private static final int REASON_COLUMN = 4;
 
-  /// Chooses the columns with which most rows are aligned.
+  /// Chooses the column widths that align the most rows.
   ///
   /// @param rows the [cells][UpdateRow#cells] of each row
   static UpdateTable fit(List<List<String>> rows, int maxWidth) {
-    // Each column is as wide as this share of its cells needs.
+    // Try widths that fit 100% of the cells, then 95% and so on, and keep the best.
     return DoubleStream.of(1, 0.95, 0.9, 0.8, 0.7, 0.5)
         .mapToObj(share -> new UpdateTable(computeWidths(rows, share), maxWidth))
         .max(Comparator.comparingLong(table -> rows.stream().filter(table::isAligned).count()))
@@ -44,7 +44,8 @@ record UpdateTable(List<Integer> columnWidths, int maxWidth) {
         .toList();
   }
 
-  /// To fit, a row loses its second reason, its padding, its size, its old version, and its end.
+  /// Formats a row. If it is too wide, drops in turn its second reason, its padding, its size and
+  /// its old version, and finally truncates it.
   String format(List<String> cells) {
     List<String> brief = edit(cells, REASON_COLUMN, ", .*", "");
     List<String> withoutSize = edit(brief, SIZE_COLUMN, ".+", "");

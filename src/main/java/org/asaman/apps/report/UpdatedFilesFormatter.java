@@ -8,7 +8,7 @@ import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 
-/// Puts the verdicts on an update's files into words. Each method takes them worst first.
+/// Formats the verdicts on an update's files. Each method expects them sorted worst first.
 final class UpdatedFilesFormatter {
   private static final int MAX_GAPS = 2;
 

@@ -123,7 +123,8 @@ public record VerificationReport(
         .map(UpdateRow::firstResult);
   }
 
-  /// A review without a stop has at most five lines beside its rows, and a hint gives way first.
+  /// Whether the report has room for a hint. A passing review prints at most five lines besides its
+  /// rows, and the hint is the first to be dropped.
   boolean hasRoomForHint() {
     return !isReview()
         || !passes()

@@ -219,8 +219,7 @@ public record IndexConfiguration(
             .toList();
   }
 
-  /// Returns a copy with only these indexes. Assigning each package to all of them merges their
-  /// files.
+  /// Returns a copy that uses only these indexes, and merges their files for each package.
   IndexConfiguration onlyAt(List<IndexUrl> onlyIndexes) {
     return withRouting(
         onlyIndexes,

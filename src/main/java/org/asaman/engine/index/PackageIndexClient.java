@@ -237,8 +237,8 @@ public final class PackageIndexClient {
         .toList();
   }
 
-  /// Returns the hints for a file that was not found. If later indexes were not searched for it, a
-  /// first hint says why.
+  /// Returns the hints for a file that was not found. If later indexes were not searched, the first
+  /// hint says why.
   public Hint[] withIndexHint(ProjectName name, List<Hash> hashes, Hint... hints) {
     Stream<Hint> firstIndex =
         Stream.of(name)

@@ -123,7 +123,7 @@ public record PublisherAttestation(
         certifiedRepository
             .flatMap(_ -> readExtension(certificate.orElseThrow(), COMMIT_OID))
             .filter(commitId -> commitId.matches("[0-9a-f]{40}|[0-9a-f]{64}")),
-        // GitHub's publishers have the first field, and GitLab's the second.
+        // `workflow` is GitHub's name for this field, and `workflow_filepath` is GitLab's.
         Stream.of("workflow", "workflow_filepath")
             .map(field -> bundle.path("publisher").path(field).asString(""))
             .filter(name -> !name.isEmpty())

@@ -49,8 +49,8 @@ record ExcludeNewerChange(
           new ExcludeNewerChange(lock, entry, limits, ownLimit, /* isStrict= */ true));
     }
     // A pin from an unsaved `--exclude-newer`, or from a removed setting, may be newer than uv's
-    // limits. It stays unless verification would reject it, which only the project's fixed dates
-    // do.
+    // limits. Keep it unless it violates one of the project's fixed dates, which verification
+    // enforces.
     boolean lostOwnLimit =
         entry.explicitCutoff().isPresent()
             && ownLimit.isEmpty()
@@ -85,8 +85,8 @@ record ExcludeNewerChange(
         .toList();
   }
 
-  /// Returns the latest date that a tool may have been chosen for. A limit of its own can be later
-  /// than the entry's date.
+  /// Returns the latest cutoff date that may have applied when the tool was pinned. The tool's own
+  /// date can be later than the entry's.
   private Instant lockedCutoff(ProjectName tool) {
     boolean hasOwnLimit = entry.installer().excludeNewerByTool().containsKey(tool);
     return entry

@@ -159,8 +159,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return findPreference(input, readRequests(input, listener));
   }
 
-  /// Like [#findPreference(Path, ProgressListener)], with the given requests. A range among them
-  /// limits the versions that follow it, and is the result if none of those fits.
+  /// Like [#findPreference(Path, ProgressListener)], with the given requests. A range restricts the
+  /// requests that come after it. If none of those fits, the range itself is returned.
   public static Optional<PythonPreference> findPreference(
       Path input, List<RequestedPythonVersion> requests) {
     Optional<PythonPreference> range = findRange(input);

@@ -60,7 +60,8 @@ public record VerificationPythonFinder(
     }
   }
 
-  /// Returns the Python that the project runs on, or else any that can tell the platform.
+  /// Returns the project's Python. If it is not installed, returns any Python, to detect the
+  /// platform.
   PythonInterpreter findTargetOrDefault(ProgressListener listener) {
     try {
       return findTarget(listener);
@@ -72,7 +73,8 @@ public record VerificationPythonFinder(
           new VerificationPythonFinder(
                   request.withOnlyInputs(List.of(), List.of()), environment, fileCache, rootfs)
               .findTarget(listener);
-      // A preference that this Python does not meet gets a warning of its own, which says more.
+      // Do not warn twice: if this Python misses the project's preference, that has a better
+      // warning.
       if (new ProjectPythonFinder(request.requirements(), environment).hasRequest()
           || request.requirements().stream()
               .flatMap(input -> ProjectPythonFinder.findVerificationPreference(input).stream())

@@ -72,7 +72,7 @@ record DependencyEdge(
         /* optional= */ false);
   }
 
-  /// Returns this dependency for the platforms that the key `marker` of its table allows.
+  /// Returns a copy that applies only where the `marker` key of its TOML table is true.
   DependencyEdge withMarkerOfTable() {
     Optional<Marker> marker = table.parseOptional("marker", Marker::parse);
     return new DependencyEdge(

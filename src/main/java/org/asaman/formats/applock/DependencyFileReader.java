@@ -112,8 +112,8 @@ public record DependencyFileReader(
               || (lock.isEmpty() && PipCompileOutputReader.read(file).isPartial());
     }
 
-    /// Returns false for a file that may be an export of a lock with overrides, which
-    /// [#mayOverride] would then miss.
+    /// Whether the file lists its overrides. An export of a lock may not, so [#mayOverride] would
+    /// miss them.
     public boolean showsOverrides() {
       return lock.filter(contents -> !(contents instanceof PylockToml)).isPresent();
     }

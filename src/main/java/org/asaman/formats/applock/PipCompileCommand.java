@@ -233,7 +233,7 @@ public final class PipCompileCommand {
         .map(match -> SecretRedactor.redact(match.group(1).strip()));
   }
 
-  /// Returns the options that the file's content shows, for a header without a usable command.
+  /// Infers pip-compile's options from the file's content, if the header has no usable command.
   private Header guessPipCompile() {
     List<String> arguments = new ArrayList<>();
     arguments.add(hasLine("[\\w.-]++\\[\\w") ? "--no-strip-extras" : "--strip-extras");
@@ -267,7 +267,8 @@ public final class PipCompileCommand {
                         && !("/" + input).endsWith("/" + file.getFileName()))
             && sources.stream().noneMatch(source -> source.endsWith(")"));
     Optional<Path> folder = findFolder(Optional.empty(), inputs).filter(_ -> hasAllInputs);
-    // Otherwise the file's own pins are the input. pip-compile accepts that under another spelling.
+    // Without known inputs, use the file itself as input. pip-compile accepts that only if the path
+    // is spelled differently from the output's.
     arguments.addAll(folder.isPresent() ? inputs : List.of("./" + relativize(Path.of(""), file)));
     return new Header(PIP_COMPILE, arguments, folder.orElse(Path.of("")));
   }

@@ -47,7 +47,7 @@ public record AcceptedFinding(
   /// A glob pattern for files whose differences the user has accepted, whatever the files contain.
   public record Paths(PathGlob pattern) implements Subject {}
 
-  /// A release that the user has accepted as an update, whatever stops it.
+  /// A release that the user has accepted as an update, including all findings that would stop it.
   ///
   /// @param files the SHA-256 of the list of the locked files' hashes
   public record LockedRelease(Version version, String files) implements Subject {}
@@ -66,7 +66,7 @@ public record AcceptedFinding(
     }
   }
 
-  /// Returns a short label for what the user accepted: such as a file path or `no-sdist`.
+  /// Returns a short label for what the user accepted, such as a file path or `no-sdist`.
   public String describeSubject() {
     return switch (subject) {
       case File file -> file.path();

@@ -126,7 +126,8 @@ public final class PythonParser {
     return details;
   }
 
-  /// `match` is also a valid name. Only the statement has a line that ends with a colon.
+  /// Whether a `match` statement starts here. `match` is also a valid name, but only the
+  /// statement's line ends with a colon.
   private boolean isAtMatch() {
     if (!parser.peek().is("match")) {
       return false;

@@ -42,7 +42,8 @@ public final class PythonTokenizer {
 
   private final String source;
 
-  /// The source and some NULs after it, because `charAt` is slow without the optimizing compiler.
+  /// The source, padded with NULs. It is an array because `charAt` is slow without the optimizing
+  /// compiler.
   private final char[] chars;
 
   private final boolean isModule;

@@ -52,8 +52,8 @@ public final class PredictedWheelContents {
               .collect(Collectors.toSet()));
   private boolean isIncomplete;
 
-  /// True if the build settings do not say which packages there are or where, so that the
-  /// prediction goes by directory names.
+  /// True if the build settings do not list the packages or their location, so that they were
+  /// guessed from directory names.
   boolean isLayoutGuessed;
 
   final Set<String> legacyNamespacePackages = new TreeSet<>();

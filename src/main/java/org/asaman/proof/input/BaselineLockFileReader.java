@@ -268,7 +268,8 @@ public final class BaselineLockFileReader {
     return lines;
   }
 
-  /// A review leaves out a file whose indexes it cannot use, so its releases were never checked.
+  /// Whether a review can use the file's indexes. If not, it skipped the file, and so never checked
+  /// its releases.
   private boolean hasUsableIndexes(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
     RequirementsFileOptions options = earlier.file().options();
@@ -281,7 +282,8 @@ public final class BaselineLockFileReader {
                         .isPresent()));
   }
 
-  /// An installer now builds the sdist of such a package, which no review has read in full.
+  /// Reports the packages that `--no-binary` newly covers. An installer now builds their sdists,
+  /// which no review has read in full.
   private void compareNoBinary(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
     List<String> names =
@@ -304,7 +306,8 @@ public final class BaselineLockFileReader {
     }
   }
 
-  /// A file that the user passes with `--since` is no setting, so asaman contacts none of its URLs.
+  /// Saves the baseline's indexes. Skips a file that the user passed with `--since`: it is not a
+  /// trusted setting, so asaman contacts none of its URLs.
   private void rememberIndexes(
       InterpreterFilteredRequirements earlier, LockFileBaseline.FileSnapshot snapshot) {
     if (snapshot.revision().isPresent()) {
@@ -345,7 +348,8 @@ public final class BaselineLockFileReader {
         .toList();
   }
 
-  /// Returns a file that both versions include. Its earlier content is then unknown.
+  /// Returns a file that both the baseline and the current file include. Its earlier content is
+  /// unknown.
   private static Optional<Path> findSharedFile(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements current)
       throws IOException {

@@ -131,8 +131,9 @@ public final class ChangedDependencyFileFinder {
             .toList());
   }
 
-  /// An included file needs the options of the file that includes it, such as its index. A file of
-  /// another project does not count, as it may have had the release before, or have other settings.
+  /// Whether an affected file of the same project includes this one. It must then be read with that
+  /// file's options, such as its index. A file of another project does not count, because that
+  /// project may have other settings, or may have had the release before.
   private boolean isPartOfAnother(Path file, List<Path> roots) {
     Path realFile = PathCanonicalizer.of(file);
     return affectedFiles.stream()
@@ -201,7 +202,7 @@ public final class ChangedDependencyFileFinder {
     if (Files.isDirectory(file) && !DependencyFileFinder.find(file).isEmpty()) {
       leaveOut(file, Reason.OUTSIDE, "it is a link or another repository");
     } else if (DependencyFileNames.isDependencyFile(file) && !includes.containsKey(file)) {
-      // A removed file gains nothing, but an installer may now resolve its manifest afresh.
+      // A removed file adds no release, but an installer may now resolve its manifest again.
       affectedFiles.addAll(listFilesOf(project));
       if (listFilesOf(project).isEmpty() && hasManifest(file)) {
         leaveOut(file, Reason.NOT_LOCKED, "it was removed, and nothing else locks the project");
@@ -232,7 +233,8 @@ public final class ChangedDependencyFileFinder {
     }
   }
 
-  /// Without its constraint, an indirect dependency gets the newest release, which no file names.
+  /// Checks for removed constraints. Without its constraint, an indirect dependency gets the newest
+  /// release, which no file names.
   private void checkConstraints(Path file) {
     Set<String> lost =
         new TreeSet<>(DependencyFileNames.listConstraints(file, base.readText(file)));

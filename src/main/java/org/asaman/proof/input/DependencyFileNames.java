@@ -50,8 +50,8 @@ final class DependencyFileNames {
         && PIN_PATTERN.matcher(ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES)).find();
   }
 
-  /// Returns what a file's text constrains with: its `-c` options, and the names that it pins if it
-  /// is a constraints file. The result serves only to notice a loss.
+  /// Returns the file's `-c` options and, for a constraints file, the names that it pins. The
+  /// caller only compares two such sets, to detect a removed constraint.
   static Set<String> listConstraints(Path file, String text) {
     boolean isConstraintsFile = String.valueOf(file.getFileName()).contains("constraints");
     return Stream.concat(
@@ -63,7 +63,7 @@ final class DependencyFileNames {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the project's folder. A script is a project of its own, for which its lock stands.
+  /// Returns the project's folder. A script is its own project, which its lock's path identifies.
   static Path findProject(Path dependencyFile) {
     return dependencyFile.toString().endsWith(".py" + InlineScriptMetadata.LOCK_SUFFIX)
         ? dependencyFile

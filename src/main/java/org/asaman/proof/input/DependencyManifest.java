@@ -62,7 +62,7 @@ record DependencyManifest(Path file) {
         .containsAll(readDeclarations(ProjectDependencyFiles.readText(file)));
   }
 
-  /// An installer runs these packages when it builds the project.
+  /// Whether the file has gained build requirements, which an installer runs to build the project.
   boolean hasNewBuildRequirements(String earlierText) {
     Function<String, List<String>> read =
         text ->
@@ -76,7 +76,7 @@ record DependencyManifest(Path file) {
             .containsAll(read.apply(ProjectDependencyFiles.readText(file)));
   }
 
-  /// The result serves only to notice a change.
+  /// Returns the declarations as opaque strings, which serve only to detect a change.
   private Set<String> readDeclarations(String text) {
     String name = String.valueOf(file.getFileName());
     Stream<String> lines =

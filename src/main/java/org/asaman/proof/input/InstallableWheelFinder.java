@@ -82,8 +82,8 @@ public record InstallableWheelFinder(
           .toList();
     }
 
-    /// Returns a copy with the wheels of `other` too. A file that only `other` misses stays left
-    /// out.
+    /// Returns a copy that also has the wheels of `other`. A file that only `other` reports as
+    /// missing stays left out.
     WheelSelection add(WheelSelection other) {
       List<WheelToVerify.Published> allWheels =
           Stream.concat(wheels.stream(), other.wheels.stream()).distinct().toList();

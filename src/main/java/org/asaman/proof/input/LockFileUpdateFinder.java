@@ -15,7 +15,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
 
 /// Finds what lock files have gained since a baseline, in any group or extra and for any Python or
-/// platform. Unlike with `verify --since`, a change of the settings makes no release new.
+/// platform. Unlike `verify --since`, it does not treat a release as new because the settings have
+/// changed.
 final class LockFileUpdateFinder {
   private final List<RequirementLine> earlierLines = new ArrayList<>();
   private final List<RequirementLine> gainedLines = new ArrayList<>();
@@ -48,8 +49,9 @@ final class LockFileUpdateFinder {
     }
   }
 
-  /// The project's other files count only for what the compared files say nothing about. So a
-  /// requirement without hashes does not excuse a new file in a lock beside it.
+  /// Drops the new lines that the project's other files already had, but only for releases that the
+  /// compared files never named. So a requirement without hashes cannot justify a new file in a
+  /// lock beside it.
   private List<RequirementLine> compareWithOtherFiles(
       List<RequirementLine> newLines,
       List<RequirementLine> ownLines,
@@ -102,7 +104,7 @@ final class LockFileUpdateFinder {
     return gainedLines;
   }
 
-  /// Returns a detector that knows which release each update replaces, and skips nothing.
+  /// Returns a detector that finds the release that each update replaces, but skips no dependency.
   LockFileChangeDetector createDetector() {
     return new LockFileChangeDetector(
         reader.loosenedSettings(), List.of(), earlierLines, List.of(), reader.baselineIndexes());

@@ -79,8 +79,9 @@ public final class ProjectSettingsComparer {
     compareOtherSettings();
   }
 
-  /// Reports the changes that no other method does, apart from the harmless ones that
-  /// docs/concepts/review.md lists. The pattern stops compiling if the settings gain a component.
+  /// Reports the settings changes that the other methods do not cover, except the harmless ones
+  /// that docs/concepts/review.md lists. It uses a record pattern, so that a new setting is a
+  /// compile error.
   private void compareOtherSettings() {
     if (baselineConfig
         instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _)) {
@@ -111,7 +112,8 @@ public final class ProjectSettingsComparer {
     }
   }
 
-  /// Leaves out a package that has gained a setting too, because that gets a line already.
+  /// Lists the packages that have lost build settings. Omits one that has also gained a setting,
+  /// because it is already reported.
   private Stream<String> listRemovedBuildSettings() {
     BiFunction<ProjectConfig, ProjectName, List<String>> linesOf =
         (config, name) ->
@@ -130,8 +132,7 @@ public final class ProjectSettingsComparer {
                 .map(line -> "packages." + name + ": " + line));
   }
 
-  /// Returns the options that a `sync` table has lost, and the build rules that it has gone back
-  /// from.
+  /// Returns the options that a `sync` table has lost, and any downgrade of its build rules.
   private Stream<String> listRemovedSyncSettings(SyncCommandConfig before) {
     return currentConfig.syncConfigs().stream()
         .filter(table -> table.name().equals(before.name()))
@@ -331,7 +332,7 @@ public final class ProjectSettingsComparer {
     newSettings.hosts().stream()
         .filter(host -> !oldSettings.hosts().contains(host))
         .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST, "", "", host));
-    // Without the host, its packages are unchecked and no longer stop.
+    // Removing a host loosens the check: its packages become unchecked, and can no longer stop.
     oldSettings.hosts().stream()
         .filter(host -> !newSettings.hosts().contains(host))
         .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST_REMOVED, "", "", host));

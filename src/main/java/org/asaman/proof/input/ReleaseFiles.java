@@ -144,7 +144,8 @@ public final class ReleaseFiles {
         : chooseSdistOrAny();
   }
 
-  /// Returns the index's files if it has a wheel and the lock has only an sdist, and else these.
+  /// If the lock has only an sdist but the index has a wheel, returns the index's files. Otherwise
+  /// returns this object.
   public ReleaseFiles orUnlockedWheels() {
     if (lock.isEmpty() || findFirst(DistributionFile::isWheel).isPresent()) {
       return this;

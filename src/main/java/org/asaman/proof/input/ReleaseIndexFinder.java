@@ -56,7 +56,8 @@ public final class ReleaseIndexFinder {
     }
     List<IndexUrl> indexes = findIndexes(update, List.of());
     if (indexes.isEmpty()) {
-      // The check reports the release as missing, or finds it through `--find-links`.
+      // No index has the release. The check either finds it through `--find-links`, or reports it
+      // as missing.
       return new UpdateIndexes(allIndexes, Optional.empty());
     }
     DependencyToVerify old = replaced.orElse(null);
@@ -99,7 +100,7 @@ public final class ReleaseIndexFinder {
   }
 
   /// Returns the index that the lock names. A lock is untrusted, so its URL counts only if the
-  /// settings have it too. Otherwise the release is where its files are.
+  /// settings have it too. Otherwise this searches the indexes for the release's files.
   private List<IndexUrl> findIndexes(DependencyToVerify dependency, List<IndexUrl> otherIndexes) {
     IndexConfiguration configuration = allIndexes.configuration();
     Optional<IndexUrl> named =
@@ -122,7 +123,8 @@ public final class ReleaseIndexFinder {
                 .indexSelector()
                 .selectIndexes(dependency.release().name(), configuration.indexes()));
     if (!dependency.files().isEmpty()) {
-      // A lock names no configured index for a package from the default one, or from its mirror.
+      // A package from the default index or its mirror matches no configured URL, so try those
+      // first.
       candidates.addAll(
           0,
           configuration
@@ -135,7 +137,8 @@ public final class ReleaseIndexFinder {
     return search(dependency, candidates.stream().distinct().toList());
   }
 
-  /// Without hashes, an installer may take the release from any index, so each must answer.
+  /// Searches the indexes for the release. Without hashes, an installer may take it from any of
+  /// them, so each must answer.
   private List<IndexUrl> search(DependencyToVerify dependency, List<IndexUrl> candidates) {
     List<IndexUrl> found = new ArrayList<>();
     Set<Hash> missingHashes = new HashSet<>(dependency.hashes());
@@ -193,7 +196,7 @@ public final class ReleaseIndexFinder {
                   .isPresent())
           .toList();
     } catch (MachineSetupException e) {
-      // A missing login ends a build, but here it affects only the packages of this index.
+      // Missing credentials end a whole build, but here they fail only the packages of this index.
       throw e.error();
     }
   }

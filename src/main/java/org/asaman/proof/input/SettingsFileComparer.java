@@ -14,11 +14,12 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 
-/// Names the changed keys of a settings file that [ProjectSettingsComparer] does not see. Those are
-/// uv's, which can change what a lock or requirements file installs, and asaman's own in a folder
-/// that has no dependency file yet.
+/// Names the changed keys of a settings file that [ProjectSettingsComparer] does not see. These are
+/// uv's settings, which can change what a lock or requirements file installs, and asaman's settings
+/// in a folder that has no dependency file yet.
 final class SettingsFileComparer {
-  /// Matches uv's keys that select no other files, or that a review checks in another way.
+  /// Matches uv's settings that cannot change which files are installed, or that a review checks
+  /// elsewhere.
   private static final Pattern HARMLESS_UV_KEY =
       Pattern.compile(
           "(pip\\.)?(cache-dir|cache-keys|compile-bytecode|concurrent-.*|link-mode|native-tls|generate-hashes|universal"

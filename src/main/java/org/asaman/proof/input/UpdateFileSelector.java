@@ -33,19 +33,19 @@ public record UpdateFileSelector(
 
   /// Which wheels for other Pythons and platforms to read.
   public enum OtherWheels {
-    /// The pure ones, and one platform wheel if this machine takes none. A release with machine
-    /// code can have a hundred wheels, which stay unchecked whether or not they are read.
+    /// Reads the pure wheels, and one platform wheel if none fits this machine. A release with
+    /// machine code can have a hundred wheels, which stay unchecked whether or not they are read.
     SAMPLE,
-    /// Also one wheel for another platform. Its machine code often differs where this machine's
-    /// does not, which makes it pointless to read the rest.
+    /// Also reads one wheel for another platform. If its machine code has changed, the release is
+    /// unchecked anyway, and the remaining wheels need not be read.
     SECOND_PLATFORM,
     ALL
   }
 
   /// The files to read.
   ///
-  /// @param sdists the sdists of which every file matters, as an installer may build them in place
-  ///   of a wheel that it took before
+  /// @param sdists the sdists to check in full, because an installer may now build them instead of
+  ///   using a wheel
   /// @param sdistUse who may build the wheels' own sdist, if `sdists` lacks it
   public record Selection(
       WheelSelection wheels, List<DistributionFile> sdists, SdistUse sdistUse) {}
@@ -106,7 +106,8 @@ public record UpdateFileSelector(
                         wheel.name().tags().stream()
                             .anyMatch(tag -> tag.interpreter().startsWith("cp")))
                     .thenComparing(WheelToVerify.Published::filename));
-    // The last name is usually for Windows, where no two builds give the same bytes.
+    // Prefer the last name. It is usually a Windows wheel, whose machine code differs in every
+    // build.
     Optional<String> lastName =
         otherNames.stream()
             .max(Comparator.naturalOrder())
@@ -121,8 +122,8 @@ public record UpdateFileSelector(
             VerificationScope.SkipReason.PLATFORM));
   }
 
-  /// Selects every file that the lock has gained for an old release, as few releases gain any. Also
-  /// selects the old sdist if it takes the place of a wheel.
+  /// Selects every file that the lock has added to an existing release, which is rare. Also selects
+  /// the old sdist if an installer would now use it instead of a wheel.
   private Selection selectChangedFiles(DependencyToVerify update, DependencyToVerify old) {
     boolean onAnyPlatform = !isInstalledHere(update);
     if (!update.hashes().isEmpty()
@@ -186,7 +187,8 @@ public record UpdateFileSelector(
                     || pythons.apply(wheel).equals(pythons.apply(sdist))));
   }
 
-  /// A hash without a file may have been that wheel's, because an uploader can delete it.
+  /// Whether the old release may have had a wheel for all platforms. A locked hash without a file
+  /// counts, because an uploader may have deleted that wheel.
   private boolean mayHaveHadUniversalWheel(DependencyToVerify old) {
     List<DistributionFile> files = listLockedFiles(old).toList();
     return namesUniversalWheel(old)
@@ -253,8 +255,8 @@ public record UpdateFileSelector(
         .allMatch(text -> SdistFinder.allowsPython(text, Version.parse(python.version())));
   }
 
-  /// The finder also returns the wheels that were uploaded after the release was locked. A lock
-  /// with other hashes than SHA-256 counts as allowing them.
+  /// Whether the lock allows this wheel. The finder also returns wheels that were uploaded after
+  /// locking. A lock with hashes other than SHA-256 is assumed to allow them.
   private static boolean isLocked(DependencyToVerify dependency, WheelToVerify.Published wheel) {
     return dependency.allows(dependency.release(), wheel.sha256())
         || dependency.hashes().stream().anyMatch(hash -> !hash.algorithm().equals("sha256"));
@@ -278,7 +280,8 @@ public record UpdateFileSelector(
         .selectOrNone(dependency);
   }
 
-  /// Returns true if the release is gone, because an uploader can cause that.
+  /// Whether the release has a wheel. A deleted release is assumed to have had one, because an
+  /// uploader can delete it.
   private boolean hasWheel(DependencyToVerify dependency, boolean onAnyPlatform) {
     return namesWheel(dependency, onAnyPlatform)
         || ExceptionTranslator.tryGet(() -> selectWheels(dependency, onAnyPlatform)).stream()

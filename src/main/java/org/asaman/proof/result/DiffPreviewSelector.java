@@ -127,7 +127,7 @@ public final class DiffPreviewSelector {
             finding.path(), finding.excerpt().map(FileTextExcerpt::lines).orElse(List.of()));
 
     Predicate<String> isAddedLine = line -> addedLine.equals(Optional.of(line.strip()));
-    // The file's own copy of the line has its indentation.
+    // Take the line from the file itself, to keep its indentation.
     return Stream.concat(
             bodyLines.stream().filter(isAddedLine).findFirst().or(() -> addedLine).stream(),
             bodyLines.stream().filter(isAddedLine.negate()))

@@ -16,7 +16,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 /// @param files the verdict on each file, before the user's decisions
 /// @param lostAttestation present if the previous release had an attestation that this one lacks
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
-/// @param coversQuickCheck whether this result decides in place of the quick check
+/// @param coversQuickCheck whether this result overrides that of the quick check
 /// @param lockedRelease what the user accepts to let the update pass; empty if nothing was read
 public record UpdateCheckResult(
     Optional<Version> previous,
@@ -57,7 +57,8 @@ public record UpdateCheckResult(
         lockedRelease);
   }
 
-  /// Returns a copy that decides in place of the quick check, if it has read the release.
+  /// Returns a copy that overrides the quick check's result, provided that the release could be
+  /// read.
   public UpdateCheckResult coveringQuickCheck() {
     return new UpdateCheckResult(
         previous,

@@ -40,7 +40,8 @@ public record UpdateDescription(
         isNewPackage,
         Stream.concat(size.stream(), other.size.stream())
             .max(Comparator.comparingLong(Size::addedLines).thenComparingInt(Size::files)),
-        // The wheels differ in age by minutes, and in the names of their binaries.
+        // Avoid duplicate remarks: the wheels differ slightly in age, and in the names of their
+        // binaries.
         Stream.concat(
                 remarks.stream(),
                 other.remarks.stream()

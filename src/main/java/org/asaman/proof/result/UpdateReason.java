@@ -55,7 +55,8 @@ public enum UpdateReason {
     return this == GENERATED || this == NEW_GENERATED;
   }
 
-  /// Whether a report names such a file in a note. For other unchecked files, the row says enough.
+  /// Whether a report lists the files with this reason by name. For other unchecked files, the
+  /// update's row is enough.
   public boolean isNamedInReport() {
     return isGenerated() || this == NEVER_LOADED;
   }

@@ -3,7 +3,7 @@ package org.asaman.proof.service;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 
-/// Keeps a progress line from saying that a wheel passed, while a later check may still fail it.
+/// Keeps the progress display from showing a wheel as passed while a later check may still fail it.
 public final class ProvisionalProgress {
   private ProvisionalProgress() {}
 

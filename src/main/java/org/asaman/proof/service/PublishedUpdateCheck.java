@@ -62,7 +62,8 @@ record PublishedUpdateCheck(
           dependency, results.stream().map(mapper).toList(), updates, skippedFiles);
     }
 
-    /// Whether some wheels were left out, although the row does not say "machine code".
+    /// Whether the skipped wheels must be read too. They need not be if the release already has
+    /// unchecked machine code.
     private boolean needsMoreWheels() {
       return results.stream()
           .flatMap(result -> result.update().stream())
@@ -128,8 +129,8 @@ record PublishedUpdateCheck(
     }
   }
 
-  /// The first platform wheel also stands for the release's other files, because its machine code
-  /// decides how much they matter.
+  /// Lists the updates to check. The release's unread files are attached to its first platform
+  /// wheel, because that wheel's machine code decides whether they matter.
   private List<PackageUpdate> listUpdates(
       DependencyToVerify dependency,
       UpdateFileSelector.Selection files,
@@ -172,7 +173,7 @@ record PublishedUpdateCheck(
     return updates;
   }
 
-  /// Gives a result the old version, for the case that the update check reads no file.
+  /// Adds the old version to a result, in case the update check cannot read any file.
   private static WheelVerificationResult markUnread(
       WheelVerificationResult result, Optional<DependencyToVerify> replaced) {
     return result.withUpdate(

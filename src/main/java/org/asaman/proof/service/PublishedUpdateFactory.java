@@ -76,8 +76,8 @@ record PublishedUpdateFactory(
         otherFiles);
   }
 
-  /// Leaves out the old release's wheels for other platforms, which nothing has checked, unless the
-  /// update's wheel is for another platform too.
+  /// Describes the old release. Omits its wheels for other platforms, which were never checked,
+  /// unless the update's wheel is for another platform too.
   ///
   /// @param otherPlatformWheel the update's wheel, if this machine cannot install it
   private PackageHistory.Replaced toReplaced(

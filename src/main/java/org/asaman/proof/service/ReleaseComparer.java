@@ -85,7 +85,7 @@ public record ReleaseComparer(
         ChangedFileFinder.find(left.file(), right.file()));
   }
 
-  /// Returns the file of `side`, where one of the two sides is a file of the user.
+  /// Returns the archive for `side`, in a comparison where one of the two sides is a local file.
   private static Archive resolve(
       Side side, Side otherSide, Function<Release, ReleaseFiles> fileLister) {
     return switch (side) {

@@ -133,7 +133,8 @@ public final class UpdateReviewService {
     }
   }
 
-  /// `uv run` and other tools renew an outdated lock by themselves, so its review proves nothing.
+  /// Reports an outdated lock. Reviewing it proves nothing, because `uv run` and other tools would
+  /// lock again.
   private Optional<UnreviewedFile> checkUpToDate(
       Path file, PythonInterpreter python, VerifyOptions options, boolean hasNewDeclarations) {
     OutdatedLockCheck check =
@@ -193,7 +194,7 @@ public final class UpdateReviewService {
     if (pending.isEmpty()) {
       return releases;
     }
-    // An index page can list thousands of files, of which two releases matter.
+    // Keep only the old and the new release, because an index page can list thousands of files.
     session
         .index()
         .filterToReleases(

@@ -13,14 +13,14 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Words the note about long compilations, for which the user may prefer published wheels.
+/// Formats the note about long compilations, for which the user may prefer published wheels.
 record BuildNoteFormatter(
     SyncPlan plan,
     PublishedWheelFinder publishedWheels,
     DiskCacheStore store,
     SyncCommandLine commandLine) {
 
-  /// @param suggested the packages whose published wheels the note's command takes
+  /// @param suggested the packages for which the suggested command passes `--only-binary`
   /// @param instruction what to do with the command, such as `run`
   Message note(
       List<ProjectName> longBuilds, Collection<ProjectName> suggested, String instruction) {

@@ -19,7 +19,7 @@ import org.asaman.sync.plan.SyncPlan;
 
 /// Lets a check build a planned wheel from a changed source, with the tools that the lock pins.
 public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
-  /// A check that may use `comparison` only until it returns.
+  /// A check that runs builds through `comparison`, which is valid only until the check returns.
   public interface Task<T> {
     T run(ComparisonBuild comparison) throws InterruptedException;
   }

@@ -77,7 +77,7 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
               .toList());
     }
     if (!longBuilds.isEmpty()) {
-      // The command covers the failures too, or it would not succeed.
+      // The suggested command must also name the unbuildable packages, or it would fail.
       List<ProjectName> names =
           Stream.concat(unbuildable.failedOn().keySet().stream(), longBuilds.stream()).toList();
       notes.add(

@@ -105,8 +105,7 @@ record FailureSummary(
     return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
   }
 
-  /// Returns one command that addresses as many of the failures as possible, after any step that it
-  /// needs.
+  /// Returns one command that fixes as many failures as possible, preceded by the steps it needs.
   private List<Hint> nextSteps(List<PackageBuildOutcome.Failed> failures) {
     boolean hasFix = failures.stream().anyMatch(this::isFixable);
     List<OnlyBinaryOptionValue> onlyBinary =
@@ -146,7 +145,7 @@ record FailureSummary(
     return steps;
   }
 
-  /// Whether a fitting wheel is published, even if the application's lock has yet to list it.
+  /// Whether the index has a compatible wheel, even if the application's lock does not list it.
   private boolean isAvailable(OnlyBinaryOptionValue entry) {
     return publishedWheels.fits(entry) || !publishedWheels.lockWheelHints(entry).isEmpty();
   }

@@ -82,7 +82,7 @@ public final class PlannedWheelChecker {
 
   private PackageBuildOutcome.Failed reject(
       PlannedWheel planned, WheelCheckStage<?, ?> stage, Problem problem) {
-    // The errors about a shared wheel name its own version, which may have a label such as `+cpu`.
+    // Errors about a shared wheel use the wheel's version, which may have a label such as `+cpu`.
     Release release =
         stage.equals(SHARED) ? planned.chosenWheel().release() : planned.lockedRelease();
     PackageBuildOutcome.Failed failure = PackageBuildOutcome.Failed.rejected(release, problem);

@@ -92,7 +92,7 @@ public final class PostponedComparisonCheck implements WheelCheck<PlannedWheel> 
           Message.of("a wheel from an earlier sync fails its checks")
               .withCause(ProblemFormatter.message(failure.problem())));
     }
-    // A run with a failure does not report on its other wheels.
+    // A failure suppresses the results of the other wheels, so compare those again.
     List<PlannedWheel> others =
         wheels.stream()
             .filter(wheel ->

@@ -164,8 +164,9 @@ final class PublishedWheelFinder {
                 .isPresent());
   }
 
-  /// Says how to add the package's published wheels to an application's lock that omits them, as
-  /// one with only the sdist's hash does. Returns no hint unless that makes `--only-binary` work.
+  /// Returns hints on how to add the package's published wheels to an application's lock that omits
+  /// them, such as a lock with only the sdist's hash. Returns none if `--only-binary` would still
+  /// fail.
   List<Hint> lockWheelHints(OnlyBinaryOptionValue name) {
     if (!lacksWheel(name)) {
       return List.of();

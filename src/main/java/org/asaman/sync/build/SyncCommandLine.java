@@ -14,7 +14,7 @@ record SyncCommandLine(List<String> arguments) {
             .toList());
   }
 
-  /// Drops the options under which a sync cannot save a new choice.
+  /// Returns a copy without options such as `--locked`, which keep a sync from saving settings.
   SyncCommandLine unlocked() {
     return without("--locked", "--dry-run");
   }

@@ -19,8 +19,8 @@ import org.asaman.sync.plan.SyncPlan;
 /// Finds the builds of a plan that are bound to fail, so that a sync can stop before it compiles
 /// anything. It runs no code of a package.
 ///
-/// It fetches the source of each suspect as its build would. So the error is that of the build, and
-/// an sdist that only the cache still has is not refused.
+/// It fetches each suspect package's source just as the build would. So it reports the same error
+/// as the build, and accepts an sdist that exists only in the cache.
 record UnbuildablePackageFinder(
     SyncPlan plan, PublishedWheelFinder publishedWheels, DiskCacheStore store) {
 
@@ -52,7 +52,7 @@ record UnbuildablePackageFinder(
               .predictFailure()
               .filter(_ -> embedsPython(planned));
     } catch (AsamanException e) {
-      // An index that did not answer may answer the build.
+      // Ignore an index failure, because the index may be back when the build runs.
       problem =
           Optional.of(request.addContext(e.problem()))
               .filter(cause -> !(cause.rootCause() instanceof Problem.IndexFailed));
@@ -63,7 +63,8 @@ record UnbuildablePackageFinder(
         new PackageBuildOutcome.Failed(request.subject(), request.project(), cause, Duration.ZERO));
   }
 
-  /// Picks the few sources that are worth fetching while every build waits.
+  /// Whether the build is likely to fail. The test is narrow, because all builds wait while the
+  /// suspect sources are fetched.
   private boolean isSuspect(PlannedWheel planned) {
     RequirementLine line = planned.line();
     return line.target() instanceof RequirementTarget.Unbuildable

@@ -46,8 +46,8 @@ record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<Plan
     boolean mayBuild =
         request.sources().mayBuild()
             && (mayFix || planned.patches().stream().anyMatch(patch -> !patch.fixes().isEmpty()));
-    // `asaman sbom` calls a listed wheel fixed if its lock entry requires the patch. So a wheel
-    // whose check cannot finish must not get listed.
+    // `asaman sbom` trusts that a wheel in the verified file has the patches that its lock entry
+    // requires. So a wheel must not enter that file if its check cannot finish.
     if (!request.locked()
         && !runner.isListed(planned)
         && hasPatch(planned, PatchLocking.REQUIRED)) {

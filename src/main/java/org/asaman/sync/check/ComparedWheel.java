@@ -19,13 +19,14 @@ import org.asaman.proof.result.FindingType;
 /// One side of the comparison of a built wheel with the published wheel.
 ///
 /// @param files the wheel's files under names that are the same in all builds of a release
-/// @param ruleInput has this wheel as the side that the rules examine, and the other wheel as the
-///   side that they expect
+/// @param ruleInput the input of the rules for harmless differences, which examine this wheel
+///   against the other one
 record ComparedWheel(
     WheelFileTree archive,
     FileTreeWithRenamedPaths files,
     PublishedAndExpectedFileTrees ruleInput) {
-  /// Matches what depends on the build in `demo-1.0-py3.9-nspkg.pth` and in mypyc's shared library.
+  /// Matches the build-specific part of a file name, as in `demo-1.0-py3.9-nspkg.pth` or mypyc's
+  /// shared library.
   private static final Pattern BUILD_LABEL_PATTERN =
       Pattern.compile("-py\\d\\.\\d{1,2}(?=-nspkg\\.pth$)|^[0-9a-f]{20}(?=__mypyc\\.so$)");
 

@@ -41,7 +41,7 @@ record DifferingWheel(
       listener.warn(warning(major));
     }
     if (!minor.isEmpty()) {
-      // These call for no action, so they share a line and keep the output of an update short.
+      // Minor differences need no action, so all these wheels share one line.
       String descriptions =
           minor.stream()
               .map(wheel -> wheel.describe(MAX_LISTED_NAMES))
@@ -58,7 +58,8 @@ record DifferingWheel(
     }
   }
 
-  /// The hints are those of the first wheel, and of the first one with each cause of missing files.
+  /// Returns one warning for all wheels. It has the hints of the first wheel, and of one wheel for
+  /// each cause of missing files.
   private static Message warning(List<DifferingWheel> wheels) {
     Message message = Message.of(summarize(wheels, ""), wheels.getFirst().diffHint);
     Set<Message> causes = new HashSet<>();

@@ -73,7 +73,8 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
   /// Returns the wheel's build requirements that its target now locks at another version.
   private Set<ProjectName> findUpdatedTools(PlannedWheel planned) {
     WheelFile wheel = planned.chosenWheel();
-    // A new wheel was tested with all packages of the target that built it, but with no others.
+    // The build has already tested a new wheel with its own target's packages. Only a target that
+    // shares the wheel needs another test.
     if (wheel.isNewlyBuilt() && planned.action() != PlannedWheel.Action.SHARE) {
       return Set.of();
     }

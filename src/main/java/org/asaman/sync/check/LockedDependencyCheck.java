@@ -109,7 +109,7 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
     if (isExcused) {
       return Severity.NONE;
     }
-    // If the lock does not suit the published wheel either, its author has chosen that.
+    // Only warn if the lock conflicts with the published wheel too, because that is deliberate.
     return isNew && published == PublishedRequirement.UNKNOWN && input.showsOverrides()
         ? Severity.ERROR
         : Severity.WARNING;

@@ -56,7 +56,7 @@ final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
     return Optional.empty();
   }
 
-  /// An update needs no note about the rebuild, as the package got one when it was added.
+  /// Whether the package is new to the project. Only then does it get a note about the rebuild.
   private boolean isNewPackage(PublishedWheelScreening screening) {
     String name = screening.verdict().result().artifact().normalizedName();
     return plan.project().committedLock().stream()

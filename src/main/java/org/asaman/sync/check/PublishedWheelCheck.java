@@ -30,11 +30,12 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Compares each built wheel with the published wheel of its release, and names every difference
-/// that is not shown to be harmless. It rejects no wheel, but has the changed code imported.
+/// that is not shown to be harmless. It rejects no wheel, but requests an import test of the
+/// changed code.
 final class PublishedWheelCheck implements WheelCheck<NewWheel> {
   private final NewWheelChecker.Context context;
 
-  /// A wheel is judged after the last build, when the wheels of its dependencies are known.
+  /// The comparisons are deferred until after the last build, when all dependency wheels exist.
   private final SortedMap<String, Supplier<DifferingWheel>> wheelsByFileName =
       new ConcurrentSkipListMap<>();
 
@@ -107,7 +108,7 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
         context.system().buildStrategy().onlyBinaryHint(built.release().name()));
   }
 
-  /// Returns the files that are installed wherever the wheel is, so that it need not have them.
+  /// Returns the files that the wheel's dependencies install. The wheel itself may lack those.
   private Set<String> listFilesOfDependencies(BuiltWheel wheel) {
     return context.loadChecker().wheels().resolveDependencies(wheel).available().values().stream()
         .flatMap(digest -> WheelContents.read(context.store().verifiedPath(digest)).stream())
@@ -144,8 +145,8 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
     }
   }
 
-  /// Names what the lists of files show, if the published wheel itself cannot be read. No rule can
-  /// explain a difference then.
+  /// Compares only the two file lists, for when the published wheel cannot be downloaded. Without
+  /// the contents, no rule can show that a difference is harmless.
   private List<WheelDifference> compareListings(
       BuiltWheel wheel, WheelContentsComparison listings, Set<ProjectName> lostPackages) {
     context

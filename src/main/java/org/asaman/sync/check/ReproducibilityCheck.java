@@ -29,7 +29,8 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
         && wheel.record().isPresent()
         && !listed.has(wheel)
         && listed.has(wheel.release())
-        // A published wheel had no build. Its hash outlasts the old lock if a sync is killed.
+        // Skip a listed hash that belongs to a published wheel, which was never built. A killed
+        // sync can leave such a hash behind.
         && !planned.line().wheelHashes().containsAll(listed.hashesOf(wheel.release()))
         && !planned.usesOwnTool()
         && !plan.changesBuildTag(planned)
@@ -79,8 +80,9 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
             && hasSameToolFiles(project, planned, wheel);
   }
 
-  /// Whether a wheel that is listed with these inputs had the same tool files, which the digest of
-  /// inputs omits. If its seal is too old to say, its build record may.
+  /// Whether the listed wheel with the same inputs was built from the same tool files. The digest
+  /// of inputs omits them, so this reads the wheel's seal, or its build record if the seal is too
+  /// old.
   private static boolean hasSameToolFiles(
       SyncProject project, PlannedWheel planned, WheelFile wheel) {
     WheelSeal current =

@@ -62,7 +62,7 @@ final class TargetPackages {
     }
   }
 
-  /// Adds extras of a package to `known`, and returns the requirements that the new ones bring.
+  /// Adds extras of a package to `known`, and returns the requirements of the newly added extras.
   private List<Requirement> request(
       ProjectName name, Set<String> requested, Map<ProjectName, Set<String>> known) {
     return known.computeIfAbsent(name, _ -> new HashSet<>()).addAll(requested)

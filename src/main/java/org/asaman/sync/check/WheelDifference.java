@@ -33,7 +33,7 @@ record WheelDifference(Kind kind, String name, boolean isMinor) {
         : Stream.empty();
   }
 
-  /// What the built wheel does, in the order in which a message lists it.
+  /// How the built wheel differs, in the order in which a message lists the differences.
   enum Kind {
     OTHER_VERSION("reports another version:"),
     CHANGED_FILE("changes"),

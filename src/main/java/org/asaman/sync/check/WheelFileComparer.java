@@ -45,7 +45,7 @@ import org.asaman.proof.result.FindingType;
 /// Names and locations only decide whether a difference is minor, and never hide one.
 record WheelFileComparer(
     BuiltWheel wheel, ComparedWheel published, ComparedWheel built, WheelSourceFiles source) {
-  /// These describe the archive, or [WheelMetadataComparer] compares them.
+  /// These files either describe only the archive, or are compared by [WheelMetadataComparer].
   private static final Set<String> DIST_INFO_FILES_TO_SKIP =
       Set.of("RECORD", "WHEEL", "METADATA", "entry_points.txt");
 
@@ -123,7 +123,8 @@ record WheelFileComparer(
     }
     Optional<FindingType> type =
         published.findHarmlessType(path).flatMap(_ -> built.findHarmlessType(path));
-    // A rule lets a generated module have other variables and values, which an importer may need.
+    // Keep reporting a `.py` file unless only its line ends differ. The rules let a generated
+    // module have other variables and values, which an importer may need.
     boolean isHarmless =
         type.isPresent() && (type.get() == FindingType.LINE_ENDS || !path.endsWith(".py"));
     return isHarmless
@@ -159,7 +160,8 @@ record WheelFileComparer(
         && published.member(path).size() == built.member(path).size();
   }
 
-  /// Each release of a tool such as setuptools-scm writes its version file with another template.
+  /// Whether both version files state the same version. Their text may differ, because the template
+  /// of a tool such as setuptools-scm changes between its releases.
   private boolean statesSameVersion(String path) {
     Optional<byte[]> publishedContent = published.files().readBytes(path, MAX_VERSION_FILE_BYTES);
     Optional<byte[]> builtContent = built.files().readBytes(path, MAX_VERSION_FILE_BYTES);
@@ -181,7 +183,8 @@ record WheelFileComparer(
     ComparedWheel other = built.has(path) ? published : built;
     Supplier<Optional<FindingType>> type = new Lazy<>(() -> other.findHarmlessType(path));
     String topDirectory = ArchiveMemberPaths.topLevelDirectory(path);
-    // `UNUSED_FILE` also stands for the `__init__.py` of a namespace, which can break other wheels.
+    // `UNUSED_FILE` counts only inside tests. Elsewhere it may be the `__init__.py` of a namespace
+    // package, which can break other wheels.
     return isAuxiliary(owner, path)
         || (TestFiles.isTestOrSample(topDirectory) && !other.files().hasDirectory(topDirectory))
         || (isInTestSuite(owner, path) && type.get().equals(Optional.of(FindingType.UNUSED_FILE)))
@@ -199,7 +202,7 @@ record WheelFileComparer(
         && !mentions.computeIfAbsent(matcher.group(1), this::isMentioned);
   }
 
-  /// Looks for the word in the built modules and entry points.
+  /// Whether `name` occurs in the modules or entry points of the built wheel.
   private boolean isMentioned(String name) {
     Pattern pattern = Pattern.compile("\\b" + name + "\\b");
     return built.files().paths().stream()

@@ -74,8 +74,8 @@ record WheelMetadataComparer(ComparedWheel published, ComparedWheel built) {
         .orElseGet(() -> Stream.of(new WheelDifference(CHANGED_FILE, ENTRY_POINTS, false)));
   }
 
-  /// Only a lost package gets a warning here, because [LockedDependencyCheck] finds out whether the
-  /// lock meets the built wheel's other requirements.
+  /// Compares the requirements. Only a dropped package gets a warning, because
+  /// [LockedDependencyCheck] checks the built wheel's other requirements against the lock.
   private Stream<WheelDifference> compareRequirements(Set<ProjectName> lostPackages) {
     if (Stream.of(published, built)
         .anyMatch(side -> readField(side, "Requires-Dist").size() > MAX_REQUIREMENTS)) {

@@ -59,7 +59,8 @@ record EnvironmentPython(PythonInterpreter python, boolean replacesEnvironment) 
         finder.planner().resources().probePython(PathCanonicalizer.of(environment.python()));
     String minor = current.name().minor();
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
-    // A requested range keeps the environment if it can, and otherwise follows the wheels.
+    // If the project requests a range of Pythons, prefer the existing environment's version, and
+    // then the versions that have wheels.
     List<String> preferred =
         Stream.concat(Stream.of(minor).filter(minors::contains), minors.stream()).toList();
     List<String> requested =

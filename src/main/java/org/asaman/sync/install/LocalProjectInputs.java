@@ -41,7 +41,7 @@ final class LocalProjectInputs {
     this.variables = variables;
     this.manifest = manifest;
     this.memory = memory;
-    // Only `finish` tracks the files, because a build may add others to the same folders.
+    // Do not track the files yet, because a build may add more. `finish` tracks them.
     this.keys = FileAccessTracker.runUntracked(() -> new UvCacheKeys(folder.path()));
     keys.trackGitAndVariables(variables);
     if (!folder.editable()) {
@@ -103,7 +103,7 @@ final class LocalProjectInputs {
             .toList();
     List<Path> importable = files.stream().filter(LocalProjectInputs::isImportable).toList();
     ProjectGit git = new ProjectGit(folder.path(), Map.copyOf(variables));
-    // An idle sync need not check where git is.
+    // Do not track these reads, so that a sync with nothing to do need not look for git.
     Set<Path> ignored = FileAccessTracker.runUntracked(() -> git.ignored(importable)).keySet();
     Set<Path> known = Set.copyOf(manifest.generatedFiles(folder.path()));
     return files.stream()

@@ -80,7 +80,7 @@ record UvChooser(
     return result.exitCode() == 0 && !UvRunner.reportsBadSettings(result);
   }
 
-  /// Returns the start of uv's message, without its advice to update a uv that is asaman's own.
+  /// Returns the start of uv's error. Omits the advice to update uv, because asaman bundles it.
   private static List<String> complaint(ChildProcess.ProcessResult result) {
     return result
         .stderr()

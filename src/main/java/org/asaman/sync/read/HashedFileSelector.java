@@ -13,8 +13,8 @@ import org.asaman.formats.problem.Message;
 
 /// Guides the first sync of a project whose requirements files were compiled without hashes.
 ///
-/// If the user had to choose a file first, the missing hashes would be a second error. So one error
-/// gives the command that adds hashes to a file, and the next sync takes that file.
+/// Asking the user to choose a file would only lead to a second error about the missing hashes. So
+/// a single error gives the command that adds hashes to one file, and the next sync uses that file.
 ///
 /// @param files the project's requirements files, of which there are several
 record HashedFileSelector(List<Path> files, Map<String, String> environment) {
@@ -27,7 +27,7 @@ record HashedFileSelector(List<Path> files, Map<String, String> environment) {
           "(?!.*\\b(dev|develop|development|tests?|testing|docs?|lint|quality|ci|pip|tox"
               + "|tools?|build|release|mypy|typing)\\b).*");
 
-  /// Returns the only likely file for production that has hashes, if others were compiled without.
+  /// Returns the likely production file if it is the only one with hashes, and others lack them.
   ///
   /// @throws AsamanException if the most likely file was compiled without hashes
   Optional<Path> select() {
@@ -43,7 +43,7 @@ record HashedFileSelector(List<Path> files, Map<String, String> environment) {
     if (unhashed.isEmpty()) {
       return Optional.empty();
     }
-    // A hashed file of tools or documentation is no reason to skip the application's own.
+    // Hashes in a file for tools or documentation must not make it win over the production file.
     Path file = guessProductionFile(hashed.isEmpty() ? unhashed : files);
     if (!unhashed.contains(file)) {
       return Optional.of(file)
@@ -67,7 +67,8 @@ record HashedFileSelector(List<Path> files, Map<String, String> environment) {
                 new PipCompileCommand(file)
                     .hintsToAddHashes(
                         new ProjectPythonFinder(List.of(), environment).findStatedPython(file)))
-            // Once every file has hashes, a sync no longer guesses which one is meant.
+            // Once all files have hashes, a sync cannot guess which to use. So suggest passing its
+            // name.
             .withHints(
                 unhashed.size() == 1
                     ? List.of(Hint.command("then run", List.of("asaman", "sync", file.toString())))

@@ -44,7 +44,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
     return selector().withFullVersions(request, pythons);
   }
 
-  /// Like [#requested()], but each range stands for one version, a `preferred` one if possible.
+  /// Like [#requested()], but narrows each range to one version, a `preferred` one if possible.
   public Stream<RequestedPythonVersion> requested(List<String> preferred) {
     return requested().map(python -> python.narrowedTo(preferred));
   }
@@ -146,7 +146,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 minors.stream())
             .distinct()
             .toList();
-    // A requested range may exclude some patch releases. They are the last resort.
+    // Try the patch releases that a requested range excludes only as a last resort.
     VersionSpecifierSet range =
         requested()
             .map(RequestedPythonVersion::range)

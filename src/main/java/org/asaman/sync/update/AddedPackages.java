@@ -10,7 +10,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Collects what [HiddenRequirementFinder] needs to judge the packages that are new to a project.
+/// Collects the input of [HiddenRequirementFinder], which checks the project's new packages.
 final class AddedPackages {
   private AddedPackages() {}
 

@@ -105,7 +105,7 @@ public record CheckCommentVerifier(
       return true;
     }
     if (comment.isPresent()) {
-      // The project's first sync has come in one change with an update of its lock file.
+      // One pull request has both the project's first sync and an update of its lock file.
       return base.isEmpty()
           && wheels.stream().allMatch(check.files()::isOld)
           && comment.get().equals(comments().ofFirstSync(wheels));

@@ -17,10 +17,11 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 
 /// The releases that the application's lock pinned at its first sync, in all groups and for all
-/// Pythons and platforms. Such a release is no update when a later sync first builds it.
+/// Pythons and platforms. When a later sync first builds such a release, it does not count as an
+/// update.
 ///
-/// The commit that added the verified file has that lock. Until there is one, only the cache of the
-/// first sync knows it. If both exist, a release must be in both.
+/// The pins come from the commit that added the verified file, or from the cache if that file is
+/// not committed yet. If both sources exist, a release must be in both.
 final class FirstSyncPins {
   private final Supplier<List<List<Pin>>> sources;
 
@@ -75,7 +76,7 @@ final class FirstSyncPins {
 
   /// Whether the lock pinned a wheel's sdist, or the published wheel itself.
   ///
-  /// @param needsHash whether a pin without hashes is too little
+  /// @param needsHash true to ignore pins that have no hashes
   boolean contains(PlannedWheel planned, boolean needsHash) {
     String release = planned.lockedRelease().withoutLocal().toString();
     List<String> hashes =

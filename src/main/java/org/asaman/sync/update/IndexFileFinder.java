@@ -64,9 +64,9 @@ final class IndexFileFinder {
         .orElseGet(() -> findLocked(planned));
   }
 
-  /// Whether the index has the locked file, and does not date it to the last two weeks.
+  /// Whether the locked file is on the index, and was not uploaded in the last two weeks.
   boolean isOld(PlannedWheel planned) {
-    // Without a build lock on disk, this run has just taken the pin from the index.
+    // If no build lock exists yet, the pin has just come from the index, so it needs no lookup.
     Optional<DistributionFile> file =
         project.committedLock().isEmpty()
             ? Optional.of(UpdateBaseline.lockedFile(planned))

@@ -57,7 +57,8 @@ final class PlannedUpdateBuild implements UpdateBuild {
 
   private Optional<ComparisonBuild.Result> compare(ComparisonBuild build, SourceTree tree)
       throws InterruptedException {
-    // Replacing a patched file undoes the patch, which may have removed harmful build code.
+    // Reverting a patched file may restore harmful build code that the patch had removed. So that
+    // requires a sandbox without a network.
     return build.isConfined()
             || Collections.disjoint(tree.changesFrom(build.source()), patchedFiles().keySet())
         ? Optional.of(build.compare(tree))

@@ -150,9 +150,9 @@ public record ProjectUpdateCheck(
     return openSessions.getLast();
   }
 
-  /// The verified file lets an installer take only the project's own wheels. A sync warns if a
-  /// published wheel differs from its sdist, so that stops only a wheel that replaces another
-  /// release.
+  /// Describes the release's other files. The verified file lets an installer take only the
+  /// project's own wheels, so usually none matter. A published wheel is compared with its sdist
+  /// only if it replaces another release. Otherwise the sync merely warns about a difference.
   private static PackageUpdate.OtherFiles describeOtherFiles(
       PlannedWheel planned, PackageHistory history) {
     return planned.entry().isPresent()

@@ -107,8 +107,8 @@ record ReleaseHistory(
         .orElse(Set.of());
   }
 
-  /// A seal also covers options that may have changed since, so this tries their defaults too. The
-  /// oldest verified files have no seals.
+  /// Whether the wheel's seal matches the pins of `lock`. A seal also covers options that may have
+  /// changed since, so this tries their defaults too. The oldest verified files have no seals.
   private boolean isSealed(Release release, BuildLock lock, VerifiedFileIndex listed) {
     Set<String> seals =
         listed.wheelCommentsOf(release).stream()
@@ -136,7 +136,7 @@ record ReleaseHistory(
         .findFirst();
   }
 
-  /// Returns what an update of this release is compared with.
+  /// Describes an old release as the baseline that an update is compared with.
   Replaced describe(ListedRelease old) {
     CheckComment comment = old.comment();
     Supplier<Optional<SyncRevision>> addition = new Lazy<>(() -> findAddition(old.wheels()));
@@ -170,8 +170,8 @@ record ReleaseHistory(
         });
   }
 
-  /// Returns the hashes that the application's lock had beside those of a published wheel. Only
-  /// that lock names the sdist of such a wheel.
+  /// Returns all hashes that the application's lock had for a release whose published wheel was
+  /// used. Only that lock names the sdist of such a wheel.
   private static List<Hash> findLockedHashes(ListedRelease old, SyncRevision revision) {
     return revision.listPins().stream()
         .filter(pin -> !Collections.disjoint(pin.wheelHashes(), old.wheels()))

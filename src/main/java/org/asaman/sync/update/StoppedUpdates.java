@@ -42,7 +42,8 @@ final class StoppedUpdates {
             Files.createDirectories(file.resolveSibling(""));
             Files.write(file, new byte[0]);
           } catch (IOException _) {
-            // The clone may be read-only. The stop matters more to the user than this error.
+            // The clone may be read-only. Ignore that, and let the caller report the stopped
+            // update.
           }
         });
   }

@@ -38,7 +38,7 @@ public final class UpdateBaseline {
   private final Function<ProjectName, List<ListedRelease>> releaseFinder;
   private final Map<ProjectName, List<ListedRelease>> releasesByName = new HashMap<>();
 
-  /// Present if the lock file has never been synced. Tests whether that first sync trusts a wheel.
+  /// Tests whether the first sync trusts a wheel. Empty if the lock file was synced before.
   private final Optional<Predicate<PlannedWheel>> firstSync;
 
   private final FirstSyncPins firstPins;
@@ -59,15 +59,15 @@ public final class UpdateBaseline {
     this.pinned = pinned;
   }
 
-  /// Returns the releases in the working tree's verified file. Git supplies what that file has
-  /// lost.
+  /// Returns the releases in the working tree's verified file. Releases that the file has lost are
+  /// taken from git.
   public static UpdateBaseline ofWorkingTree(SyncPlan plan, DiskCacheStore store) {
     SyncProject project = plan.project();
     VerifiedFileIndex index = project.listed();
     Supplier<Optional<SyncRevision>> head = new Lazy<>(() -> SyncRevision.ofHead(project, store));
     FirstSyncPins firstPins = new FirstSyncPins(project, store, head, /* usesCache= */ true);
     if (index.text().isEmpty()) {
-      // A first sync that failed has left a build lock, but no wheel and no commit.
+      // A failed first sync leaves an uncommitted build lock and no wheels.
       Supplier<Boolean> hasFailed =
           new Lazy<>(() ->
               project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
@@ -116,7 +116,8 @@ public final class UpdateBaseline {
         .count();
   }
 
-  /// A wheel with the listed digest of inputs has the listed sdist, even if the build lock is gone.
+  /// Returns the sdists that a release's listed wheels were built from. A wheel's digest of inputs
+  /// covers its sdist, so this works even if the build lock is gone.
   private static Set<Hash> findSdists(Release release, SyncPlan plan, ReleaseHistory history) {
     VerifiedFileIndex index = plan.project().listed();
     Set<Hash> sdists =
@@ -136,7 +137,7 @@ public final class UpdateBaseline {
         : sdists;
   }
 
-  /// Whether the build lock on disk pins only other files for this wheel's package.
+  /// Whether the build lock on disk pins this wheel's package, but to a different file.
   private static boolean replacesPin(PlannedWheel planned, SyncProject project) {
     List<DistributionFile> files =
         project.committedLock().stream()
@@ -173,7 +174,8 @@ public final class UpdateBaseline {
         pinned);
   }
 
-  /// A lock file gets a first sync only if it was never synced, and replaces no other lock file.
+  /// Returns the releases of a revision. The lock file's sync counts as a first sync only if the
+  /// file was never synced, and replaces no other lock file.
   private static UpdateBaseline ofRevision(
       SyncRevision revision,
       SyncProject project,
@@ -201,7 +203,7 @@ public final class UpdateBaseline {
             planned.action() != PlannedWheel.Action.SHARE
                 && planned.isFromIndex()
                 && planned.wheel().filter(WheelFile::exists).isPresent())
-        // A modified copy of a published wheel fails anyway, and may be unreadable.
+        // Skip a modified copy of a published wheel. It fails anyway, and may be unreadable.
         .filter(planned ->
             planned.published().stream()
                 .allMatch(file -> file.mayHaveAnyHash(List.of(planned.chosenWheel().hash()))))
@@ -261,7 +263,8 @@ public final class UpdateBaseline {
     return history.project().listed().findCheckComment(planned.lockedRelease());
   }
 
-  /// If this is the lock file's first sync, saves its pins for the syncs that build more of it.
+  /// On a first sync, saves the lock file's pins for later syncs that build other groups or
+  /// targets.
   void saveFirstPins() {
     if (firstSync.isPresent()) {
       FirstSyncPins.save(history.project(), history.store());
@@ -285,7 +288,8 @@ public final class UpdateBaseline {
             /* needsHash= */ listed.stream().anyMatch(old -> old.release().equals(release)));
   }
 
-  /// A first sync's trust in a published wheel does not extend to a build of the release's sdist.
+  /// Whether this wheel inherits the trust that a first sync gave `old`. Trust in a published wheel
+  /// does not cover a build of the release's sdist.
   private static boolean extendsFirstSync(PlannedWheel planned, ListedRelease old) {
     return old.comment().status() == CheckComment.Status.FIRST_SYNC
         && (planned.published().isPresent() || covers(old, planned));
@@ -301,7 +305,7 @@ public final class UpdateBaseline {
     return releasesByName.computeIfAbsent(name, releaseFinder);
   }
 
-  /// Lists a package's releases. In place of one whose check is pending, it lists the one before.
+  /// Lists a package's releases. A release whose check is pending is replaced by its predecessor.
   private Stream<ListedRelease> listTrusted(ProjectName name) {
     return list(name).stream()
         .flatMap(old -> old.comment().isPending() ? old.comment().previous().stream() : Stream.of(old));
@@ -311,7 +315,8 @@ public final class UpdateBaseline {
     return history;
   }
 
-  /// Returns the packages of a plan that the project has had before, apart from pending new ones.
+  /// Returns the planned packages that the project has used before. A new package whose check is
+  /// still pending does not count.
   Set<ProjectName> findUsedPackages(SyncPlan plan) {
     return plan.wheels().stream()
         .map(planned -> planned.lockedRelease().name())

@@ -78,8 +78,8 @@ public final class CheckCommentFormat {
             .collect(Collectors.joining(",", " " + key + "=", ""));
   }
 
-  /// Returns a repository's address without what is secret or differs between machines, and without
-  /// characters that pip could read as more than a comment.
+  /// Returns a repository's URL without credentials, machine-specific paths, or characters that
+  /// could make pip read the line as more than a comment.
   static String formatRepository(String url) {
     boolean isLocal = url.matches("(?s)(file://|[/\\\\]|[A-Za-z]:[/\\\\]).*");
     String text =

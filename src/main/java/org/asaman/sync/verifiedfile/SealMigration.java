@@ -11,9 +11,9 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Completes the seals of older asaman versions, which do not cover the files of build tools.
 ///
-/// Such a seal stands for the files that asaman's lock has. It stays as it is until the lock gets
-/// other tool files. Then it gains the digest of the old files, and so marks its wheel as outdated
-/// like any other seal, even if a later lock returns to the old versions with new files.
+/// An old seal is assumed to cover the tool files in the current build lock. Just before the lock
+/// gets other tool files, the seal gains the digest of the old ones. Its wheel then counts as
+/// outdated, even if a later lock returns to the old versions with new files.
 public record SealMigration(MultiTargetBuildLock oldLock, MultiTargetBuildLock newLock) {
   /// Updates a verified file, and returns true if it has changed. Call this before the new lock is
   /// written, because only the old lock knows the old files.

@@ -128,8 +128,8 @@ record TrustedRevision(
             .orElse(true));
   }
 
-  /// Compares the fixed dates in the reviewed settings. The upload times in either build lock are
-  /// no evidence, so after an earlier date only a rebuild shows that the pins still fit.
+  /// Whether the settings now have an earlier fixed `exclude-newer` date. The upload times in a
+  /// build lock could be forged, so only a rebuild then shows that the pins still fit.
   private static boolean hasEarlierCutoff(
       Path oldInput, ProjectConfig oldConfig, SyncTarget target) {
     InstallerBuildSettings before =
@@ -147,9 +147,9 @@ record TrustedRevision(
     return isEarlier.test(now.excludeNewer(), before.excludeNewer())
         || tools.stream()
             .anyMatch(tool -> isEarlier.test(now.excludeNewer(tool), before.excludeNewer(tool)))
-        // A tool that loses its own limit falls under the general one. Older asaman versions
-        // checked
-        // only the first file of such a tool, so even an unchanged date may exclude its wheel.
+        // A tool that loses its own date falls under the general date. Older asaman versions
+        // checked only the first file of such a tool, so even an unchanged date may exclude its
+        // wheel.
         || (!tools.containsAll(before.excludeNewerByTool().keySet())
             && BuildToolAgeCheck.projectLimit(installer.config(), now.excludeNewer())
                 .fixedCutoff()

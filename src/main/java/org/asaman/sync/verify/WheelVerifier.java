@@ -173,8 +173,8 @@ final class WheelVerifier {
     return unlistedFiles.contains(lockedFile(planned));
   }
 
-  /// Whether a release that the index no longer lists leaves nothing to compare the wheel with. A
-  /// rebuild needs a copy of the sdist, and a requirement that says which hash is the sdist's.
+  /// Whether the wheel cannot be rebuilt because the index no longer lists its release. A rebuild
+  /// then needs a copy of the sdist, and a requirement that says which hash is the sdist's.
   private boolean lacksSource(PlannedWheel planned) {
     return isUnlisted(planned)
         && !hidesFileInFolder(planned)

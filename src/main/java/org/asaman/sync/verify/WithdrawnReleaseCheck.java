@@ -210,8 +210,8 @@ final class WithdrawnReleaseCheck {
   }
 
   /// Whether a listed file has the locked hash, or fits the user's requirement in its place. A
-  /// build lock with a wrong name or hash must fail as such, because the user can accept a deleted
-  /// file.
+  /// wrong name or hash in the build lock must not be reported as a deleted file, because the user
+  /// could accept that.
   private static boolean mayBeLockedFile(Pin pin, DistributionFile listed) {
     DistributionFile locked = pin.files().getFirst();
     RequirementLine line = pin.planned().line();

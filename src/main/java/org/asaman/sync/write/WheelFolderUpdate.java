@@ -213,7 +213,7 @@ record WheelFolderUpdate(
   }
 
   private void warnOfReplacing(WheelFile old, WheelFile wheel) {
-    // The check of reproducibility has already judged a wheel that replaces a listed one.
+    // `ReproducibilityCheck` has already checked a wheel that replaces one in the verified file.
     boolean isUpdate = old.isOwn() && project.listed().has(old) && !project.listed().has(wheel);
     if ((old.inputs().equals(wheel.inputs()) && !isUpdate && (old.isOwn() || !ownership.wrote(old)))
         || (old.record().isEmpty() && old.hasRecordFile() && !wasInterrupted(old, wheel))) {

@@ -120,7 +120,7 @@ public final class DiffCommand extends AbstractCliCommand {
             .map(ProjectDependencyFiles::settingsLookupPath)
             .orElse(Path.of("pyproject.toml"));
     ProjectConfig config = UnixFileOwnership.readConfigBeside(file);
-    // Take the index of `asaman sync` too, but not its Pythons, which need not be installed.
+    // Use the index settings of `asaman sync`, but not its Pythons, which may not be installed.
     return config.forInput(file).options().stream()
         .filter(option -> !option.startsWith("--python=") || config.options().contains(option))
         .toList();

@@ -222,7 +222,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     if (finder.filter(found -> found.hasFilesIn(roots)).isEmpty()) {
       main = Optional.of(lockFiles.get());
     } else if (main.isPresent()) {
-      // Without its directory, the review does not warn of the unchanged files there.
+      // Pass only the files, and not their directory, to avoid warnings about its unchanged files.
       main = Optional.of(toTargets(mainFiles));
     }
     return review(
@@ -326,7 +326,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /// Leaves downloads and notes to the progress display and `-v`, as no reviewer acts on them.
+  /// Shows downloads and notes only in the progress display or with `-v`. Reviewers do not need
+  /// them.
   private void showProgress(ProgressEvent event, ProgressDisplay progress) {
     if (event instanceof ProgressEvent.Note) {
       progress.onEvent(new ProgressEvent.VerboseMessage(event));
@@ -337,8 +338,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
   }
 
-  /// Whether a file of the repository is bad, such as an empty one. A bad file of the cache is an
-  /// error of the run.
+  /// Whether the problem is a bad file in the repository, such as an empty one. A bad file in the
+  /// cache fails the whole run instead.
   private static boolean isFaultOfRepository(Problem problem, Path dependencyFile) {
     Path repository =
         PathCanonicalizer.of(
@@ -404,7 +405,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     return command.commonOptions;
   }
 
-  /// Asks once for each project. Two files of one project may have the same stop.
+  /// Prompts once for each project, because two of its files may have the same stopped update.
   private void accept(List<ProjectReview> reviews) {
     boolean hasStops = reviews.stream().anyMatch(project -> !project.evaluate().passes());
     for (ProjectReview project : hasStops ? reviews : reviews.stream().limit(1).toList()) {
@@ -414,7 +415,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
   }
 
-  /// Returns the files of the project whose update the hint names. Another may have other indexes.
+  /// Returns the dependency files for the `asaman diff` hint. They come from the update's own
+  /// project, because another project may use other indexes.
   private static List<Path> findFilesToDiff(
       List<ProjectReview> reviews, VerificationRunResult verification) {
     return VerificationReport.of(verification).findUpdateToDiff().stream()

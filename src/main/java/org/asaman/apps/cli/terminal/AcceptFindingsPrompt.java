@@ -63,8 +63,8 @@ public final class AcceptFindingsPrompt {
       return VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason);
     }
 
-    /// A pattern accepts any content in later releases. An update gets no suggestion, because its
-    /// generated files do not stop it.
+    /// Whether to suggest a path pattern, which accepts any content in later releases. An update
+    /// needs none, because its generated files do not stop it.
     boolean getsSuggestedPattern() {
       return report.updates().isEmpty();
     }

@@ -100,7 +100,8 @@ public final class ChangedFilesPrinter {
     printRemark("cut: " + omittedPart);
   }
 
-  /// Prints a remark after a backslash, as git does. No line of a file can start with one.
+  /// Prints a line such as `\ No newline at end of file`, as git does. It cannot be mistaken for
+  /// content, because no diff line starts with a backslash.
   private void printRemark(String text) {
     console.printStyledLine("", "\\ " + text, "yellow");
   }

@@ -210,7 +210,7 @@ public final class Console {
     return resultPrinter().toReportOutput();
   }
 
-  /// Like [#resultReportOutput()], but wraps at `maxWidth` at the latest.
+  /// Like [#resultReportOutput()], but lines are at most `maxWidth` wide.
   public TextReportSink resultReportOutput(int maxWidth) {
     return resultPrinter().toReportOutput(maxWidth);
   }

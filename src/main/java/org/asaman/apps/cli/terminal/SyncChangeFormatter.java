@@ -244,7 +244,7 @@ public final class SyncChangeFormatter {
                 "would write to " + settingsChange.settings(),
                 "   ",
                 formatSettingsLines(settingsChange)));
-    // A package takes one line, which also stands for its changed pin and its removed wheels.
+    // Print one line for each changed package, and omit its changed pin and its removed wheels.
     ReleaseChanges releases = preview.releases();
     Set<ProjectName> changedNames =
         Stream.concat(releases.added().stream(), releases.removed().stream())

@@ -30,7 +30,7 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 /// @param diffOptions the options with which `asaman diff` finds the same lock file and indexes
 public record SyncUpdatePrinter(
     Console console, Path input, List<String> command, List<String> diffOptions, boolean verbose) {
-  /// Prints the rows of the updates that have let a sync go on.
+  /// Prints the rows of the updates that did not stop the sync.
   public void printPassed(VerificationRunResult updates) {
     printRows(updates, console.resultReportOutput());
   }

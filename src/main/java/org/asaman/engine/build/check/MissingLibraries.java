@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
-/// Shared libraries that only the published wheel bundles, and that are missing for one reason.
+/// Shared libraries that the published wheel bundles, and that the built wheel lacks for the same
+/// reason.
 record MissingLibraries(String subject, String names, Message diagnosis) {
   /// Returns one message for each reason.
   static Stream<Message> groupByCause(List<MissingLibraries> omissions) {

@@ -156,7 +156,8 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
         });
   }
 
-  /// Finds speed-ups that a variable turns on. Only a hermetic build sets it without being asked.
+  /// Looks for optional extensions that an environment variable enables. Only a hermetic build sets
+  /// such a variable automatically.
   private Optional<Message> diagnoseUnsetSwitch(SourcePackage source) {
     return new NativeDependencyScanner(source, store)
         .findSpeedupFlags().stream()

@@ -7,10 +7,11 @@ import org.asaman.formats.digest.Digest;
 /// Remembers in the cache which built wheels could not be compared with their published wheels
 /// because the index was unavailable, so that a later sync compares them.
 public record PostponedComparisons(DiskCacheStore store) {
-  /// An index may list a wheel and never serve it, which must not slow down every sync.
+  /// Retries are limited, so that a wheel that the index lists but never serves does not slow every
+  /// sync.
   private static final int MAX_RETRIES = 3;
 
-  /// Records how an attempt has ended. Only the first failure grants retries.
+  /// Saves the result of an attempt. Only the first failure sets the retry count.
   void update(Digest wheel, boolean isPostponed) {
     if (isPostponed ? store.findValue(key(wheel)).isEmpty() : isPending(wheel)) {
       JsonCache.put(store, key(wheel), isPostponed ? MAX_RETRIES : 0);

@@ -32,7 +32,7 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Downloads and lists the published wheel that a built wheel is compared with.
 public final class PublishedWheelLister {
-  /// Of a larger wheel, only the list of files and the metadata are downloaded.
+  /// For a larger wheel, only the file list and the metadata are downloaded.
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
 
   private static final String WHEEL_KEY = "published wheel 1";
@@ -46,7 +46,7 @@ public final class PublishedWheelLister {
   /// instead of waiting for it to fail again.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
-  /// The sdists whose published wheel a later run may be able to get.
+  /// The sdists whose published wheel was temporarily unavailable in this run.
   private final Set<Digest> unavailable = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean skipReported = new AtomicBoolean();

@@ -115,7 +115,8 @@ public final class ComparisonBuild {
     outputs.removeAll(copies);
     SortedSet<String> unstableFiles = new TreeSet<>(outputs);
     if (!outputs.isEmpty()) {
-      // Repeat the earlier of the two builds, which also exposes a file that holds the date.
+      // Repeat the older of the two builds, because that also reveals a file that contains the
+      // date.
       unstableFiles.retainAll(
           cachedWheel.isPresent()
               ? changedWheel.changesFrom(repeat(tree))
@@ -147,7 +148,8 @@ public final class ComparisonBuild {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Without a network, one repetition serves all comparisons. A download can change at any time.
+  /// Builds the original source again. Without a network, one repetition is reused for all
+  /// comparisons. With a network it is not, because a download can change at any time.
   private WheelDigests repeatOriginal() throws InterruptedException {
     if (repeatedWheel.isEmpty() || !isConfined()) {
       repeatedWheel = Optional.of(repeat(source()));

@@ -173,7 +173,7 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
             });
     OptionalInt error;
     if (lostModule.isPresent()) {
-      // A missing compiler prints nothing, so the build's own complaint is the last resort.
+      // A missing compiler prints no error itself, so fall back to the build tool's message.
       error = findLine(lostModule.getAsInt(), BuildLog::isToolError);
       if (error.isEmpty() && modules.isEmpty()) {
         error = findLine(lostModule.getAsInt(), SKIPPED_PATTERN.asPredicate());

@@ -21,8 +21,7 @@ final class CopyMatcher {
   private static final Pattern FUNCTION_PATTERN = Pattern.compile("\\bdef \\w+\\(|\\)\\s*(=>|\\{)");
   private static final Pattern IMPORT_PATTERN = Pattern.compile(" *(import|from) ");
 
-  /// Matches the tokens of a file that is alike in unrelated places, such as `{}` or `__version__ =
-  /// "1.0"`.
+  /// Matches content that is too common to identify a file, such as `{}` or `__version__ = "1.0"`.
   private static final Pattern BOILERPLATE_PATTERN =
       Pattern.compile("( __\\w+__  = [\\W\\d]*|\\W*)");
 

@@ -18,7 +18,8 @@ record DerivedFileFinder(
     PatchedSource.Step step, SourceTree tree, WheelFiles wheel, WheelTextReader texts) {
   /// A file of the wheel that was made from `sourcePath`, or that hides it.
   ///
-  /// @param isOutdated false if the build made the file, so that only another build can tell
+  /// @param isOutdated false if the build generated the file. Only a rebuild then shows whether it
+  ///   has the change
   record DerivedFile(String sourcePath, String wheelPath, boolean isOutdated) {}
 
   List<DerivedFile> find(List<PatchedFile> files) {
@@ -66,7 +67,7 @@ record DerivedFileFinder(
     return files;
   }
 
-  /// Whether this patch or a later one brings its own version of the wheel's file. A file that
+  /// Whether this patch or a later one also supplies a new version of the wheel's file. A file that
   /// still has the old code counts only if this patch has moved that code there.
   private boolean isUpdatedByPatch(String wheelPath, Version version) {
     return version == Version.OLD

@@ -71,7 +71,8 @@ public record PatchCheck(
       findings.addAll(check.findings());
     }
     PatchCheckResult result = new PatchCheckResult(findings);
-    // A finding of builds without a sandbox, or with a network, may be gone in a later run.
+    // Do not cache findings from builds without a sandbox or with a network, as they may be
+    // transient.
     if (findings.isEmpty() || comparison.map(ComparisonBuild::isConfined).orElse(true)) {
       JsonCache.put(
           fetcher.store(),

@@ -24,7 +24,7 @@ public record PatchCheckResult(List<Finding> findings) {
   public enum Reason {
     /// The build gives the same wheel without the change.
     UNUSED,
-    /// The build gives other bytes each time, which hides whether it uses the change.
+    /// The build is not reproducible, so a comparison cannot show whether it uses the change.
     NOT_REPRODUCIBLE,
     /// The wheel has a file without the change that may run in place of the patched one.
     OLD_COPY,

@@ -45,8 +45,9 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
       return Optional.of(Reason.UNSAFE);
     }
     if (!(revert(revertedPaths) instanceof ComparisonBuild.Built built)) {
-      // The other changes may need this one, as a C file needs its header. They must then have an
-      // effect together, because a build can compile a library and never link it.
+      // The other changes may need this one, as a C file needs its header. So revert them all
+      // together. That must change the wheel, because a build can compile a library and never link
+      // it.
       List<String> safePaths = allPaths.stream().filter(this::mayRevert).toList();
       return revertedPaths.equals(safePaths) ? Optional.empty() : check(path, safePaths, allPaths);
     }

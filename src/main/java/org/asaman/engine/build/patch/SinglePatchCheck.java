@@ -85,7 +85,8 @@ final class SinglePatchCheck {
   }
 
   private Optional<String> findDerivedFile(PatchReport.SkippedFile file) {
-    // No text of the file has the change, so search as if the patch had deleted it.
+    // The change was never applied, so search for copies of the old file, as if the patch had
+    // deleted it.
     List<PatchedFile> files =
         file.sourceFiles().keySet().stream()
             .map(path -> new PatchedFile(path, evidence.read(path).before(), "", ""))
@@ -157,7 +158,7 @@ final class SinglePatchCheck {
   private boolean checkAnyEffect(Optional<RevertedBuildCheck> builds) throws InterruptedException {
     List<String> paths = List.copyOf(kinds.keySet());
     boolean isAllowed = paths.stream().anyMatch(step.patch()::allowsUnused);
-    // A test that the wheel installs is no substitute for the part that may be unused.
+    // With `allow-unused`, a test that the wheel installs does not count as an effect of the patch.
     boolean hasEffect =
         !requiredPaths(Kind.NEEDS_BUILD).isEmpty()
             || paths.stream()

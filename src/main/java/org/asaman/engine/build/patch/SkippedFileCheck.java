@@ -41,8 +41,8 @@ record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
           && comparison.wheel().changesFrom(result.wheel()).stream()
               .allMatch(path -> FileKind.of(path) == FileKind.METADATA);
     }
-    // A build that parses a document fails on an empty one. No installed file is made from that
-    // document if each is a copy of another source file.
+    // A build that parses a document fails on an empty one. The document is still unused if every
+    // installed file is a copy of another source file.
     List<String> otherPaths =
         paths.stream().filter(path -> !AuxiliaryFiles.isDocument(path)).toList();
     WheelFiles wheel = new WheelFiles(comparison.wheel().files(), comparison.wheel().machineCode());

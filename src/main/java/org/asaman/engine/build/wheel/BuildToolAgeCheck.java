@@ -78,7 +78,8 @@ public record BuildToolAgeCheck(
             .withCause(
                 "%s uses %s, uploaded on %s"
                     .formatted(source.subject(), release.displayName(), uploadTime));
-    // The lock does not filter a tool's wheels by its own duration, so the first file counts.
+    // If the tool has its own duration, such as `7 days`, the lock keeps all its wheels. So only
+    // the upload time of its first file counts.
     if (uploadTime.isAfter(lockedCutoff)
         && (!hasOwnDuration(pins.entry(), tool.name())
             || findUploadTime(pins, release, Optional.empty()).isAfter(lockedCutoff))) {
@@ -119,8 +120,9 @@ public record BuildToolAgeCheck(
 
   /// Returns the project's fixed date for a tool, or `Instant.MAX` if this build ignores it.
   ///
-  /// A sync keeps an entry that was pinned with another limit if the lock's upload times fit. They
-  /// could be forged, so its builds check the date too. An option or a variable may relax it.
+  /// A sync keeps an entry that was pinned with another date if the upload times in the lock still
+  /// fit. Those times could be forged, so its builds check the date too. An option or a variable
+  /// may relax the date.
   private Instant projectCutoff(
       PinnedVersionsOrigin.Locked pins,
       PackageManagerBuildConfig installer,

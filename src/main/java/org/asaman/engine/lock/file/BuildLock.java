@@ -195,8 +195,8 @@ public record BuildLock(
 
   /// Returns the pinned build tools to install in a package's build environment.
   ///
-  /// A tool with a limit of its own loses the wheels that are too new for the date it was pinned
-  /// with, unless no usable wheel would remain.
+  /// For a tool with its own `exclude-newer-package` date, this omits the wheels that are newer
+  /// than that date, unless no usable wheel would remain.
   public List<PinnedBuildRequirement> toolPins(LockedPackage entry) {
     return listedToolPins(entry).stream()
         .map(pin ->
@@ -209,8 +209,8 @@ public record BuildLock(
         .toList();
   }
 
-  /// Returns a package's build tools with the files that the lock file lists for it. That is every
-  /// file of a tool that has a limit of its own.
+  /// Returns a package's build tools with the files that the lock file lists for it. Unlike
+  /// [#toolPins], this keeps the files that are newer than a tool's own date.
   List<PinnedBuildRequirement> listedToolPins(LockedPackage entry) {
     return entry.buildRequirements().stream()
         .map(release -> {

@@ -115,7 +115,7 @@ final class GitRemoteClient implements AutoCloseable {
     if (current.equals(target)) {
       return RepositoryRelation.SAME;
     }
-    // Anybody may have taken the name of an owner that the repository has left.
+    // If the repository has moved to another owner, anybody may have taken the old owner's name.
     return RepositoryRelation.findOwner(current).equals(RepositoryRelation.findOwner(original))
         ? RepositoryRelation.ofNames(remote, other)
         : RepositoryRelation.UNRELATED;
@@ -133,7 +133,8 @@ final class GitRemoteClient implements AutoCloseable {
         .map(url -> url.replaceFirst("/?(\\?.*)?$", ""))
         .map(url -> url.matches("/[^/].*") ? serverUrl() + url.substring(1) : url)
         .filter(url -> url.matches("https?://.*"))
-        // A mirror answers with its own URL, and a host with one that `insteadOf` may map.
+        // A mirror responds with its own URL. The real host responds with a URL that `insteadOf`
+        // may rewrite.
         .map(url -> normalizeLocation(url.startsWith(serverUrl()) ? url : applyInsteadOf(url)));
   }
 

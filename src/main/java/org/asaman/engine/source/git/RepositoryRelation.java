@@ -1,6 +1,6 @@
 package org.asaman.engine.source.git;
 
-/// How one repository URL relates to another, by what the first one's host says.
+/// How two repository URLs are related, according to the host of the first.
 public enum RepositoryRelation {
   /// Both lead to one repository, as after a rename.
   SAME,
@@ -10,7 +10,7 @@ public enum RepositoryRelation {
   /// Judges by the URLs alone. The owner is the host with all but the last part of the path.
   public static RepositoryRelation ofNames(GitRemote first, GitRemote second) {
     String owner = findOwner(first.canonicalUrl());
-    // Anybody may be allowed to edit a wiki, which is a repository too.
+    // A wiki does not count as its owner's repository, because anybody may be allowed to edit it.
     return owner.matches("https://[^/]+/.+")
             && !second.canonicalUrl().endsWith(".wiki")
             && owner.equals(findOwner(second.canonicalUrl()))

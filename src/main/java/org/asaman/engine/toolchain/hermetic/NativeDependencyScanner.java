@@ -96,7 +96,7 @@ public final class NativeDependencyScanner {
     }
   }
 
-  /// Returns those of [#findExtensionFlags] that a hermetic build sets.
+  /// Returns the flags from [#findExtensionFlags] that a hermetic build sets.
   public List<String> findSpeedupFlags() {
     return findExtensionFlags().stream().filter(SPEEDUP_FLAG_PATTERN.asMatchPredicate()).toList();
   }

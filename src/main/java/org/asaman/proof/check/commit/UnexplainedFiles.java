@@ -19,7 +19,7 @@ import org.asaman.proof.result.VerificationFinding;
 /// Unlike the findings of a comparison, this includes files that only seem to be unused.
 ///
 /// @param findings a finding for each file, link or empty directory that the release adds or
-///   changes, by path. None is a note
+///   changes, by path. None is downgraded to a note
 /// @param omittedPaths the commit's files that an sdist lacks
 /// @param commitEntries the commit's version of each changed or omitted file
 /// @param unreadSubmodules the directories of the submodules whose files are unknown, because they

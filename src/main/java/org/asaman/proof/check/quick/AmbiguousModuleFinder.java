@@ -15,13 +15,14 @@ import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.result.WheelFileOrigin;
 
-/// Finds a module of which only a build can tell whether it belongs in the wheel.
+/// Finds a module for which only a build can show whether it belongs in the wheel.
 ///
 /// A build script can take modules from anywhere in the sdist. So a wheel can match the sdist file
 /// by file, and still have other modules than the package's own. Unless the build settings place
 /// every module, the wheel must have the sdist's only candidate for the package.
 final class AmbiguousModuleFinder {
-  /// Matches the usual development scripts. A wheel may lack them; this never lets it have a file.
+  /// Matches the usual development scripts, which a wheel may omit. A match never permits an extra
+  /// file.
   private static final Pattern DEVELOPMENT_SCRIPT_PATTERN =
       Pattern.compile(
           "(\\.[^/]+|bin|ci|scripts|tools)/.*|(\\w*setup|noxfile|fabfile|tasks|(run_?)?tests?|versioneer)\\.py");
@@ -113,8 +114,8 @@ final class AmbiguousModuleFinder {
     return directories;
   }
 
-  /// If the wheel has several top-level packages, finds a module of one that the prediction only
-  /// tolerates.
+  /// If the wheel has several top-level packages, finds a module in one that the prediction allows
+  /// but does not expect.
   private Optional<String> findModuleOfExtraPackage() {
     Set<String> packages = listTopLevelNames();
     if (packages.size() < 2) {

@@ -72,7 +72,8 @@ public final class WheelToSdistComparer {
   }
 
   private QuickVerificationResult run() {
-    // A build may compress a file, and is then compared with the uncompressed one.
+    // A build may compress a file, so the uncompressed source file is needed for the comparison
+    // too.
     expectedFiles.prefetch(
         publishedFiles.paths().stream()
             .flatMap(path -> Stream.of(path, path.replaceFirst("\\.gz$", "")))

@@ -36,7 +36,8 @@ public final class BranchCommitMatcher {
 
   /// A commit on a branch, and how the release differs from it.
   ///
-  /// @param assumedTag the tag that the comparison gave the commit, to let its version differ
+  /// @param assumedTag the tag that the commit is assumed to have, so that its version number may
+  ///   differ
   public record Match(
       GitRepositoryCheckResult result, ComparisonResult differences, String assumedTag) {}
 
@@ -61,14 +62,15 @@ public final class BranchCommitMatcher {
   /// Whether another commit may fit better than the one in `result`. A file that is only added, as
   /// a generated one is, does not justify the search.
   public static boolean mayImprove(GitRepositoryCheckResult result) {
-    // No commit has the build files of a generated release, such as a package of typeshed's stubs.
+    // Do not search for a generated release, such as typeshed's stubs: no commit has its build
+    // files.
     if (result.problems().stream()
         .anyMatch(problem -> problem.reason() == ProblemReason.GENERATED)) {
       return false;
     }
     boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();
-    // An untagged release already has the closest commit, so only its version number can be at
-    // fault.
+    // For an untagged release, the closest commit is already chosen. Only its version number can be
+    // wrong.
     return isOnNoBranch(result)
         || findDifferences(result.findings().stream())
             .anyMatch(finding ->
@@ -151,7 +153,7 @@ public final class BranchCommitMatcher {
   private Match compare(CandidateCommit candidate, GitRepositoryCheckResult original)
       throws InterruptedException {
     String directory = finder.findProjectDirectory(candidate);
-    // A commit may have another version than the release only if it has the release's tag.
+    // Assume the release's tag, because only a tagged commit may have another version number.
     String tag =
         (directory.isEmpty() ? "" : release.name().value() + "-") + "v" + release.version();
     ComparisonResult differences =
@@ -188,8 +190,8 @@ public final class BranchCommitMatcher {
         tag);
   }
 
-  /// Whether the commit has all that the replaced release had. Returns false if that release's
-  /// commit is unknown, because an uploader can cause that by deleting the release.
+  /// Whether the commit is at least as new as the replaced release's. Returns false if that
+  /// release's commit is unknown, because an uploader can cause that by deleting the release.
   private boolean followsBaseline(CandidateCommit candidate) {
     boolean isOnMainBranch =
         candidate.branch().filter(finder.refs().mainBranches()::contains).isPresent();

@@ -245,7 +245,8 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Asks the host of `remote` how it relates to `target`. A missing repository has only its name.
+  /// Asks the host of `remote` how it relates to `target`. If the repository is missing, only the
+  /// URLs are compared.
   ///
   /// @throws AsamanException if the host does not answer
   public RepositoryRelation relate(GitRemote remote, GitRemote target) {
@@ -259,8 +260,8 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Whether the release has a tag, and its commit has that file's content at no path. Returns
-  /// false in doubt, as for a commit with a submodule.
+  /// Whether the release has a tag whose commit lacks this file's content at every path. Returns
+  /// false if that is uncertain, as for a commit with a submodule.
   public boolean isMissingFromTag(GitRemote remote, Release release, FileTree files, String path) {
     try (CachedGitClone gitClone = cloneCache.open(remote);
         InputStream content = files.open(path)) {

@@ -25,8 +25,8 @@ public record ReleaseBaseline(
   }
 
   /// @param isReleaseLine whether the commit is tagged or on a main branch. If the baseline came
-  ///   from a maintenance branch, such a commit has its fixes only as copies, and so its date
-  ///   decides
+  ///   from a maintenance branch, such a commit has only copies of its fixes, so the dates are
+  ///   compared instead
   Order compare(CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isReleaseLine) {
     List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findMatchingTags(refs.tags());
     // The usual case needs no download of the baseline's sdist.

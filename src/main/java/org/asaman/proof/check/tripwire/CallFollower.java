@@ -31,17 +31,20 @@ import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.PossibleValues.Super;
 import org.asaman.proof.check.tripwire.PossibleValues.Value;
 
-/// Works out what a call or an attribute gives, and records the [Effect]s of watched functions.
+/// Computes the possible values of a call or an attribute, and collects the [Effect]s of watched
+/// functions.
 ///
-/// In each method, `scope` is that of the calling code, and `offset` is the call's place in it.
+/// In each method, `scope` belongs to the calling code, and `offset` is the call's position in its
+/// source.
 final class CallFollower {
-  /// More than Python's own default limit of 1,000 functions.
+  /// This limit is above Python's default recursion limit of 1,000.
   private static final int MAX_CALL_DEPTH = 3000;
 
   /// How many functions deep calls are followed if the simulator [is shallow][#isShallow].
   private static final int MAX_SHALLOW_DEPTH = 3;
 
-  /// After so many syntax nodes in one call of a module, a harmless function is followed only once.
+  /// Once this many syntax nodes were visited for one top-level call, each harmless function is
+  /// followed only once.
   private static final int MAX_THOROUGH_STEPS = 200_000;
 
   private static final int MAX_RECURSION = 3;
@@ -72,7 +75,7 @@ final class CallFollower {
 
   /// The earlier calls of one definition.
   private static final class CallHistory {
-    /// What all of them do together.
+    /// The combined effects of these calls.
     final Trace summary = new Trace();
 
     final Set<Value> seenObjects = new HashSet<>();
@@ -80,9 +83,10 @@ final class CallFollower {
     int callsWithTexts;
     int activeCalls;
 
-    /// Whether the earlier calls, which were all harmless, can stand for this one. Following every
-    /// combination of arguments would take exponential time. Near the importing statement, any new
-    /// object makes a difference, and further down only a watched name or a decoded value does.
+    /// Whether this call can be skipped because it resembles earlier, harmless calls. Following
+    /// every combination of arguments would take exponential time. Near the importing statement,
+    /// any new object makes a call different. In deeper calls, only a watched name or a decoded
+    /// value does.
     boolean isFamiliar(
         Function function, List<PossibleValues> parameters, boolean isNear, int maxCalls) {
       boolean differs = isNear && seenObjects.add(function);
@@ -143,7 +147,7 @@ final class CallFollower {
     return found;
   }
 
-  /// Looks up the attributes whose names are the texts of `names`, as `getattr` does.
+  /// Looks up attributes as `getattr` does. The string literals in `names` are their names.
   PossibleValues getAttributes(PossibleValues objects, PossibleValues names, Scope scope) {
     simulator.trace.needsTexts |= names.texts().isEmpty() && !objects.only(Name.class).isEmpty();
     PossibleValues found = objects.data();
@@ -165,7 +169,7 @@ final class CallFollower {
     return found.or(CodeWalker.readVariable(globals.get(), name));
   }
 
-  /// Searches classes and their bases. Only a thread's `start` also finds another method, `run`.
+  /// Finds a member in the classes and their bases. For a thread's `start`, it also finds `run`.
   private PossibleValues findMember(List<Value> classes, String name) {
     PossibleValues found = NONE;
     Deque<Value> pending = new ArrayDeque<>(classes);
@@ -247,7 +251,8 @@ final class CallFollower {
   }
 
   PossibleValues call(PossibleValues callees, Arguments arguments, Scope scope, int offset) {
-    // The data of a callee is that of the object whose method it is.
+    // A method carries the literals and decoded values of its object, so pass them on to the
+    // result.
     PossibleValues ownData = callees.data();
     PossibleValues result = ownData.or(arguments.all().data());
     if (ownData.objects().size() == callees.objects().size()) {
@@ -302,14 +307,14 @@ final class CallFollower {
     };
   }
 
-  /// Calls each function among the arguments, and gives it the data of the others.
+  /// Calls each function among the arguments, with the literals and decoded values of the others.
   PossibleValues callArguments(Arguments arguments, Scope scope, int offset) {
     PossibleValues all = arguments.all();
     return call(all.withoutTexts(), Arguments.unpack(all.data()), scope, offset);
   }
 
-  /// Follows a call into the package. Calls that differ only in their texts are followed once,
-  /// unless the texts matter.
+  /// Follows a call into the package. Calls that differ only in their string literals are followed
+  /// once, unless the function depends on those.
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
     if (functionDepth == 0) {
@@ -401,7 +406,7 @@ final class CallFollower {
     return simulator.steps > thoroughStepLimit;
   }
 
-  /// Tells apart the calls whose results differ only because the depth is limited.
+  /// Returns a cache key for the current depth, because a depth limit can change a call's result.
   private int findDepthKey() {
     return !isShallow() ? 0 : simulator.visitsAllCode ? -1 - functionDepth : 1 + functionDepth;
   }

@@ -28,7 +28,7 @@ import org.asaman.proof.check.tripwire.PossibleValues.Value;
 /// Visits statements and expressions once each, and works out their [PossibleValues]. It takes
 /// every branch, except those that an import never takes, such as `if __name__ == "__main__":`.
 final class CodeWalker {
-  /// Starts the text that stands for a list of numbers, which may be the bytes of some code.
+  /// The prefix of a text that encodes a list of numbers, which may be the bytes of some code.
   static final String NUMBERS = "\0";
 
   private static final int MIN_NUMBERS = 4;
@@ -79,7 +79,7 @@ final class CodeWalker {
     simulator.steps++;
     PossibleValues values = evaluateNode(node, scope);
     depth--;
-    // What is computed from `TYPE_CHECKING` may be true.
+    // Drop the guard, because a value that is computed from `TYPE_CHECKING` may be true.
     return values.objects().contains(Scope.GUARD)
         ? values.filter(value -> !value.equals(Scope.GUARD))
         : values;
@@ -287,7 +287,7 @@ final class CodeWalker {
     return values.or(skipsFalse ? NONE : evaluate(ifFalse, scope));
   }
 
-  /// Whether the condition needs a call such as `name.startswith("https://")` to be true.
+  /// Whether the condition is true only if a test such as `name.startswith("https://")` is.
   private static boolean testsForUrl(PythonAstNode condition, int levels) {
     if (condition.is(Kind.OPERATOR, "and") && levels > 0) {
       return testsForUrl(condition.child(0), levels - 1)
@@ -469,7 +469,8 @@ final class CodeWalker {
         });
   }
 
-  /// Defines a function or class. Its name keeps the original too, which a decorator usually wraps.
+  /// Defines a function or class. With a decorator, the name may also refer to the undecorated
+  /// definition, which the decorator usually wraps.
   private PossibleValues define(PythonAstNode node, List<PythonAstNode> decorators, Scope scope) {
     Binding binding = Binding.INSTANCE;
     for (PythonAstNode decorator : decorators) {

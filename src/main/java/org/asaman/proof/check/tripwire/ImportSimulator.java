@@ -41,7 +41,8 @@ final class ImportSimulator {
   /// Collects what the current module or function does.
   Trace trace = new Trace();
 
-  /// Whether all code counts, and not only what an import runs. Only decoded code matters then.
+  /// Whether to visit all code, and not only what an import runs. That pass looks only for the
+  /// execution of decoded code.
   boolean visitsAllCode;
 
   /// Whether only tests are left to import.
@@ -67,7 +68,7 @@ final class ImportSimulator {
 
   private record Callee(String name, Trace trace) {}
 
-  /// What some code does. Each entry has the offsets of the calls or the `import` that lead to it.
+  /// The effects of some code. Each has the offsets of the calls or the `import` that lead to it.
   static final class Trace {
     final Map<Effect, Set<Integer>> effects = new LinkedHashMap<>();
     final Map<PackageModule, Integer> imports = new LinkedHashMap<>();
@@ -91,7 +92,8 @@ final class ImportSimulator {
           .forEach(effect -> callees.putIfAbsent(effect, new Callee(name, callee)));
     }
 
-    /// Returns the first functions on the way to the effect. Recursion can make that way endless.
+    /// Returns the first few functions that lead to the effect. With recursion, the full chain is
+    /// endless.
     List<String> listFunctions(Effect effect) {
       return Stream.iterate(
               callees.get(effect), Objects::nonNull, callee -> callee.trace().callees.get(effect))
@@ -101,7 +103,7 @@ final class ImportSimulator {
           .toList();
     }
 
-    /// Adds what the code that is called at the offset does.
+    /// Adds the effects of `callee`, which is called at `offset`.
     void include(Trace callee, int offset) {
       if (!callee.equals(this)) {
         callee.effects.keySet().forEach(effect -> addEffect(effect, offset));
@@ -128,8 +130,8 @@ final class ImportSimulator {
     }
   }
 
-  /// @param isUnchanged tests whether both releases have a file. No unchanged test is imported for
-  ///   its own sake
+  /// @param isUnchanged tests whether a file is the same in both releases. An unchanged test is
+  ///   imported only if another module imports it
   ReleaseBehavior run(Predicate<String> isUnchanged) {
     ShippedTests tests = new ShippedTests(behavior.files);
     modules.stream().filter(module -> !tests.mayInclude(module)).forEach(mentioned::add);
@@ -217,7 +219,7 @@ final class ImportSimulator {
     }
   }
 
-  /// Visits a module with limits of its own, and adds what it does to the result.
+  /// Visits a module with a fresh step limit, and adds its effects to the result.
   private void visit(PackageModule module, Runnable walk) {
     Trace outerTrace = trace;
     String outerPath = currentPath;
@@ -284,7 +286,8 @@ final class ImportSimulator {
     return toValues(name);
   }
 
-  /// Returns the name as a value, or no value if nothing of interest can be reached through it.
+  /// Returns the name as a value, or no value if it leads neither into the package nor to a watched
+  /// function.
   PossibleValues toValues(String name) {
     String usualName = WatchedApi.normalize(name);
     if (WatchedApi.leadsToApi(usualName)) {

@@ -86,7 +86,8 @@ final class ModuleMentions {
       }
       case ATTRIBUTE -> {
         listsModules |= LISTING_FUNCTIONS.contains(node.text());
-        // Many classes have a method `eval` or `exec`.
+        // `eval` and `exec` count only if they may be the builtins, as many classes have such
+        // methods.
         mayRunDecodedCode |=
             DECODING_NAMES.contains(node.text())
                 && (WatchedApi.find("builtins." + node.text()).isEmpty()

@@ -79,8 +79,8 @@ public final class ModuleNames {
     }
   }
 
-  /// A definition excuses no builtin, and no attribute of another object. Otherwise an empty
-  /// function named `system` would allow `os.system`.
+  /// Returns the names that the module uses but does not define. Builtins and attributes of other
+  /// objects always count. Otherwise an empty function named `system` would allow `os.system`.
   private Set<List<Object>> listForeignNames() {
     return uses.stream()
         .filter(use ->

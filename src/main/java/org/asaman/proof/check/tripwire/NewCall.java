@@ -31,11 +31,11 @@ record NewCall(
   /// How the call differs from the old release.
   enum Change {
     ADDED,
-    /// Other literals reach it.
+    /// The call now gets different string literals.
     ALTERED,
     /// The old release made the same call less often.
     REPEATED,
-    /// Importing the module did not lead to it.
+    /// The call existed, but importing the module did not run it.
     IMPORTED
   }
 }

@@ -20,17 +20,19 @@ import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 final class NewCallFinder {
   private static final int MAX_INDIRECT_INPUTS = 8;
 
-  /// Stands for the name of any local file. No literal looks like it, as it has no letter.
+  /// A placeholder for the name of any local file. It has no letter, so it equals no collected
+  /// literal.
   private static final List<String> LOCAL_FILE = List.of("/");
 
-  /// Each description reads a module again, so only this many calls get an exact one.
+  /// The limit for calls that are described exactly, because each description parses a module
+  /// again.
   static final int MAX_DESCRIBED_CALLS = 20;
 
   private final ReleaseBehavior current;
   private final ReleaseBehavior old;
   private final Pattern versions;
 
-  /// @param versions those of both releases, which a call may pass along
+  /// @param versions the version numbers of both releases, which may appear in a call's arguments
   NewCallFinder(ReleaseBehavior current, ReleaseBehavior old, List<Version> versions) {
     this.current = current;
     this.old = old;
@@ -41,8 +43,8 @@ final class NewCallFinder {
                 .collect(Collectors.joining("|", "(?<!\\d\\.?)(", ")(?!\\.?\\d)")));
   }
 
-  /// The old tests excuse only tests. Otherwise one release could add a call to a test, and the
-  /// next one could move it anywhere.
+  /// Returns the new calls. A call in an old test justifies the same call only in a test. Otherwise
+  /// one release could add a call to a test, and the next one could move it anywhere.
   List<NewCall> find() {
     Map<Boolean, List<Occurrence>> byTest =
         current.occurrences.stream().collect(Collectors.partitioningBy(this::isInTest));
@@ -51,7 +53,8 @@ final class NewCallFinder {
             byTest.getOrDefault(false, List.of()),
             old.occurrences.stream().filter(call -> !old.tests.contains(call.module())).toList());
     compare(byTest.getOrDefault(true, List.of()), old.occurrences).stream()
-        // Calls from tests are cut short, so an old line reaches other code with each release.
+        // Calls from tests are followed only a few levels deep, so what they reach varies by
+        // release. Ignore an indirect call whose line is not new.
         .filter(call -> call.occurrence().functions().isEmpty() || !isOldLine(call.place()))
         .forEach(calls::add);
     calls.sort(
@@ -102,8 +105,8 @@ final class NewCallFinder {
     return found;
   }
 
-  /// Finds the old form of a call that has only lost literals, such as an option, and takes it out
-  /// of the removed calls. Returns the signature itself if there is none.
+  /// If the call is an old one that has only lost literals, such as an option, removes the old
+  /// signature from `removed` and returns it. Returns the signature itself if there is none.
   private static Signature takeLongerForm(Signature signature, List<Signature> removed) {
     for (int i = 0; i < removed.size() && !signature.inputs().isEmpty(); i++) {
       if (removed.get(i).kind() == signature.kind()
@@ -114,7 +117,8 @@ final class NewCallFinder {
     return signature;
   }
 
-  /// Leaves out each new plugin, as it only repeats what the other plugins of its tool did.
+  /// Returns the calls to compare. Omits those of new plugins, which only repeat what the tool's
+  /// other plugins did.
   private List<Occurrence> listCounted(List<Occurrence> calls) {
     return calls.stream()
         .filter(call -> old.files.hasFile(call.module()) || !current.isPlugin(call.module()))
@@ -153,7 +157,8 @@ final class NewCallFinder {
         && !Place.ofEffect(call).equals(Place.ofStatement(call));
   }
 
-  /// Counts the watched calls. If no literals tell their uses apart, it counts those uses.
+  /// Counts the distinct watched calls. If a call has no identifying literals, counts the
+  /// statements that lead to it instead.
   private static long countPlaces(List<Occurrence> calls) {
     return calls.stream()
         .map(call ->
@@ -173,8 +178,8 @@ final class NewCallFinder {
     return calls.stream().map(Occurrence::module).collect(Collectors.toSet());
   }
 
-  /// Reports the watched call. If the old release had that line, as in a helper that runs any
-  /// command, it reports the statement that leads to it.
+  /// Describes a new call by its line. If the old release already had that line, as in a helper
+  /// that runs any command, uses the statement that leads to it.
   ///
   /// @param removed the old calls whose literals no call has any more
   private NewCall describe(
@@ -214,7 +219,8 @@ final class NewCallFinder {
                 gone -> gone.module().equals(call.module()) && gone.effect().path().equals(path))
             .findFirst();
     return new NewCall(
-        // Users' decisions hash this signature, which also has the literals that are no URL.
+        // `asaman-accepted.toml` hashes this signature, so it also includes the literals that are
+        // not URLs.
         toSignature(call, isVague(call) ? List.of() : call.effect().inputs()),
         call,
         nameOf(module),
@@ -223,8 +229,8 @@ final class NewCallFinder {
         altered.map(gone -> gone.effect().inputs()).orElse(List.of()));
   }
 
-  /// Finds a top-level module of both releases whose import newly leads to a call that both have.
-  /// Any module counts if no literal shows that the call is the old one, unless the call has moved.
+  /// Finds an existing top-level module whose import now leads to a call that both releases have.
+  /// If no literal identifies the call and it has not moved, modules at any level count.
   private Optional<NewCall> findNewTrigger(
       Signature signature, List<Occurrence> calls, List<Occurrence> before) {
     Set<String> oldTriggers =
@@ -251,8 +257,8 @@ final class NewCallFinder {
         .findFirst();
   }
 
-  /// Finds the first import of a module whose call [#listCounted] may have left out in an earlier
-  /// update. Without literals, that call can be anything.
+  /// Finds a module that now imports an old plugin with a call that has no literals. [#listCounted]
+  /// may have skipped that call in an earlier update, and it could run anything.
   private Optional<NewCall> findFirstImport(Signature signature, List<Occurrence> calls) {
     return calls.stream()
         .filter(call ->

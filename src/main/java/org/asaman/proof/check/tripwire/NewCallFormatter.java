@@ -35,7 +35,7 @@ record NewCallFormatter(Release release, FileTree files) {
   private static final int MAX_LITERAL_CHARS = 40;
   private static final int MAX_LITERALS = 2;
 
-  /// Merges the calls of one place, and all those beyond a limit.
+  /// Returns one finding for each place with new calls. The calls beyond a limit share one finding.
   List<VerificationFinding> toFindings(List<NewCall> calls) {
     Map<List<?>, List<NewCall>> groups = new LinkedHashMap<>();
     for (NewCall call : calls) {
@@ -92,7 +92,8 @@ record NewCallFormatter(Release release, FileTree files) {
     Place start =
         call.change() == Change.IMPORTED ? call.place() : Place.ofStatement(call.occurrence());
     return Stream.of(start, Place.ofEffect(call.occurrence()))
-        // A property or an implicit import of a parent package has no offset.
+        // Skip a place without an offset, such as a property or the implicit import of a parent
+        // package.
         .filter(place ->
             place.offset() > 0
                 || place.equals(call.place())

@@ -43,7 +43,7 @@ final class PackageModule {
     this.source = source;
   }
 
-  /// Returns empty if the file is no Python code. Bytecode counts, as a module that cannot be read.
+  /// Returns empty if the file is not Python code. A bytecode file counts as an unreadable module.
   static Optional<PackageModule> of(FileTree files, String path) {
     FileKind kind = path.contains(".py") ? FileKind.of("x/" + path) : FileKind.DATA;
     if (kind == FileKind.BYTECODE) {

@@ -58,7 +58,7 @@ record PossibleValues(List<Value> objects, List<String> texts) {
     INSTANCE,
     CLASS,
     STATIC,
-    /// The instance, and reading the attribute calls the function.
+    /// The function gets the instance, and is called when the attribute is read.
     PROPERTY
   }
 
@@ -78,7 +78,7 @@ record PossibleValues(List<Value> objects, List<String> texts) {
   /// The result of `super()` in a method of the class with this body.
   record Super(Scope body, PossibleValues receiver) implements Value {}
 
-  /// A call that waits: a `functools.partial`, or a thread that has not been started.
+  /// A call that has not run yet: a `functools.partial`, or a thread that has not been started.
   static final class Deferred implements Value {
     final PossibleValues callee;
     final Arguments arguments;
@@ -182,7 +182,7 @@ record PossibleValues(List<Value> objects, List<String> texts) {
     return kept.removeIf(condition.negate()) ? new PossibleValues(kept, texts) : this;
   }
 
-  /// Returns what stays with a computed value: the texts, and the marks of decoders.
+  /// Returns the parts that carry over to a computed value: the literals and the [Decoded] marks.
   PossibleValues data() {
     return filter(object -> object instanceof Decoded);
   }

@@ -93,7 +93,8 @@ final class ReleaseBehavior {
     importers.computeIfAbsent(imported, _ -> new LinkedHashMap<>()).putIfAbsent(importer, offset);
   }
 
-  /// A module that users could import in the old release does not become a test.
+  /// Whether the module is a test. One that users could import in the old release never counts as
+  /// one.
   boolean isTest(String path, ReleaseBehavior old) {
     return tests.contains(path) && (old.tests.contains(path) || !old.files.hasFile(path));
   }
@@ -107,13 +108,13 @@ final class ReleaseBehavior {
         && listedDirectories.stream().noneMatch(path::startsWith);
   }
 
-  /// Whether the module has no parent with code, as `demo` or `google.cloud.storage`.
+  /// Whether no parent package of the module has code, as with `demo` or `google.cloud.storage`.
   boolean isTopLevel(String path) {
     return topLevelPaths.contains(path);
   }
 
-  /// Returns the importable modules whose import has one of the effects, apart from the tests that
-  /// only import them. Each maps to the offset of its call or `import` that leads there.
+  /// Returns the importable modules whose import causes one of the effects. Omits tests that merely
+  /// import such a module. Each maps to the offset of its call or `import` that leads there.
   Map<String, Integer> findTriggers(Collection<Occurrence> effects) {
     Map<String, Integer> triggers = new LinkedHashMap<>();
     effects.forEach(effect -> triggers.putIfAbsent(effect.module(), effect.offset()));

@@ -64,7 +64,8 @@ final class Scope {
     Map<String, PossibleValues> target = outerVariables.getOrDefault(name, this).variables;
     PossibleValues old = target.get(name);
     PossibleValues union = old == null ? values : old.or(values);
-    // A variable that is also given another value is no longer known to be false.
+    // Once a variable such as `TYPE_CHECKING` gets another value, it is no longer known to be
+    // false.
     boolean isReassignedGuard = old != null && union.equals(TYPE_CHECKING) && !old.equals(values);
     target.put(name, isReassignedGuard ? PossibleValues.NONE : union);
   }

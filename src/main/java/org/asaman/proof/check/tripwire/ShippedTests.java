@@ -20,7 +20,7 @@ final class ShippedTests {
 
   private final FileTree files;
 
-  /// In a release without tests, a package such as `django.test` is there for its users.
+  /// Whether the release has tests. If not, a package such as `django.test` is library code.
   private final boolean hasTests;
 
   ShippedTests(FileTree files) {
@@ -52,7 +52,7 @@ final class ShippedTests {
                 .isPresent());
   }
 
-  /// Returns the names in the entry points and the `.pth` files, which get imported without a test.
+  /// Returns the modules named in entry points and `.pth` files. They run outside tests too.
   Stream<String> listDeclaredModules() {
     return files.paths().stream()
         .filter(path ->

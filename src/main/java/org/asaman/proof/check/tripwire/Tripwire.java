@@ -141,7 +141,7 @@ public final class Tripwire {
       }
     });
     if (!firstUses.isEmpty()) {
-      // The modules that have a use now most likely had it before, so they are read first.
+      // Start with the modules that use these features now, as they most likely used them before.
       List<String> paths =
           Stream.concat(current.users.values().stream().flatMap(Set::stream), old.paths().stream())
               .filter(old::hasFile)
@@ -159,7 +159,7 @@ public final class Tripwire {
         .toList();
   }
 
-  /// Reads modules until it has found all wanted uses.
+  /// Returns which of the wanted uses the modules have. Stops reading once it has found them all.
   private Set<UpdateRemark.Kind> findUses(
       FileTree old, List<String> paths, Set<UpdateRemark.Kind> wanted) {
     Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);

@@ -64,8 +64,8 @@ enum WatchedApi {
       "compression.zlib|gzip|bz2|lzma|zstd.decompress",
       "marshal.loads",
       "cryptography.fernet.Fernet().decrypt"),
-  /// Makes text from numbers, as reversing and `^` do from other text. Much honest code does that,
-  /// so the result counts only for [#RUN_CODE].
+  /// Turns numbers into text. Reversing a text or applying `^` counts the same. Much honest code
+  /// does this, so the result matters only if it reaches [#RUN_CODE].
   UNSCRAMBLE("builtins.chr|bytes|bytearray"),
   IMPORT("builtins|importlib.__import__"),
   IMPORT_MODULE("importlib.import_module", "runpy.run_module", "sys.modules.get"),
@@ -82,7 +82,7 @@ enum WatchedApi {
   GLOBALS("builtins.globals"),
   /// Calls its first argument with the elements of the others.
   MAP("builtins.map|filter"),
-  /// Calls its `key` argument with the elements of the others, and returns these.
+  /// Calls its `key` argument with the elements of the other arguments, and returns those elements.
   SORT("builtins.sorted|min|max"),
   /// Calls the function that it is given, at once or later.
   CALL_ARGUMENT(
@@ -140,7 +140,7 @@ enum WatchedApi {
     return PREFIXES.contains(name);
   }
 
-  /// Returns the usual name of a module that has several.
+  /// Returns the canonical name of a module that has aliases.
   static String normalize(String name) {
     return switch (name) {
       case "posix", "nt" -> "os";

@@ -29,7 +29,7 @@ enum AssetKind {
   /// An image or a font.
   MEDIA,
   WEBASSEMBLY,
-  // [GeneratedData] gives these three kinds to data that is no asset.
+  // This kind and the next two are for data files. [GeneratedData] assigns them.
   TEXT_DATA,
   BINARY_DATA,
   PICKLE,
@@ -151,8 +151,8 @@ enum AssetKind {
     return selector.isEmpty();
   }
 
-  /// Whether a file of this kind can do all that a file of the other kind can. So a bundle of
-  /// scripts may gain its first image, but a set of images may not gain a script.
+  /// Whether this kind is at least as powerful as `other`. So a generated bundle of scripts may
+  /// gain its first image, but a set of images may not gain a script.
   boolean covers(AssetKind other) {
     return this == other
         || switch (this) {

@@ -39,7 +39,7 @@ record CommitComparison(
     RepositoryClaims candidates,
     GitRepositoryCheckResult result,
     Map<List<String>, ComparedCommit> byCommit) {
-  /// @param tag the tag that the comparison gave the commit
+  /// @param tag the tag that the commit was assumed to have in the comparison
   record ComparedCommit(ComparisonResult differences, Optional<String> tag) {}
 
   static CommitComparison of(
@@ -91,7 +91,7 @@ record CommitComparison(
         byCommit);
   }
 
-  /// Stands for the comparison of an update whose source could not be downloaded.
+  /// Creates a placeholder for an update whose source could not be downloaded.
   static CommitComparison ofUnread(
       PackageUpdate update,
       Supplier<GitRepositoryCheck> repositories,
@@ -171,8 +171,8 @@ record CommitComparison(
         .flatMap(source -> source.commit().map(id -> List.of(id, source.subdirectory())));
   }
 
-  /// Returns the error of a host that did not answer. A release can cause errors that look the
-  /// same, so an error counts only if it came before any comparison, and the host still does not
+  /// Returns the error of a code host that did not answer. An uploader could provoke similar
+  /// errors, so one counts only if it came before any comparison, and the host still does not
   /// answer.
   Optional<RepositoryProblem> findOutage() {
     return result.problems().stream()

@@ -26,7 +26,8 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Finds the differences between an sdist and its commit that may have changed a wheel's machine
-/// code. A wheel does not show what its build read, so only a build without a difference clears it.
+/// code. A wheel does not show what its build read, so a difference is harmless only if a build
+/// without it gives the same machine code.
 final class CompilerInputFinder {
   private final FileTracer tracer;
   private final FileTree wheel;
@@ -38,7 +39,7 @@ final class CompilerInputFinder {
   private final Supplier<Map<String, FileContentFingerprint>> oldMachineCode =
       new Lazy<>(this::findOldMachineCode);
 
-  /// @param tracer that of a wheel with machine code, an sdist and a commit
+  /// @param tracer traces a wheel that has machine code, an sdist and a commit
   /// @param previousSources compares the sdist with the old one
   CompilerInputFinder(FileTracer tracer, PreviousRelease previous, PreviousFiles previousSources) {
     this.tracer = tracer;
@@ -67,8 +68,8 @@ final class CompilerInputFinder {
         || (!tracer.isBuilt && previous.hadMachineCode(/* usesCommit= */ true));
   }
 
-  /// Returns the differing files that look like compiler inputs. This is all that a published wheel
-  /// gets, as nothing shows that its machine code comes from the sdist.
+  /// Returns the differing files that look like compiler inputs. A published wheel gets no further
+  /// check, because nothing shows that its machine code comes from the sdist.
   ///
   /// @param reportedPaths the differing files that do not seem to be unused
   Set<String> findLikelyInputs(Set<String> reportedPaths, UnexplainedFiles differences) {
@@ -83,7 +84,7 @@ final class CompilerInputFinder {
     return inputs;
   }
 
-  /// Returns the added, changed and newly omitted files that only a build can clear.
+  /// Returns the added, changed and newly omitted files that only a build can prove harmless.
   ///
   /// @param findings the differences that nothing else explains
   List<VerificationFinding> findCandidates(
@@ -142,10 +143,10 @@ final class CompilerInputFinder {
     return files;
   }
 
-  /// Returns the candidates that builds without them do not clear.
+  /// Builds without the candidates, and returns those that may affect the machine code.
   ///
-  /// The first build also lacks the differences that the previous release had. One of them may have
-  /// passed because it did nothing, and act only now.
+  /// The first build also reverts the differences that the previous release had. One of them may
+  /// have been inactive then, and take effect only now.
   List<VerificationFinding> findByBuilding(
       List<VerificationFinding> candidates,
       UnexplainedFiles differences,
@@ -163,12 +164,13 @@ final class CompilerInputFinder {
     }
     if (needsUncommittedFiles(result.get(), builder)) {
       candidates = candidates.stream().filter(finding -> !mayKeep(finding)).toList();
-      // A backend may insist on a README or on a file that it installs. Any other file that the
-      // build needs may be a script, whose change could act only in the next update.
+      // Restore the old documents and installed files, because a backend may fail without them.
+      // Restore nothing else: it may be a script, whose change could take effect only in the next
+      // update.
       substitutes.putAll(
           findOldFiles(path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(path)));
     }
-    // The next update may inherit whatever passes here, so a likely input always needs a review.
+    // Always report a likely compiler input, because the next update may inherit what passes here.
     List<VerificationFinding> likelyInputs =
         candidates.stream().filter(finding -> isLikelyInput(finding.path())).toList();
     Set<String> otherPaths = new HashSet<>(pathsOf(candidates));
@@ -222,8 +224,8 @@ final class CompilerInputFinder {
         && wheel.fingerprint(path).equals(oldMachineCode.get().get(toInstalledPath(path)));
   }
 
-  /// Whether a package that needs uncommitted files may keep this one without a review. A release
-  /// process has no reason to edit committed tests or documentation, so such an edit never stays.
+  /// Whether this difference may pass without a review, in a package whose build needs uncommitted
+  /// files. An edit of committed tests or documentation never may, as no release process needs one.
   private boolean mayKeep(VerificationFinding finding) {
     return isInherited(finding)
         && !(finding.isModifiedFile() && AuxiliaryFiles.isOutsideWheels(finding.path()));

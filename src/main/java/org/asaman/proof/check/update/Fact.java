@@ -2,8 +2,7 @@ package org.asaman.proof.check.update;
 
 import java.util.Set;
 
-/// Something that the evidence shows about one file of an update. [VerdictTable] decides by these
-/// alone.
+/// A fact about one file of an update. [VerdictTable] decides on a file by its facts alone.
 enum Fact {
   // How the file relates to its source. A file has at most one of these.
 
@@ -11,28 +10,29 @@ enum Fact {
   /// A named rule explains how the file differs from its source. `HarmlessDifferenceRuleRegistry`
   /// lists the rules of the quick check, and [FileTracer] adds two.
   MEETS_RULE,
-  /// A build of the commit gives the file, or asaman has compiled it from files with own verdicts.
+  /// A build of the commit produces the file, or asaman has compiled it from separately checked
+  /// files.
   BUILT_FROM_COMMIT,
   /// The file is in the sdist, and a build without it gives the same machine code.
   HAS_NO_EFFECT,
-  /// There is no commit, and the file agrees with the sdist, or the release has none.
+  /// No commit was found, and the file matches the sdist, or the release has no sdist.
   EQUALS_SDIST,
   /// Nothing in the source explains the file, or its absence.
   DIFFERS,
 
-  // What any file may be.
+  // Facts that may apply to any file.
 
   SETS_OFF_TRIPWIRE,
-  /// The user's patch gives this file from a committed one.
+  /// The file results from applying the user's patch to a committed file.
   PATCHED,
   /// The file runs when Python starts, and the old release had none with this content.
   NEW_STARTUP_FILE,
-  /// The file is a new or changed module that the tripwire could not read or follow to its end.
+  /// The file is a new or changed module that the tripwire could not parse or fully analyze.
   UNREADABLE_MODULE,
   /// Only the uploader vouches for the repository.
   UNCONFIRMED_REPOSITORY,
 
-  // What a file that differs may be.
+  // Facts that apply only to a file that differs from its source.
 
   /// Python may import the file in place of another module of the wheel.
   HIDES_MODULE,
@@ -61,18 +61,20 @@ enum Fact {
   SOURCE_CHANGED,
   /// The old release had a published binary that its commit lacks, or there is no old release.
   HAD_MACHINE_CODE,
-  /// The old release's file differed from its commit too, and nothing explained that.
+  /// The old release's version of the file also had an unexplained difference from its commit.
   WAS_GENERATED,
-  /// The file is data of the same kind as before, or a module that uses no new name.
+  /// The file is data of the same kind as before, or a module with no new import, builtin or
+  /// attribute.
   CAN_DO_NOTHING_NEW,
-  /// The file is new data or a new asset, where the old release had generated files of its kind.
+  /// The file is new data or a new asset, in a directory where the old release had generated files
+  /// of the same kind.
   LIKE_GENERATED_FILES,
 
-  // What a whole archive may be, if asaman has not read it.
+  // Facts about a whole archive that asaman has not read.
 
   /// The lock has a hash for which the index has no file.
   HAS_NO_FILE,
-  /// The lock allows the wheel, and asaman has left it out.
+  /// The lock allows this wheel, but the check has skipped it.
   UNREAD_WHEEL;
 
   void addIf(boolean isTrue, Set<Fact> facts) {

@@ -23,7 +23,7 @@ record FileFacts(
     return VerdictTable.decide(facts);
   }
 
-  /// Returns the file's verdict. The finding of a file that passes is of no further interest.
+  /// Returns the file's verdict. If the file passes, its finding is dropped.
   UpdatedFile decide() {
     UpdateReason reason = reason();
     return new UpdatedFile(

@@ -94,7 +94,8 @@ final class FileTracer {
     return Optional.ofNullable(installedPaths.get(path));
   }
 
-  /// Returns the paths of all files, and of what the archive lacks or has besides files.
+  /// Returns the paths of all files, and of the other differences, such as a missing file or a
+  /// link.
   SortedSet<String> listPaths() {
     SortedSet<String> paths = new TreeSet<>(archive.files().paths());
     if (!isBuiltFromCommit()) {
@@ -126,7 +127,7 @@ final class FileTracer {
     if (source.stamps().explains(archive.files(), finding)) {
       return Trace.ofRule(VersionStamps.RULE_NAME);
     }
-    // A copy of an sdist's file has the origin of that file.
+    // A file that was copied from the sdist is traced like its original.
     return findOriginal(path)
         .filter(_ -> isAboutContent(finding) && !hidesModule(path))
         .map(original -> source.sdist().orElseThrow().trace(original))
@@ -143,7 +144,7 @@ final class FileTracer {
             && StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(finding.path()));
   }
 
-  /// Returns the sdist's file from which the commit's build settings copy this file of a wheel.
+  /// Returns the sdist's file that the commit's build settings copy to this path of the wheel.
   Optional<String> findOriginal(String path) {
     return findInstalledPath(path)
         .filter(_ -> archive.isWheel() && source.hasCommit())
@@ -214,7 +215,7 @@ final class FileTracer {
     return new Differences(listFindings(result), result.ruleNames());
   }
 
-  /// Returns the sdist's findings too for the files that only seem to be unused.
+  /// Returns the findings by path. For an sdist, this includes the files that seem to be unused.
   private Map<String, VerificationFinding> listFindings(ComparisonResult result) {
     Map<String, VerificationFinding> findings = byPath(result.allFindings());
     if (!archive.isWheel()) {
@@ -243,7 +244,8 @@ final class FileTracer {
             AsamanException.badFile(archive.fileName(), "could not be compared with the commit"));
   }
 
-  /// An sdist does not explain a published binary, even if it has a copy.
+  /// Compares the wheel with its sdist. A published binary stays unexplained even if the sdist has
+  /// a copy of it.
   private Stream<VerificationFinding> compareWithSdist() {
     if (isBuilt || !(archive.files() instanceof WheelFileTree wheel)) {
       return Stream.empty();
@@ -268,7 +270,7 @@ final class FileTracer {
                     Optional.empty())));
   }
 
-  /// Builds the source into an archive of this kind, to explain the files that the build gives.
+  /// Builds a wheel or sdist from the source, to explain the files that the build generates.
   void buildSource() throws InterruptedException {
     if (source.hasCommit()) {
       Set<String> remainingPaths =
@@ -287,7 +289,7 @@ final class FileTracer {
     }
   }
 
-  /// Records which of the differing files a build without the differences has given too.
+  /// Marks the differing files that a build from the unmodified source has reproduced.
   void markReproduced(Predicate<String> isReproduced) {
     findDifferences().keySet().stream().filter(isReproduced).forEach(reproducedPaths::add);
   }

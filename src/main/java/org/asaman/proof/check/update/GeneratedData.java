@@ -23,7 +23,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// The data and assets that a release has generated, such as tables, JavaScript bundles and type
 /// stubs. They differ in every release, so an update may have others of the same kind.
 ///
-/// These tests guard against careless attacks, which is why such a file never passes.
+/// These tests guard against careless attacks, so such a file is at best `unchecked`.
 ///
 /// @param installed all files of the release
 /// @param kinds the kind of each generated file, which the release's commit lacks, by path
@@ -111,9 +111,9 @@ record GeneratedData(
         || InstalledLayout.isInEnvironmentDirectory(path, "bin");
   }
 
-  /// Whether the release had generated files with the kind of content of an update's file, in the
-  /// same directory. Data must have the same extension too. A new directory, such as one named
-  /// after a hash, counts as part of its nearest ancestor that the release had.
+  /// Whether the old release had generated files of the same kind as this file, in the same
+  /// directory. Data must have the same extension too. A new directory, such as one named after a
+  /// hash, counts as part of its nearest ancestor that the release had.
   boolean covers(FileTree update, String path) {
     Optional<AssetKind> kind =
         findKind(update, path)

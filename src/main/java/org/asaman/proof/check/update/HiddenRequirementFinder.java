@@ -24,11 +24,12 @@ import org.asaman.proof.check.update.RequirementGraph.Node;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Finds the new packages of a lock to which no chain of requirements leads from the project.
+/// Finds the new packages in a lock that the project does not require, directly or indirectly.
 ///
 /// A resolver reads a release's published metadata, where an uploader can add a requirement that
-/// the installed wheel lacks. So a chain follows only the installed wheels. It starts at a direct
-/// dependency, or at a package that the project already had.
+/// the installed wheel lacks. So this class follows only the requirements of installed wheels. Each
+/// chain of requirements starts at a direct dependency, or at a package that the project already
+/// had.
 ///
 /// Some locks do not say which dependencies are direct. A new package then counts as direct, unless
 /// the published metadata may have added it.
@@ -41,7 +42,7 @@ public final class HiddenRequirementFinder {
   ///
   /// @param file the locked sdist or published wheel
   /// @param wheel empty if the wheel is stored elsewhere, or failed to build
-  /// @param isKnown true if the release is no update, so that nobody asks for its findings
+  /// @param isKnown true if the project already uses the release, so that it is not checked
   public record Dependency(
       Release release,
       RequirementLine line,
@@ -56,7 +57,7 @@ public final class HiddenRequirementFinder {
   /// A requirement that only the published metadata of `parent` has.
   private record HiddenRequirement(Dependency parent, Node required) {}
 
-  /// What all updates of one lock share.
+  /// The analysis of one lock, which all its updates share.
   ///
   /// @param unconfirmed the new packages that pass only because they may be direct dependencies, or
   ///   because a chain may exist that this check cannot see
@@ -98,8 +99,8 @@ public final class HiddenRequirementFinder {
                     Collectors.toList())));
   }
 
-  /// Returns the findings of one updated release. A hidden requirement belongs to the release that
-  /// has it, or to the new package if that release is no update.
+  /// Returns the findings of one updated release. A hidden requirement is reported for the release
+  /// that declares it. If that release is not an update, it is reported for the new package.
   List<VerificationFinding> find(Release release, PublishedDistributionFetcher fetcher)
       throws InterruptedException {
     Analysis analysis = analyzeOnce(fetcher);
@@ -196,8 +197,8 @@ public final class HiddenRequirementFinder {
         .toList();
   }
 
-  /// Returns the required package if it is among `unrequired`, and otherwise those that its extra
-  /// adds.
+  /// Returns the `unrequired` packages that a hidden requirement adds: the required package itself,
+  /// or else the packages of its extra.
   private Stream<ProjectName> findAdded(HiddenRequirement hidden, Set<ProjectName> unrequired) {
     ProjectName name = hidden.required().name();
     return unrequired.contains(name)
@@ -242,8 +243,9 @@ public final class HiddenRequirementFinder {
             });
   }
 
-  /// Leaves out the packages to which a chain may lead through something that this check cannot
-  /// see: an absent wheel, an unknown extra or another machine's markers.
+  /// Returns the packages that nothing can require. Omits those that may be required through
+  /// something that this check cannot see: an absent wheel, an unknown extra or another machine's
+  /// markers.
   private List<ProjectName> findOrphans(Set<ProjectName> unrequired, Stream<Node> roots) {
     if (dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty())) {
       return List.of();

@@ -16,8 +16,8 @@ import org.asaman.formats.requirements.Hash;
 final class LockedReleaseHasher {
   private LockedReleaseHasher() {}
 
-  /// Users store the result, so it must never change. It is the SHA-256 of the sorted hashes, with
-  /// one line such as `sha256:0123…` for each.
+  /// Users store this hash in `asaman-accepted.toml`, so the formula must never change. It is the
+  /// SHA-256 of the sorted hashes, with one line such as `sha256:0123…` for each.
   ///
   /// @param updates the checked files of the release
   static AcceptedFinding.LockedRelease hash(List<PackageUpdate> updates, PackageIndexClient index) {
@@ -25,7 +25,7 @@ final class LockedReleaseHasher {
     for (PackageUpdate update : updates) {
       List<Hash> allowed = listAllowedHashes(update, index);
       hashes.addAll(allowed);
-      // An entry must not cover a file that neither the lock nor the index has a hash for.
+      // Add the checked file's own hash if neither the lock nor the index has it.
       List<Hash> own =
           update.origin() == PackageUpdate.WheelOrigin.BUILT
               ? update.source().hashes()

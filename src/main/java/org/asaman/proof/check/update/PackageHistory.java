@@ -9,12 +9,13 @@ import org.asaman.formats.requirements.Release;
 /// What a project's own files say about the past of a package. An uploader cannot change any of it.
 ///
 /// @param replaced empty if the package is new to the project
-/// @param pendingRepository the repository that a new package was to be compared with, when its
-///   host did not answer
+/// @param pendingRepository the repository of a new package whose check is pending because its host
+///   did not answer
 /// @param writesComment whether a check comment will name this update's repository. Without one,
 ///   the next update can learn the repository only from this release's files
-/// @param trustsOldSdist whether an unbuilt sdist may repeat the replaced sdist's differences from
-///   its commit. False if the project took a wheel of that release, so that nothing read the sdist
+/// @param trustsOldSdist whether the new sdist may keep the differences that the old sdist had from
+///   its commit. False if the project used a wheel of the old release, because its sdist was then
+///   never checked
 public record PackageHistory(
     Optional<Replaced> replaced,
     Optional<String> pendingRepository,
@@ -56,7 +57,7 @@ public record PackageHistory(
   public enum RepositoryEvidence {
     /// The release was compared with a commit there.
     COMPARED,
-    /// The project knows which repository the release has, if any, but has compared nothing.
+    /// The check comment names the release's repository, if any, but nothing was compared with it.
     IN_COMMENT,
     /// An update introduced the repository, so it may be the uploader's own.
     UNCONFIRMED,

@@ -43,7 +43,7 @@ public record PackageUpdate(
     UNBUILT
   }
 
-  /// The locked files of a release beside the wheels that get a check of their own.
+  /// The locked files of a release, other than the wheels that are checked.
   ///
   /// @param unreadWheels the names of the wheels that the caller has left out
   /// @param missingHashes the locked hashes for which the index has no file

@@ -27,7 +27,7 @@ final class PreviousFiles {
   private final Supplier<Set<String>> oldOmissions = new Lazy<>(this::listOldOmissions);
   private Optional<GeneratedData> generatedData = Optional.empty();
 
-  /// @param old supplies nothing if the old archive is gone, or is no evidence
+  /// @param old supplies empty if the old archive is gone, or was never checked
   PreviousFiles(FileTracer current, PreviousRelease previous, Supplier<Optional<FileTracer>> old) {
     this.current = current;
     this.previous = previous;
@@ -76,11 +76,12 @@ final class PreviousFiles {
 
   private boolean equalsOld(VerificationFinding finding) {
     if (!current.archive.files().hasFile(finding.path())) {
-      // A package's first release leaves out nothing that anybody had.
+      // A missing file is not a loss in a package's first release.
       String missingPath = toStablePath(current, finding);
       return previous.version().isEmpty()
           || oldOmissions.get().contains(missingPath)
-          // No code looks for a new test, nor for any file if the package has only stubs.
+          // Nor is a newly committed test, or a new file of a package with only stubs: no code
+          // reads it.
           || ((AuxiliaryFiles.isInAuxiliaryDirectory(missingPath)
                   || current.installed.paths().stream().noneMatch(file -> file.endsWith(".py")))
               && old().filter(files -> !files.installed.hasFile(missingPath)).isPresent());
@@ -114,7 +115,7 @@ final class PreviousFiles {
         .orElse(finding.path());
   }
 
-  /// Returns the files that the old release lacked, although its source had them.
+  /// Returns the files that the old release lacked, although its commit or sdist had them.
   private Set<String> listOldOmissions() {
     return old().stream()
         .flatMap(before ->
@@ -142,7 +143,7 @@ final class PreviousFiles {
     if (WheelDeclarations.isDeclarationFile(current.archive, path)
         ? finding.type() == FindingType.NOT_CHECKED
         : !finding.existsInPublished()) {
-      // The source does not say what a build script declares, nor why a file is left out.
+      // No source file can be compared for a declaration of a build script, or for an omitted file.
       return false;
     }
     FileTracer before = old().orElse(null);
@@ -163,8 +164,8 @@ final class PreviousFiles {
         before
             .findDifferences()
             .get(before.installed.originalPaths().getOrDefault(path, finding.path()));
-    // A finding without a file is the same if its reason is, as for the settings of another
-    // project.
+    // If the finding has no file, as for the settings of another project, compare its reason's
+    // hash.
     Function<FindingFingerprint, String> key =
         current.archive.files().hasFile(finding.path())
             ? FindingFingerprint::source
@@ -191,8 +192,8 @@ final class PreviousFiles {
         .isPresent();
   }
 
-  /// Of a wheel that asaman has built, only a copy of an sdist's file counts. The build wrote the
-  /// others, so they were not in doubt.
+  /// Whether the old release's file was generated. In a wheel that asaman has built, only copies of
+  /// the sdist's files count, because the build itself explains the others.
   private boolean wasGenerated(String path) {
     FileTracer before = old().orElseThrow();
     String member = before.installed.originalPaths().get(path);
@@ -201,7 +202,8 @@ final class PreviousFiles {
             .trace(member)
             .finding()
             .filter(FileTracer::isAboutContent)
-            // Any uploader can add a file that is never loaded.
+            // A file that is never loaded sets no precedent, because any uploader could have added
+            // it.
             .filter(finding ->
                 !before.isNeverLoaded(finding)
                     || (!before.archive.isWheel() && FileKind.of(path) != FileKind.MODULE))
@@ -224,7 +226,8 @@ final class PreviousFiles {
     return generatedData.orElseThrow();
   }
 
-  /// Builds the old release's source. A file that this explains does not count as generated.
+  /// Builds the old release's source. A file that the build reproduces no longer counts as
+  /// generated.
   void buildOldSource() throws InterruptedException {
     FileTracer before = old().orElseThrow();
     if (before.archive.isWheel()

@@ -101,7 +101,7 @@ final class PreviousRelease {
                     .toList()));
   }
 
-  /// Returns the time from which the update's uploader may have had the account.
+  /// Returns the earliest time at which the update's uploader is assumed to have had the account.
   private Optional<Instant> findCutoff() {
     return update.source().uploadTime().map(time -> time.minus(PackageUpdate.REVIEW_PERIOD));
   }
@@ -110,13 +110,13 @@ final class PreviousRelease {
     return findCutoff().flatMap(time -> file.uploadTime().map(time::isAfter)).orElse(true);
   }
 
-  /// Whether the update's uploader cannot have supplied this release too: the project knows its
-  /// hashes, or its files are older than the update by two weeks.
+  /// Whether this release is safe from the update's uploader: the project knows its hashes, or its
+  /// files are at least two weeks older than the update.
   boolean isSettled() {
     return replaced.filter(old -> old.hasHashes() || files().anyMatch(this::isSettled)).isPresent();
   }
 
-  /// Whether somebody else than the update's uploader has named one of these repositories.
+  /// Whether someone other than the update's uploader has named one of these repositories.
   boolean confirms(RepositoryClaims claims) {
     return isSettled()
         || findCutoff()
@@ -198,8 +198,8 @@ final class PreviousRelease {
     return findSdist().or(this::findPublishedWheel);
   }
 
-  /// Returns the repositories of this release. Returns empty if it has been deleted, and nothing in
-  /// the project shows whether it had one.
+  /// Returns the repositories of this release. Returns empty if the release has been deleted, and
+  /// the project's files do not say whether it had a repository.
   Optional<RepositoryClaims> repositories() {
     return repositories.get();
   }
@@ -251,8 +251,8 @@ final class PreviousRelease {
         .orElse(RepositoryClaims.NONE);
   }
 
-  /// If a wheel stands in for a deleted sdist, no check has seen its attestation. So the repository
-  /// in its metadata, which comes last, counts alone.
+  /// If the sdist was deleted, the claims come from a wheel whose attestation was never checked. In
+  /// that case, keeps only the last repository, which is the one in the wheel's metadata.
   private RepositoryClaims dropUncheckedAttestation(RepositoryClaims claims) {
     return claims.repositories().size() < 2 || hasSource()
         ? claims
@@ -304,7 +304,7 @@ final class PreviousRelease {
                 Optional.empty()));
   }
 
-  /// Returns this release as the point in the history that the update must not go back beyond.
+  /// Returns this release as the baseline that the update's commit must not be older than.
   Optional<ReleaseBaseline> toBaseline() {
     return replaced.map(old ->
         new ReleaseBaseline(
@@ -313,8 +313,8 @@ final class PreviousRelease {
             () -> compareWithCommit().flatMap(CommitComparison::commitId)));
   }
 
-  /// Whether this release's commit is older than `time`. Its upload tells that too, without a
-  /// fetch, and even if its repository has gone.
+  /// Whether this release's commit is older than `time`. Tries the upload time first, which needs
+  /// no fetch and works even if the repository is gone.
   boolean precedes(Instant time) throws InterruptedException {
     if (findSource().flatMap(DistributionFile::uploadTime).filter(time::isAfter).isPresent()) {
       return true;
@@ -323,7 +323,7 @@ final class PreviousRelease {
     return old.isPresent() && old.get().readCommitTime().filter(time::isAfter).isPresent();
   }
 
-  /// Whether the user has gone back from this release, although the index still offers it.
+  /// Whether the update is a downgrade from this release, although the index still offers it.
   boolean isLeftByDowngrade() {
     return version().filter(old -> old.compareTo(update.release().version()) > 0).isPresent()
         && hasSource()
@@ -357,7 +357,8 @@ final class PreviousRelease {
     return openWheel().map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
   }
 
-  /// Whether the release installs the same file. This builds nothing, and returns false in doubt.
+  /// Whether this release installs an identical file at `path`. Returns false if only a build can
+  /// tell.
   boolean hasSameFile(FileTree newFiles, String path) {
     return filesWithoutBuild
         .get()
@@ -379,7 +380,8 @@ final class PreviousRelease {
         .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
 
-  /// The sdist does not stand in for a deleted wheel, which may have had less code.
+  /// Returns the sdist's packages, but not in place of a deleted wheel, which may have had less
+  /// code.
   Optional<FileTree> findPackagesInSdist(FileTree newFiles) {
     return replaced
         .filter(old ->
@@ -406,8 +408,8 @@ final class PreviousRelease {
                     archives)));
   }
 
-  /// Returns the tracer of the wheel or sdist that the update replaces. An sdist that the project
-  /// did not build is no evidence, because some of its files never mattered.
+  /// Returns the tracer of the wheel or sdist that the update replaces. Returns empty for an sdist
+  /// that the project never built, because some of its files were never checked.
   Optional<FileTracer> trace(boolean usesCommit) {
     return update.origin() == PackageUpdate.WheelOrigin.UNBUILT
         ? source(usesCommit)
@@ -420,8 +422,8 @@ final class PreviousRelease {
                     .trace(files, update.origin() == PackageUpdate.WheelOrigin.BUILT));
   }
 
-  /// Whether a locked wheel had machine code that its commit lacks. If the package has no earlier
-  /// release, we did not know more about it either.
+  /// Whether a locked wheel had machine code that its commit lacks. Also true for a new package,
+  /// which has no earlier release to compare with.
   boolean hadMachineCode(boolean usesCommit) {
     return hadMachineCode.computeIfAbsent(
         usesCommit,
@@ -439,8 +441,8 @@ final class PreviousRelease {
                             .anyMatch(path -> wheel.trace(path).fact() == Fact.DIFFERS)));
   }
 
-  /// Answers the usual case of [#hadMachineCode] from the names of git's objects, without the
-  /// sdist.
+  /// A fast path for [#hadMachineCode]. It looks for one binary among the git object IDs of the
+  /// release's tag, and so needs no sdist.
   private boolean hadBinaryThatTagLacks() {
     Optional<SdistOrWheelWithGitBlobIds> archive =
         openWheel().filter(SdistOrWheelWithGitBlobIds::isWheel);

@@ -34,7 +34,7 @@ final class ReleaseArchives implements AutoCloseable {
     return resources.fetcher().findOrDownload(name, file);
   }
 
-  /// A file that cannot be read counts as gone, so it excuses nothing.
+  /// Returns empty for an unreadable file, which then cannot justify any difference in the update.
   Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
     try {
       return Optional.of(open(file));
@@ -75,7 +75,7 @@ final class ReleaseArchives implements AutoCloseable {
     }
   }
 
-  /// A release can have a hundred wheels, which share its sdist.
+  /// Closes the wheels to save resources, as a release can have a hundred. Their sdist stays open.
   void closeWheels() {
     openFiles.values().stream()
         .filter(SdistOrWheelWithGitBlobIds::isWheel)

@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
-/// What the files of one release are traced to: its commit and its sdist. The sdist is opened only
+/// The commit and the sdist of one release, which its files are traced to. The sdist is opened only
 /// on demand.
 final class ReleaseSource {
   private final Release release;
@@ -24,7 +24,8 @@ final class ReleaseSource {
   private final Supplier<Optional<SourcePaths>> paths = new Lazy<>(this::findPaths);
   private final Map<List<Object>, FileTracer> tracers = new HashMap<>();
 
-  /// @param comparison that of the sdist or, if the release has none, of a wheel
+  /// @param comparison the comparison of the commit with the sdist, or with a wheel if there is no
+  ///   sdist
   /// @param replacedVersions see [VersionStamps]. The commit's own version counts too
   ReleaseSource(
       Release release,

@@ -59,9 +59,9 @@ record RepositoryChanges(
         Optional.empty());
   }
 
-  /// Whether the commit continues the project in another repository: it is on a branch, declares
-  /// the project, and is newer than the previous release's. The owner may also have an outdated
-  /// copy with one late commit, so the commit must belong to this very version.
+  /// Whether the project has really moved to this repository: the commit is on a branch, declares
+  /// the project, and is newer than the previous release's. The commit must also belong to this
+  /// exact version, because the owner may have an outdated copy with one late commit.
   boolean continuesProject() throws InterruptedException {
     SourceRevision source =
         current.result().source().filter(found -> found.branch().isPresent()).orElse(null);
@@ -85,8 +85,8 @@ record RepositoryChanges(
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
-      // An outage that a check comment names postpones the decision, unless the update has chosen
-      // the host.
+      // If a check comment will name the outage, a later run decides. That does not apply if the
+      // update itself chose the host.
       return selection
           .change()
           .filter(_ -> !writesComment || selection.basis() == Basis.UPDATE)
@@ -101,8 +101,9 @@ record RepositoryChanges(
             current.result().problems().stream()
                 .filter(problem ->
                     switch (problem.reason()) {
-                      // Accept the closest commit if it has every installed file. Its version
-                      // still differs only if the commit may be older than the previous release.
+                      // Accept the closest commit if it has every installed file. Another version
+                      // number remains a problem only if that commit may be older than the previous
+                      // release.
                       case NO_COMMIT ->
                           hasOtherVersion() || (hasUncommittedFiles && !hadProblem(problem));
                       case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
@@ -114,9 +115,9 @@ record RepositoryChanges(
         .toList();
   }
 
-  /// An unknown old commit counts against the update if the uploader may have hidden it, by
-  /// deleting the old release. A repository that the update has chosen does not have the old
-  /// commit.
+  /// Returns a problem if the update's commit may be older than the previous release's. An unknown
+  /// old commit counts too, if the uploader may have hidden it by deleting the old release. Skips a
+  /// repository that the update has chosen, because it lacks the old commit.
   private Optional<RepositoryProblem> findOlderCommit() {
     return previous
         .toBaseline()
@@ -136,13 +137,14 @@ record RepositoryChanges(
         .map(detail -> new RepositoryProblem(ProblemReason.OLDER_COMMIT, detail));
   }
 
-  /// Whether the user, or a release from before the update's uploader, vouches for the repository.
+  /// Whether the settings name the repository, or a release that predates the update's uploader
+  /// does.
   boolean isConfirmed() {
     return switch (selection.basis()) {
       case SETTINGS -> true;
       case PREVIOUS_RELEASE, SAME_OWNER ->
           findUnconfirmedRepository().isEmpty() && previous.confirms(selection.candidates());
-      // The user must accept a change.
+      // A change of repository stops the update, so it is confirmed once the user accepts it.
       case UPDATE -> selection.change().isPresent();
     };
   }
@@ -181,8 +183,9 @@ record RepositoryChanges(
                 : Optional.of(current.result().problems().getLast()));
   }
 
-  /// The first repository of a package that had none may be the uploader's own. A match with it
-  /// proves nothing, for later releases too, until the user names it or accepts a move.
+  /// Returns a problem if this is the package's first repository, which may be the uploader's own.
+  /// A match with it proves nothing, even for later releases, until the user names it or accepts a
+  /// move.
   private Optional<RepositoryProblem> findUnconfirmedRepository() {
     boolean isUnconfirmed =
         switch (selection.basis()) {

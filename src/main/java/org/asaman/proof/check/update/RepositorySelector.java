@@ -50,7 +50,7 @@ final class RepositorySelector {
   enum Basis {
     SETTINGS,
     PREVIOUS_RELEASE,
-    /// The update, among the repositories of the previous release's owner.
+    /// The update chose it, but it has the same owner as the previous release's repository.
     SAME_OWNER,
     UPDATE
   }
@@ -121,8 +121,7 @@ final class RepositorySelector {
               new Selection(
                   declared, Basis.UPDATE, findFirstRepository(declared, declaredByWheel)));
     }
-    // The next update trusts each URL of this one, so even a URL that is not used must be an old
-    // one.
+    // Look for any new URL, even an unused one, because the next update will trust them all.
     Optional<String> newUrl =
         Stream.concat(declared.remotes().stream(), declaredByWheel.remotes().stream())
             .filter(remote -> !wasNamedBefore(remote, expected))
@@ -176,8 +175,8 @@ final class RepositorySelector {
         .map(moved -> new Selection(moved, Basis.SAME_OWNER));
   }
 
-  /// The next update trusts the repository that this one names, unless a check comment says who
-  /// chose it. So a project without check comments must decide now.
+  /// Returns a problem if the update names the package's first repository, and the project has no
+  /// check comments. The next update would then trust that repository, so the user must decide now.
   private Optional<RepositoryProblem> findFirstRepository(
       RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     return previous

@@ -56,9 +56,9 @@ record RequirementGraph(
                 .map(Node::name));
   }
 
-  /// Returns what `published` requires and `installed` does not, for the same requested extra. A
-  /// package that `installed` never names counts whatever its marker is, as a resolver may evaluate
-  /// that differently.
+  /// Returns what `published` requires and `installed` does not, for the same requested extra.
+  /// Ignores the marker of a package that `installed` never names, because a resolver may evaluate
+  /// it differently.
   Stream<Node> findAdditions(List<Requirement> published, List<Requirement> installed) {
     Set<ProjectName> names = installed.stream().map(Requirement::name).collect(Collectors.toSet());
     Stream<Node> unnamed =

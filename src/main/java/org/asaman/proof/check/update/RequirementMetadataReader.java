@@ -43,7 +43,7 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
   }
 
   /// Returns the requirements of all these files together. If the index serves no metadata files,
-  /// only the newest platform wheel is downloaded in full, and of the others only the end.
+  /// this downloads the newest platform wheel in full, and only the last bytes of the other wheels.
   List<Requirement> read(Stream<DistributionFile> files) {
     ReleaseRepositoryFinder reader =
         new ReleaseRepositoryFinder(

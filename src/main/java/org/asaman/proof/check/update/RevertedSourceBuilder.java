@@ -51,7 +51,7 @@ record RevertedSourceBuilder(
     return build.compare(source -> replace(source, paths, replacements));
   }
 
-  /// Whether a build of the commit itself gives at most this many binaries, or fails. Returns false
+  /// Whether a build of the commit fails, or produces at most `binaryCount` binaries. Returns false
   /// if the commit cannot be read again, or the package has patches, whose absence could explain a
   /// failure.
   boolean commitBuildsAtMost(int binaryCount) throws InterruptedException {

@@ -76,7 +76,7 @@ final class SdistEvidence {
     return hasMachineCode.get();
   }
 
-  /// Whether the sdist has a difference that is not just a file which seems to be unused.
+  /// Whether the sdist differs from its commit in more than files that seem to be unused.
   boolean hasReportedDifferences() {
     return differences.stream()
         .flatMap(result ->
@@ -106,10 +106,10 @@ final class SdistEvidence {
         .toList();
   }
 
-  /// Describes the sdist of a published wheel. Nothing shows what its build has read, so the name
-  /// of a file must tell.
+  /// Describes the sdist of a published wheel. asaman cannot know which files its build read, so it
+  /// judges each file by its name.
   ///
-  /// @param wheelFiles the wheel's files. Each stands for its original in the sdist too
+  /// @param wheelFiles the wheel's files. Their facts also apply to their originals in the sdist
   List<FileFacts> describe(List<FileFacts> wheelFiles) {
     SdistUse use = update.ignoresSdist() ? SdistUse.NONE : update.otherFiles().sdistUse();
     List<VerificationFinding> findings =
@@ -150,7 +150,7 @@ final class SdistEvidence {
             isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path),
             facts);
         Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
-        // If the old release compiled nothing, its sdist's compiler inputs were never in question.
+        // If the old release compiled nothing, its compiler inputs were never checked.
         if (VerdictTable.decide(facts).outcome() != UpdateOutcome.PASSED
             && (!isInput || compilerInputs.get().wasCompiled())) {
           facts.addAll(previousFiles.get().describe(finding));
@@ -165,7 +165,7 @@ final class SdistEvidence {
   private boolean mayRunOrBeInstalled(String path, Set<String> reportedPaths) {
     FileTree files = sdist().installed;
     if (path.equals("hatch.toml")) {
-      // These settings can put any other file of the sdist into the wheel.
+      // A change to these build settings can put any other file of the sdist into the wheel.
       return true;
     }
     return files.hasFile(path)
@@ -244,7 +244,8 @@ final class SdistEvidence {
         update.build(), wheel.source.commit().orElseThrow(), wheel.source.resources());
   }
 
-  /// Whether a file of the update is in such a submodule, or is a copy of one of its files.
+  /// Whether a file of the update is in a submodule that asaman has not read, or is copied from
+  /// one.
   boolean mayBeFromUnreadSubmodule(String path) {
     return wheel
         .source
@@ -268,7 +269,8 @@ final class SdistEvidence {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the finding on the sdist's file of which a wheel's file is a copy, patched or not.
+  /// Returns the finding on the sdist's original of a wheel's file, even if the user has patched
+  /// it.
   Optional<VerificationFinding> findFindingOfOriginal(String path) {
     return wheel
         .findInstalledPath(path)

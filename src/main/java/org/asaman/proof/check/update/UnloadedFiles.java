@@ -69,7 +69,7 @@ final class UnloadedFiles {
                 : isInStubPackage(path) && isData(path));
   }
 
-  /// An `import` statement cannot name such a directory, because of its hyphen.
+  /// Whether the file is in a `-stubs` directory, which no `import` can name because of the hyphen.
   private static boolean isInStubPackage(String path) {
     return STUB_DIRECTORY_PATTERN.matcher(ArchiveMemberPaths.topLevelDirectory(path)).matches();
   }

@@ -53,9 +53,9 @@ import org.asaman.proof.result.VerificationFinding;
 
 /// Checks package updates, for `asaman review`, `asaman sync` and `asaman verify --since`.
 ///
-/// It finds each update's commit, has [UpdateEvidence] collect the facts on each file, and has
-/// [VerdictTable] decide. Each command states the evidence that it allows: the builders in
-/// [Resources], and the package's history and the other files in each [PackageUpdate].
+/// It finds each update's commit. [UpdateEvidence] then collects the facts on each file, and
+/// [VerdictTable] decides. Each command chooses which evidence is available: it passes the builders
+/// in [Resources], and the package's history and other files in each [PackageUpdate].
 public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
 
@@ -76,7 +76,7 @@ public final class UpdateCheck {
       return fetcher.store();
     }
 
-    /// This may search for a Python, so ask it last.
+    /// Whether this run can build. It may search for a Python, so test it after cheaper conditions.
     boolean canBuild() {
       return !builders.get().isEmpty();
     }
@@ -97,7 +97,7 @@ public final class UpdateCheck {
     }
   }
 
-  /// What the wheels of one release share.
+  /// The state that is shared while the wheels of one release are checked.
   private record ReleaseState(
       ReleaseArchives archives,
       CommitComparisons comparisons,
@@ -258,7 +258,7 @@ public final class UpdateCheck {
         selection, comparison, previous, update.history().writesComment(), comparison.findOutage());
   }
 
-  /// Returns the installed paths of the files that the commit of a confirmed repository gives.
+  /// Returns the installed paths of the files that match the commit of a confirmed repository.
   private static Set<String> findCommittedFiles(List<FileFacts> files, FileTracer tracer) {
     return files.stream()
         .filter(file -> file.archive().equals(tracer.archive.fileName()))
@@ -267,8 +267,9 @@ public final class UpdateCheck {
         .collect(Collectors.toSet());
   }
 
-  /// Describes the tripwire's stops, apart from those that the user's own patches cause. Each needs
-  /// a decision of its own, so it stands beside the other facts on its file.
+  /// Describes the tripwire's findings, except those that the user's patches cause. Each gets its
+  /// own [FileFacts], even for a file that already has some, because the user must accept it
+  /// separately.
   private static List<FileFacts> describeNewBehavior(
       PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
     List<VerificationFinding> stops = tripwire.findStops(isCommitted);
@@ -299,8 +300,8 @@ public final class UpdateCheck {
         .toList();
   }
 
-  /// Stops an update that comes from another index, unless its files show that it is the same
-  /// project: they all pass, by a commit of the old release's repository.
+  /// Stops an update that comes from another index, unless it is evidently the same project: all
+  /// its files match a commit of the old release's repository.
   public static UpdateCheckResult addIndexChange(
       UpdateCheckResult result, Release release, IndexChange change) {
     if (result.obstacle().isEmpty()

@@ -42,7 +42,7 @@ import org.asaman.proof.result.VerificationFinding;
 
 /// Works out what an update changes, for its row in a report. It builds nothing.
 ///
-/// @param tracer that of the update's wheel, or of its sdist if the update has no wheel
+/// @param tracer traces the update's wheel, or its sdist if the update has no wheel
 /// @param verdicts the verdicts on the update's files
 record UpdateDescriber(
     PackageUpdate update,
@@ -58,7 +58,8 @@ record UpdateDescriber(
       Pattern.compile(
           "(?i)(.*[^a-z])?(releases?|rel|stable|maint|maintenance|lts)([^a-z].*)?|([a-z]*[-_/])?v?\\d+([-._](\\d+|x))*([-_/]?[a-z]*\\d*)?");
 
-  /// What cannot be read of the old release counts as missing, so that more of the update is new.
+  /// Describes the update. Unreadable parts of the old release count as missing, so the update
+  /// appears to add more.
   ///
   /// @param changes the update's findings, and the commit that it was compared with
   UpdateDescription describe(
@@ -81,7 +82,7 @@ record UpdateDescriber(
     if (repository.selection().basis() == RepositorySelector.Basis.SAME_OWNER) {
       remarks.add(new UpdateRemark(Kind.MOVED, changes.source().orElseThrow().repositoryUrl()));
     }
-    // All that a new package can do is new, so it gets no remarks.
+    // A new package gets no remarks on its capabilities, because all of them are new.
     if (!isNewPackage()) {
       remarks.addAll(
           ExceptionTranslator.tryGet(() -> tripwire.findRemarks(baseline.orElse(nothing)))
@@ -122,7 +123,8 @@ record UpdateDescriber(
             .findFirst());
   }
 
-  /// Dates the checked file, which may be younger than the rest of its release.
+  /// Returns a remark on the checked file's age. The file may be younger than the rest of its
+  /// release.
   private Optional<UpdateRemark> findAge() {
     return ExceptionTranslator.tryFind(() ->
             tracer
@@ -182,7 +184,8 @@ record UpdateDescriber(
   }
 
   private List<UpdateRemark> findNewAbilities(Optional<SdistOrWheelWithGitBlobIds> oldWheel) {
-    // Comparing the remarks leaves out an entry point that only has another target.
+    // Compare remarks and not entry points, so that an entry point with a new target is not
+    // reported.
     List<UpdateRemark> old = oldWheel.map(UpdateDescriber::listAbilities).orElse(List.of());
     return listAbilities(tracer.archive).stream()
         .filter(ability ->

@@ -18,7 +18,7 @@ import org.asaman.proof.result.VerificationFindingDetail;
 /// Collects the facts on each file of an update's wheel, or of the sdist that an installer would
 /// build. [SdistEvidence] adds the files of a wheel's sdist.
 ///
-/// If the run may build, it builds only while a build could improve some file's verdict.
+/// It starts a build only if the run allows builds, and one could improve some file's verdict.
 final class UpdateEvidence {
   private final PackageUpdate update;
   private final PreviousRelease previous;
@@ -52,8 +52,8 @@ final class UpdateEvidence {
     this.startupFiles = findNewStartupFiles();
   }
 
-  /// Runs the builds that may explain a file, cheapest first: of an sdist from the commit, of the
-  /// sdist without its differences, and of a wheel from the commit.
+  /// Collects the facts. Runs the builds that may explain a file, cheapest first: an sdist from the
+  /// commit, a wheel from the sdist without its differences, and a wheel from the commit.
   List<FileFacts> collect() throws InterruptedException {
     List<FileFacts> files = describeFiles();
     if (sdist.hasReportedDifferences()
@@ -91,7 +91,8 @@ final class UpdateEvidence {
                     && file.reason().outcome() == UpdateOutcome.STOPPED));
   }
 
-  /// Leaves out assets, because a build that runs npm takes minutes to fail without a network.
+  /// Whether the file is generated code or data. Web assets do not count, because a build that runs
+  /// npm takes minutes to fail without a network.
   private boolean isGeneratedCodeOrData(FileFacts file) {
     return file.reason().isGenerated()
         && tracer
@@ -107,7 +108,7 @@ final class UpdateEvidence {
   private FileFacts describe(String path) {
     FileTracer.Trace trace = tracer.trace(path);
     if (trace.fact() == Fact.DIFFERS && tracer.isBuilt && isMachineCode(path)) {
-      // No commit has the compiler's output. Its inputs get verdicts of their own.
+      // The compiler's output is never committed. Its input files are checked instead.
       trace = new FileTracer.Trace(Fact.BUILT_FROM_COMMIT);
     }
     Set<Fact> facts = EnumSet.of(trace.fact());
@@ -130,7 +131,7 @@ final class UpdateEvidence {
     String path = finding.path();
     boolean isBinary =
         tracer.archive.isWheel() && isMachineCode(path) && !finding.existsInReference();
-    // Changed machine code has no use for the old release's commit, which takes long to compare.
+    // Skip the slow comparison with the old release's commit for a binary that has changed.
     if (!isBinary
         || !FileTracer.isAboutContent(finding)
         || tracer
@@ -165,7 +166,7 @@ final class UpdateEvidence {
                             && old.isMachineCode(path)));
   }
 
-  /// Whether the user's patch gives this file, from a file that the sdist has as it is committed.
+  /// Whether the file results from the user's patch, and the unpatched file matches the commit.
   private boolean isPatched(String path) {
     Map<String, String> patchedFiles = update.build().patchedFiles();
     return !patchedFiles.isEmpty()
@@ -205,7 +206,8 @@ final class UpdateEvidence {
     }
     if (finding.type() == FindingType.NOT_CHECKED
         && WheelDeclarations.isDeclarationFile(tracer.archive, path)) {
-      // If a build script computes them, the comparison says only that the declarations differ.
+      // If a build script computes the declarations, the finding does not name them. Add the new
+      // ones.
       return finding
           .withType(FindingType.NOT_DECLARED_IN_COMMIT)
           .withMessageDetail(

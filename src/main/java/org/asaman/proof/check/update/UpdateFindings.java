@@ -18,8 +18,8 @@ import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Lists what the user must decide on before an update passes: its stopped files, and each way in
-/// which we know less about the release as a whole than about the old one.
+/// Lists what the user must decide on before an update passes: its stopped files, and the evidence
+/// that the old release had and this one has lost, such as an attestation.
 ///
 /// @param files the verdicts on the update's files
 record UpdateFindings(
@@ -72,7 +72,7 @@ record UpdateFindings(
         .toList();
   }
 
-  /// A stop of the tripwire quotes its own line.
+  /// Adds source excerpts to the findings. The tripwire's findings already quote their lines.
   private static Stream<VerificationFinding> attachExcerpts(
       List<VerificationFinding> findings, Supplier<FileTracer> archive) {
     List<VerificationFinding> others =
@@ -86,8 +86,8 @@ record UpdateFindings(
                 .stream());
   }
 
-  /// Without a commit, the sdist is all that a wheel can be compared with. So an uploader must not
-  /// gain by leaving it out.
+  /// Returns a finding if the update drops its sdist. Without a commit, a wheel can be compared
+  /// only with the sdist, so omitting it must not help an uploader.
   private Optional<VerificationFinding> findLostSdist() {
     return previous
         .version()

@@ -41,7 +41,8 @@ import org.asaman.proof.result.UpdateReason;
 final class VerdictTable {
   static final List<Clause> CLAUSES =
       List.of(
-          // An attacker who can push has these files in the commit too.
+          // These come before the commit counts, because an attacker who can push may commit such
+          // files.
           clause(UpdateReason.TRIPWIRE, SETS_OFF_TRIPWIRE),
           clause(UpdateReason.PATCH, PATCHED),
           clause(UpdateReason.STARTUP_FILE, NEW_STARTUP_FILE),
@@ -65,10 +66,10 @@ final class VerdictTable {
           clause(UpdateReason.FIRST_MACHINE_CODE, MACHINE_CODE),
           clause(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
-          // A submodule is written by hand, although the commit lacks its files.
+          // The commit lacks a submodule's files, but they must not count as generated.
           clause(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
-          // We know as little about the file as we did in the old release.
+          // The file is unchecked, but so was its counterpart in the old release.
           clause(
               UpdateReason.MACHINE_CODE_SOURCE,
               BESIDE_MACHINE_CODE,

@@ -13,7 +13,7 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Recognizes the changes with which a release job writes the release's version or commit ID into a
-/// file. A change counts only where the line says that it states one, so `LIMIT = 1.0` cannot
+/// file. A change counts only in a line that names a version or commit, so `LIMIT = 1.0` cannot
 /// become `LIMIT = 9.0` in release 9.0.
 ///
 /// @param commit the ID of the release's commit
@@ -31,7 +31,7 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
 
   private static final Pattern COMPARISON_PATTERN = Pattern.compile("([<>]|[=!]=|[-+*/%]=)\\W*v?$");
 
-  /// Whether the file is the one in its source, with stamps added.
+  /// Whether the file equals its source, except for an inserted version or commit ID.
   boolean explains(FileTree files, VerificationFinding finding) {
     if (!finding.isModifiedFile() || !files.fingerprint(finding.path()).isText()) {
       return false;
@@ -50,7 +50,7 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
         .equals(Optional.of(Digest.ofUtf8(text.substring(1, text.length() - 1)).hash()));
   }
 
-  /// Whether two releases' versions of a text differ only in their stamps.
+  /// Whether the old and the new text differ only in the version or the commit ID.
   boolean explains(byte[] oldContent, byte[] newContent) {
     String[] before = FileContentClassifier.decodeLatin1WithLf(oldContent).split("\n", -1);
     String[] after = FileContentClassifier.decodeLatin1WithLf(newContent).split("\n", -1);
@@ -96,8 +96,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
     return before.matches(pattern + Pattern.quote(after.substring(end)));
   }
 
-  /// Whether the start of a line gives one of the names to what follows, as `__version__: str = "`
-  /// does. A comparison states nothing.
+  /// Whether the start of a line assigns to one of `names`, as `__version__: str = "` does. A
+  /// comparison does not count.
   private static boolean endsWithName(String head, String names, String valuePrefix) {
     return head.matches("(?i)(.*\\W)?_*(%s)_*(: ?\\w+)?\\W+%s".formatted(names, valuePrefix))
         && !COMPARISON_PATTERN.matcher(head.replaceAll("<\\w+>|=>", "=")).find();

@@ -14,7 +14,7 @@ public record ChangedLineCount(int added, int removed) {
   public static ChangedLineCount of(String oldText, String newText) {
     List<String> oldLines = oldText.lines().toList();
     List<String> newLines = newText.lines().toList();
-    // A line that only one side has is a change in any alignment.
+    // Lines that only one side has are changes in any alignment, so they need not be aligned.
     int commonCount =
         countCommon(
             oldLines.stream().filter(new HashSet<>(newLines)::contains).toList(),

@@ -50,7 +50,8 @@ public record MultiProjectVerificationPolicy(
             .toList());
   }
 
-  /// Returns the file of a project in which the wheel fails, or else of the first that uses it.
+  /// Returns the `asaman-accepted.toml` of a project in which the wheel fails, or else of the first
+  /// project that uses the wheel.
   public Path findAcceptedFindingsFile(WheelVerificationResult wheel) {
     return findProjectsUsing(wheel).stream()
         .min(Comparator.comparing(project -> !createPolicyFor(project).evaluate(wheel).fails()))

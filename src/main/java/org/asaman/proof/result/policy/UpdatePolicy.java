@@ -53,8 +53,8 @@ final class UpdatePolicy {
   /// Decides whether the user has waived every finding that stops the update. Returns empty if the
   /// update has no such finding.
   Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> evaluate() {
-    // A pattern leaves its files unchecked, which a release must not gain by losing its
-    // attestation.
+    // Files that a pattern accepts stay unchecked. So if the release has lost its attestation, the
+    // user must accept that too.
     List<VerificationFinding> lostAttestation =
         update.lostAttestation().stream()
             .filter(finding -> !update.changes().findings().contains(finding))

@@ -84,7 +84,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return checksUpdates() || strictness() == VerificationStrictness.STRICT;
   }
 
-  /// Whether `asaman review` may leave a requirement unchecked that pins no release of an index.
+  /// Whether `asaman review` passes a requirement that it cannot check because it pins no release
+  /// of an index.
   public boolean mayStayUnchecked(WheelVerificationResult requirement) {
     return strictness() != VerificationStrictness.STRICT
         && (requirement.hasCause(VerificationResultCause.DIRECT_REFERENCE)

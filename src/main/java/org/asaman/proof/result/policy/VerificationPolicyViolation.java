@@ -233,7 +233,7 @@ public record VerificationPolicyViolation(
         : finding.orElseThrow().type().toString();
   }
 
-  /// Returns the entries that accept the violations. Those of one update share an entry.
+  /// Returns the entries that accept the violations. The violations of one update share one entry.
   public static List<AcceptedFinding> acceptAll(
       ProjectName name, List<VerificationPolicyViolation> violations, String reason) {
     return violations.stream()
@@ -250,7 +250,7 @@ public record VerificationPolicyViolation(
         .toList();
   }
 
-  /// Returns an entry for the pattern in each check that has one of the violations.
+  /// Returns one entry with the pattern for each check that has reported one of the violations.
   public static List<AcceptedFinding> acceptByPattern(
       ProjectName name,
       PathGlob pattern,
