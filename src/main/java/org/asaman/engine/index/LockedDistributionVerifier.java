@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.requirements.Hash;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Comparator;
@@ -99,18 +100,24 @@ public final class LockedDistributionVerifier {
   /// Skips the pins of a bundle's own lock, because `asaman bundle` has already checked them. Any
   /// other pin of an offline run goes to [OfflinePinCheck].
   public void requireListed(Pin pin) {
+    requireListed(pin, List.of());
+  }
+
+  /// Like [#requireListed(Pin)], but a file that has one of the hashes of the user's requirement may
+  /// also come from a later index.
+  public void requireListed(Pin pin, List<Hash> requirementHashes) {
     if (pin.pinFile().kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       Pin _ =
           checkedPins.get(
               pin,
               () -> {
-                check(pin);
+                check(pin, requirementHashes);
                 return pin;
               });
     }
   }
 
-  private void check(Pin pin) {
+  private void check(Pin pin, List<Hash> requirementHashes) {
     if (index.isOffline()) {
       if (!offlineCheck.isConfirmed(pin)) {
         listener.skippedOffline(OnlineCheck.INDEX_FILES, pin.release().displayName());
@@ -148,6 +155,11 @@ public final class LockedDistributionVerifier {
           if (!isInFindLinks) {
             store.putValue(cacheKey(pin, ANY_INDEX), pin.digest());
           }
+          return;
+        }
+        if (!requirementHashes.isEmpty()
+            && isListedIn(pin, index.listFiles(name, requirementHashes, file -> file.matchesName(pin.release(), pin.filename())))) {
+          store.putValue(cacheKey(pin, ANY_INDEX), pin.digest());
           return;
         }
       }

@@ -48,6 +48,8 @@ public sealed interface VerificationFindingDetail {
       String change)
       implements VerificationFindingDetail {}
 
+  /// A line of a Python module.
+  ///
   /// @param code the line, shortened and escaped for display
   record SourceLine(String path, int number, String code) {}
 

@@ -20,12 +20,12 @@ import org.asaman.sync.read.SyncProject;
 /// Pythons and platforms. When a later sync first builds such a release, it does not count as an
 /// update.
 ///
-/// The pins come from the commit that added the verified file, or from the cache if that file is
-/// not committed yet. If both sources exist, a release must be in both.
+/// The pins come from [git][SyncRevision#listFirstSyncs], or from the cache if no commit has the
+/// verified file. If both sources exist, a release must be in both.
 final class FirstSyncPins {
   private final Supplier<List<List<Pin>>> sources;
 
-  /// @param hashes the hashes of the release's locked files; empty if the lock allows any file
+  /// @param hashes the hashes of the release's locked files
   record Pin(String release, List<String> hashes) {}
 
   record Pins(List<Pin> pins) {}
@@ -37,19 +37,14 @@ final class FirstSyncPins {
       DiskCacheStore store,
       Supplier<Optional<SyncRevision>> revision,
       boolean usesCache) {
-    sources =
-        new Lazy<>(() ->
-            Stream.concat(
-                    revision
-                        .get()
-                        .flatMap(head -> head.findFirstSynced(store))
-                        .map(first -> toPins(first.lines()))
-                        .stream(),
-                    JsonCache.find(store, cacheKey(project), Pins.class)
-                        .filter(_ -> usesCache)
-                        .map(Pins::pins)
-                        .stream())
-                .toList());
+    sources = new Lazy<>(() -> {
+      Optional<SyncRevision> synced = revision.get().filter(head -> head.findLastSynced(store).isPresent());
+      List<List<Pin>> committed =
+          synced.stream().flatMap(head -> head.listFirstSyncs(store).stream()).map(first -> toPins(first.lines())).toList();
+      Optional<Pins> cached =
+          JsonCache.find(store, cacheKey(project), Pins.class).filter(_ -> usesCache && (synced.isEmpty() || !committed.isEmpty()));
+      return Stream.concat(committed.stream(), cached.map(Pins::pins).stream()).toList();
+    });
   }
 
   /// Saves the pins of a project whose first sync is under way.
@@ -74,23 +69,16 @@ final class FirstSyncPins {
         .toList();
   }
 
-  /// Whether the lock pinned a wheel's sdist, or the published wheel itself.
-  ///
-  /// @param needsHash true to ignore pins that have no hashes
-  boolean contains(PlannedWheel planned, boolean needsHash) {
+  /// Whether the lock had the hash of a wheel's sdist, or of the published wheel itself. Without a
+  /// hash, the file may have been uploaded since.
+  boolean contains(PlannedWheel planned) {
     String release = planned.lockedRelease().withoutLocal().toString();
     List<String> hashes =
         planned.line().allHashes().stream()
             .filter(hash -> UpdateBaseline.lockedFile(planned).mayHaveAnyHash(List.of(hash)))
             .map(Hash::toString)
             .toList();
-    Predicate<Pin> matches =
-        pin ->
-            pin.release().equals(release)
-                && (pin.hashes().isEmpty()
-                    ? !needsHash
-                    : !hashes.isEmpty() && pin.hashes().containsAll(hashes));
-    return !sources.get().isEmpty()
-        && sources.get().stream().allMatch(pins -> pins.stream().anyMatch(matches));
+    Predicate<Pin> matches = pin -> pin.release().equals(release) && pin.hashes().containsAll(hashes);
+    return !hashes.isEmpty() && !sources.get().isEmpty() && sources.get().stream().allMatch(pins -> pins.stream().anyMatch(matches));
   }
 }

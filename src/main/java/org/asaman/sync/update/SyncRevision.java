@@ -40,6 +40,8 @@ import org.asaman.sync.verifiedfile.WheelComment;
 
 /// The files of one synced lock file, as a git commit has them. An unreadable file counts as empty.
 public final class SyncRevision {
+  private static final int MAX_FIRST_SYNCS = 8;
+
   private final LockFileBaseline.FileSnapshot snapshot;
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
@@ -184,13 +186,22 @@ public final class SyncRevision {
         .findFirst();
   }
 
-  /// Returns the revision of the lock file's first sync. Returns empty if the project had lost a
-  /// verified file by then, as the lock file may replace one that was synced earlier.
-  Optional<SyncRevision> findFirstSynced(DiskCacheStore store) {
-    return git()
-        .findFirstAddition(snapshot.root().relativize(verifiedFile()))
-        .filter(commit -> !commit.hasDeleted("verified-*.txt"))
-        .map(commit -> extract(commit, store));
+  /// Returns the revisions that must all pin a release for it to date from the first sync: each
+  /// commit that added the verified file, and its parent if that has the application's lock.
+  ///
+  /// Returns none if the project had lost a verified file by then, as the lock file may replace one
+  /// that was synced earlier.
+  List<SyncRevision> listFirstSyncs(DiskCacheStore store) {
+    List<LocalGitRevision> additions = git().findAdditions(snapshot.root().relativize(verifiedFile()));
+    if (additions.size() > MAX_FIRST_SYNCS || additions.stream().anyMatch(commit -> commit.hasDeleted("verified-*.txt"))) {
+      return List.of();
+    }
+    return additions.stream()
+        .flatMap(commit ->
+            Stream.concat(
+                Stream.of(extract(commit, store)),
+                commit.findParent().map(parent -> extract(parent, store)).filter(SyncRevision::hasInput).stream()))
+        .toList();
   }
 
   /// Returns the last two commits that added or removed a line with `text` in the verified file. If

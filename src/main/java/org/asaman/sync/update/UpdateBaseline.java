@@ -283,9 +283,7 @@ public final class UpdateBaseline {
                 old.release().equals(release)
                     ? extendsFirstSync(planned, old)
                     : isStillLocked(old.release()))
-        && firstPins.contains(
-            planned,
-            /* needsHash= */ listed.stream().anyMatch(old -> old.release().equals(release)));
+        && firstPins.contains(planned);
   }
 
   /// Whether this wheel inherits the trust that a first sync gave `old`. Trust in a published wheel

@@ -672,6 +672,39 @@ final class CheckCommentsTest {
   }
 
   @Test
+  void changeWithTheFirstSyncCannotAddAReleaseThatItDoesNotBuild() throws Exception {
+    String helper = publishHelper();
+    Upload first = project.lock(demo.publish("1.0"));
+    project.commit();
+    project.otherRequirements = forNoPython(helper);
+    project.lock(first);
+    assertExitCode(0, project.sync());
+    project.commit();
+
+    project.otherRequirements = helper;
+    project.lock(first);
+    assertExitCode(0, project.sync(), "1 update: 1 unchecked");
+  }
+
+  @Test
+  void mergeIntoAnOlderBranchIsNoFirstSync() throws Exception {
+    String helper = publishHelper();
+    Upload first = project.lock(demo.publish("1.0"));
+    project.commit();
+    project.git("branch older");
+    assertExitCode(0, project.sync());
+    project.commit();
+    project.git("checkout -q older");
+    project.otherRequirements = helper;
+    project.lock(first);
+    project.commit();
+    project.git("merge -q --no-edit main");
+    project.useNewCache();
+
+    assertExitCode(0, project.sync(), "1 update: 1 unchecked");
+  }
+
+  @Test
   void firstSyncThatIsRunAgainIsStillTheFirst() throws Exception {
     // The build lock spells this file's name with an underscore.
     byte[] sdist = Files.readAllBytes(new SdistBuilder("old_name", "1.0").write(directory));

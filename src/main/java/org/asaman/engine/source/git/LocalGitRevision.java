@@ -172,22 +172,26 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// @param file the path relative to the repository root
   /// @param pattern a POSIX regular expression
   public List<LocalGitRevision> findLastChanges(Path file, String pattern, int maxCount) {
-    return log("-" + maxCount, "-G" + pattern, commit, "--", toPathspec(file));
+    return log("-" + maxCount, "--first-parent", "-m", "-G" + pattern, commit, "--", toPathspec(file));
   }
 
-  /// Returns the commit that first added a file. Returns empty in a shallow clone, whose oldest
-  /// commit seems to add every file.
-  public Optional<LocalGitRevision> findFirstAddition(Path file) {
-    return log("--reverse", "--no-renames", "--diff-filter=A", commit, "--", toPathspec(file))
-        .stream()
-        .findFirst()
-        .filter(_ -> !isShallow(git));
+  /// Returns the commits that added a file, on all sides of each merge. Returns none in a shallow
+  /// clone, whose oldest commit seems to add every file.
+  public List<LocalGitRevision> findAdditions(Path file) {
+    return isShallow(git) ? List.of() : findCommits("A", toPathspec(file));
+  }
+
+  private List<LocalGitRevision> findCommits(String changeType, String pathspec) {
+    return log("--full-history", "--no-merges", "--no-renames", "--diff-filter=" + changeType, commit, "--", pathspec);
+  }
+
+  public Optional<LocalGitRevision> findParent() {
+    return resolveCommit(git, commit + "^").map(id -> new LocalGitRevision(git, id));
   }
 
   /// Whether this commit or an earlier one has deleted or moved a file whose name matches a glob.
   public boolean hasDeleted(String glob) {
-    return !log("-1", "--no-renames", "--diff-filter=D", commit, "--", ":(glob)**/" + glob)
-        .isEmpty();
+    return !findCommits("D", ":(glob)**/" + glob).isEmpty();
   }
 
   private static String toPathspec(Path file) {
@@ -198,10 +202,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
     List<String> command =
         new ArrayList<>(
             List.of(
-                "log",
-                "--first-parent",
-                "-m",
-                "--root",
+                "log", "--root",
                 "--text",
                 "--no-patch",
                 "--no-textconv",

@@ -96,6 +96,8 @@ public record ReleaseRepositoryFinder(
     return readClaims(project, file, () -> fetchMetadata(project, file));
   }
 
+  /// Returns the repositories that a file names.
+  ///
   /// @param metadata reads the file's `METADATA` or `PKG-INFO`
   public RepositoryClaims readClaims(
       ProjectName project, DistributionFile file, Supplier<byte[]> metadata) {

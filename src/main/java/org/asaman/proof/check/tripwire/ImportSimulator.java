@@ -74,7 +74,7 @@ final class ImportSimulator {
     final Map<PackageModule, Integer> imports = new LinkedHashMap<>();
 
     /// The first function that this code calls on its way to each effect.
-    final Map<Effect, Callee> callees = new HashMap<>();
+    private final Map<Effect, Callee> callees = new HashMap<>();
 
     PossibleValues result = NONE;
 
