@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ final class HostedProjectFixture implements AutoCloseable {
 
   final HostedPackageFixture demo;
   final Path app;
+  final Map<String, String> variables = new HashMap<>();
   String otherRequirements = "";
   private final CliTestRunner runner;
   private int cacheNumber;
@@ -41,6 +44,7 @@ final class HostedProjectFixture implements AutoCloseable {
             Optional.of(demo.index),
             (environment, out, err, arguments) -> {
               environment.putAll(demo.gitEnvironment());
+              environment.putAll(variables);
               return new CommandLineRunner("asaman", new Console(environment, out, err))
                   .run(arguments);
             });

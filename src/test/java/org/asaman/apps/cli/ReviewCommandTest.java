@@ -5,6 +5,7 @@ import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.TestVenv;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,9 +116,22 @@ class ReviewCommandTest {
         "lock-version = '1.0'\ncreated-by = 'test'\nrequires-python = '==3.99.*'\npackages = []\n");
     project.commit();
 
-    CliTestRunner.Result result = review();
-    assertExitCode(0, result, "but this run uses Python");
-    assertThat(result.err()).doesNotContain("the project's is not installed");
+    String warning = "but this run uses Python";
+    String note = "the project's is not installed";
+    String pathWithoutVenvs =
+        Stream.of(System.getenv("PATH").split(File.pathSeparator))
+            .filter(folder -> !Files.exists(Path.of(folder).resolveSibling("pyvenv.cfg")))
+            .collect(Collectors.joining(File.pathSeparator));
+
+    project.variables.put("PATH", pathWithoutVenvs);
+    assertExitCode(0, review(), warning);
+    assertThat(review("-v").err()).containsOnlyOnce(warning).doesNotContain(note);
+
+    // An active virtual environment selects the Python, which leaves only the note.
+    Path venv = directory.resolve("active");
+    TestVenv.create(venv);
+    project.variables.put("PATH", venv.resolve("bin") + File.pathSeparator + pathWithoutVenvs);
+    assertThat(review("-v").err()).containsOnlyOnce(note).doesNotContain(warning);
   }
 
   @Test
