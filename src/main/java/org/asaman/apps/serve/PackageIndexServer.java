@@ -39,7 +39,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -219,11 +218,10 @@ public final class PackageIndexServer implements AutoCloseable {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(listenOptions.host(), listenOptions.port()));
     } catch (IOException e) {
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of("cannot listen on " + listenOptions.host() + ":" + listenOptions.port())
-                  .withCause(ProblemFormatter.describe(e))
-                  .withHints(Hint.of("pass another `--port` or `--host`"))),
+      throw AsamanException.usage(
+          Message.of("cannot listen on " + listenOptions.host() + ":" + listenOptions.port())
+              .withCause(ProblemFormatter.describe(e))
+              .withHints(Hint.of("pass another `--port` or `--host`")),
           e);
     }
     return config.build().start();

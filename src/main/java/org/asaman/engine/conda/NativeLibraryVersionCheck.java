@@ -23,7 +23,6 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -199,9 +198,8 @@ final class NativeLibraryVersionCheck {
               .at(pin.fileName())
               .withCause("its info/index.json is not valid JSON")
               .withHints(RattlerCondaClient.FAULTY_PACKAGE_HINT);
-      throw new AsamanException(
-          new Problem.BadArchive(
-              pin.fileName(), "info/index.json", "is not valid JSON", Optional.of(explanation)));
+      throw AsamanException.badArchive(
+          pin.fileName(), "info/index.json", "is not valid JSON", explanation);
     }
   }
 

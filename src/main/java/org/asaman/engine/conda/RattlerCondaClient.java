@@ -152,14 +152,13 @@ public final class RattlerCondaClient {
             .filter(candidate -> candidate.filename().equals(WHEEL_FILE_NAME))
             .findFirst()
             .orElseThrow(() ->
-                new AsamanException(
-                    new Problem.BadTool(
-                        WHEEL_FILE_NAME,
-                        Message.of("your index does not have this wheel")
-                            .withDetail("asaman needs it to download compilers from conda-forge")
-                            .withHints(
-                                Hint.of("add py-rattler from PyPI to your index"),
-                                Hint.of("or pass `--with-index` with an index that has it")))));
+                AsamanException.badTool(
+                    WHEEL_FILE_NAME,
+                    Message.of("your index does not have this wheel")
+                        .withDetail("asaman needs it to download compilers from conda-forge")
+                        .withHints(
+                            Hint.of("add py-rattler from PyPI to your index"),
+                            Hint.of("or pass `--with-index` with an index that has it"))));
     return index.download(file, List.of(Hash.sha256(WHEEL_DIGEST.hash())), store);
   }
 
@@ -197,13 +196,12 @@ public final class RattlerCondaClient {
       }
       return response.lines();
     } catch (IOException e) {
-      throw new AsamanException(
-          new Problem.BadTool(
-              "py-rattler",
-              Message.of("asaman's helper for installing compilers and libraries failed")
-                  .withCause(String.valueOf(e.getMessage()))
-                  .withHints(
-                      Hint.of("check the free disk space and memory, then run the command again"))),
+      throw AsamanException.badTool(
+          "py-rattler",
+          Message.of("asaman's helper for installing compilers and libraries failed")
+              .withCause(String.valueOf(e.getMessage()))
+              .withHints(
+                  Hint.of("check the free disk space and memory, then run the command again")),
           e);
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while py-rattler was running");

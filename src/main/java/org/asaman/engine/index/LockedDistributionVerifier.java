@@ -83,11 +83,9 @@ public final class LockedDistributionVerifier {
     }
 
     AsamanException notListedError() {
-      return new AsamanException(
-          new Problem.InvalidPin(
-              pinFile,
-              Message.of("the index does not list the locked file " + filename, INDEX_HINT)
-                  .withCause("no match for sha256:" + digest.hash())));
+      return pinFile.invalidPin(
+          Message.of("the index does not list the locked file " + filename, INDEX_HINT)
+              .withCause("no match for sha256:" + digest.hash()));
     }
   }
 

@@ -15,7 +15,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// An HTTP server on 127.0.0.1 that lets asaman act as a package index proxy for tools such as uv.
@@ -35,13 +34,12 @@ public final class LoopbackServer implements AutoCloseable {
       this.server =
           HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     } catch (IOException e) {
-      throw new AsamanException(
-          new Problem.BadTool(
-              resolverName,
-              Message.of(
-                      "failed to open a port on 127.0.0.1 for resolving dependencies",
-                      Hint.of("allow localhost connections in your firewall or container"))
-                  .withCause(ProblemFormatter.describe(e))),
+      throw AsamanException.badTool(
+          resolverName,
+          Message.of(
+                  "failed to open a port on 127.0.0.1 for resolving dependencies",
+                  Hint.of("allow localhost connections in your firewall or container"))
+              .withCause(ProblemFormatter.describe(e)),
           e);
     }
     server.createContext(

@@ -9,7 +9,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
@@ -72,10 +71,9 @@ public record OfflinePinCheck(
   }
 
   private static AsamanException invalidPin(LockedDistributionVerifier.Pin pin, String cause) {
-    return new AsamanException(
-        new Problem.InvalidPin(
-            pin.pinFile(),
+    return pin.pinFile()
+        .invalidPin(
             Message.of("the locked file " + pin.filename() + " is not the published one")
-                .withCause(cause)));
+                .withCause(cause));
   }
 }

@@ -25,7 +25,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -232,12 +231,11 @@ public final class PipConfiguration {
     try {
       return IndexUrl.of(url);
     } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of(
-                      "invalid index URL in pip's configuration",
-                      Hint.of("correct `index-url` or `extra-index-url` (see `pip config debug`)"))
-                  .withCause(String.valueOf(e.getMessage()))),
+      throw AsamanException.usage(
+          Message.of(
+                  "invalid index URL in pip's configuration",
+                  Hint.of("correct `index-url` or `extra-index-url` (see `pip config debug`)"))
+              .withCause(String.valueOf(e.getMessage())),
           e);
     }
   }

@@ -12,10 +12,8 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
-import org.asaman.formats.problem.Problem;
 
 /// Says where the versions of a package's build tools, compilers and libraries come from, such as a
 /// lock file.
@@ -49,12 +47,10 @@ public sealed interface PinnedVersionsOrigin {
     public void requireLockedPython(PythonInterpreter installedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(installedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {
-        throw new AsamanException(
-            new Problem.InvalidPin(
-                pinFile,
-                Message.of("the build lock names two different Pythons")
-                    .withDetail("`interpreter`: " + lock.interpreter())
-                    .withDetail("`toolchain`: " + actualPython)));
+        throw pinFile.invalidPin(
+            Message.of("the build lock names two different Pythons")
+                .withDetail("`interpreter`: " + lock.interpreter())
+                .withDetail("`toolchain`: " + actualPython));
       }
       if (entry.pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
         throw pinFile.invalidPin(

@@ -16,7 +16,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -78,14 +77,13 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     Function<BestWheelSelector, Stream<String>> bestFilename =
         selector -> selector.select(release, candidates).map(DistributionFile::filename).stream();
     if (selectors.stream().flatMap(bestFilename).noneMatch(wheel.filename()::equals)) {
-      throw new AsamanException(
-          new Problem.StaleLock(
-              file,
-              "it locks %s, but %s is a better match"
-                  .formatted(
-                      wheel.filename(),
-                      selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
-              release.name().value()));
+      throw AsamanException.staleLock(
+          file,
+          "it locks %s, but %s is a better match"
+              .formatted(
+                  wheel.filename(),
+                  selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
+          release.name().value());
     }
   }
 
@@ -117,12 +115,10 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .map(DistributionFile::filename)
             .toList();
     if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {
-      throw new AsamanException(
-          new Problem.InvalidPin(
-              file,
-              Message.of("the locked wheel " + wheel.filename() + " does not match the index")
-                  .withCause("the index lists its hash for " + filenames.getFirst())
-                  .withDetail("the entry may have been edited to install a different wheel")));
+      throw file.invalidPin(
+          Message.of("the locked wheel " + wheel.filename() + " does not match the index")
+              .withCause("the index lists its hash for " + filenames.getFirst())
+              .withDetail("the entry may have been edited to install a different wheel"));
     }
   }
 

@@ -2,11 +2,9 @@ package org.asaman.formats.archive;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// The name, validation mode and size limits of the archive being read. Also creates the errors
@@ -43,8 +41,7 @@ record ArchiveValidationRules(
 
   /// Returns an error that shows `explanation` in the terminal and `message` in reports.
   AsamanException badArchive(String memberName, String message, Message explanation) {
-    return new AsamanException(
-        new Problem.BadArchive(archiveName, memberName, message, Optional.of(explanation)));
+    return AsamanException.badArchive(archiveName, memberName, message, explanation);
   }
 
   /// Returns the error for an exceeded size limit. The terminal shows `cause`, and reports show

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// An error that the user can fix, described by a [Problem].
 ///
@@ -88,6 +89,20 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.BadArchive(archive.toString(), member, message));
   }
 
+  public static AsamanException badArchive(
+      Object archive, String member, String message, Message explanation) {
+    return new AsamanException(
+        new Problem.BadArchive(archive.toString(), member, message, Optional.of(explanation)));
+  }
+
+  public static AsamanException badTool(String tool, Message message) {
+    return new AsamanException(new Problem.BadTool(tool, message));
+  }
+
+  public static AsamanException badTool(String tool, Message message, Throwable cause) {
+    return new AsamanException(new Problem.BadTool(tool, message), cause);
+  }
+
   /// Returns the error for a generated file or folder that is out of date.
   public static AsamanException outdated(
       Object file, String message, List<String> differences, Hint... hints) {
@@ -105,7 +120,12 @@ public final class AsamanException extends RuntimeException {
   }
 
   public static AsamanException staleLock(PinnedBuildInputsFile lock, String message) {
-    return new AsamanException(new Problem.StaleLock(lock, message, ""));
+    return staleLock(lock, message, "");
+  }
+
+  public static AsamanException staleLock(
+      PinnedBuildInputsFile lock, String message, String projectToUpgrade) {
+    return new AsamanException(new Problem.StaleLock(lock, message, projectToUpgrade));
   }
 
   /// If this error is about installing build tools, returns a copy that names the given package.
@@ -161,6 +181,10 @@ public final class AsamanException extends RuntimeException {
   /// Returns the error for an invalid command line.
   public static AsamanException usage(Message message) {
     return new AsamanException(new Problem.Usage(message));
+  }
+
+  public static AsamanException usage(Message message, Throwable cause) {
+    return new AsamanException(new Problem.Usage(message), cause);
   }
 
   public static AsamanException usage(String message, Hint... hints) {

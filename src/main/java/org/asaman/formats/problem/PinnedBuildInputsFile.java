@@ -22,7 +22,11 @@ public record PinnedBuildInputsFile(Path path, Kind kind, boolean strict) {
   ///
   /// @param hints the fixes to suggest in case nobody has tampered with the file
   public AsamanException invalidPin(String message, Hint... hints) {
-    return new AsamanException(new Problem.InvalidPin(this, message, hints));
+    return invalidPin(Message.of(message, hints));
+  }
+
+  public AsamanException invalidPin(Message message) {
+    return new AsamanException(new Problem.InvalidPin(this, message));
   }
 
   /// Infers from this lock's path which requirements file or project folder it was generated from.

@@ -15,7 +15,6 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -59,8 +58,7 @@ final class ProjectFileReader {
         Message.of("cannot analyze " + subject)
             .withCause(cause)
             .withHints(Hint.of("review this release by hand, or use another version"));
-    return new AsamanException(
-        new Problem.BadArchive(subject, path, reportText, Optional.of(explanation)));
+    return AsamanException.badArchive(subject, path, reportText, explanation);
   }
 
   boolean hasFile(String path) {

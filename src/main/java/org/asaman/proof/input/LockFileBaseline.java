@@ -27,7 +27,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -175,10 +174,9 @@ public record LockFileBaseline(String reference, Map<String, String> environment
         }
         return createSnapshotFromOlderFile(Path.of(reference), input, scratchDirectory);
       }
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of("`--since` needs a git revision or a regular file")
-                  .withCause(ProblemFormatter.message(e.problem()))),
+      throw AsamanException.usage(
+          Message.of("`--since` needs a git revision or a regular file")
+              .withCause(ProblemFormatter.message(e.problem())),
           e);
     }
     requireUnambiguousReference(revision.git());

@@ -274,18 +274,15 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     if (indexFiles.stream()
         .noneMatch(indexFile ->
             indexFile.filename().equals(file.filename()) && indexFile.hashes().contains(hash))) {
-      throw new AsamanException(
-          new Problem.BadArchive(
-              file.filename(),
-              "",
-              "is a file that the index does not have",
-              Optional.of(
-                  Message.of(
-                          "the index has no " + file.filename() + " with the recorded hash",
-                          Hint.of(
-                              "check your index URL, and where the .recipe.json file came from"))
-                      .withDetail("recorded in the .recipe.json file: " + hash)
-                      .withDetail("either the index differs, or one of the files was altered"))));
+      throw AsamanException.badArchive(
+          file.filename(),
+          "",
+          "is a file that the index does not have",
+          Message.of(
+                  "the index has no " + file.filename() + " with the recorded hash",
+                  Hint.of("check your index URL, and where the .recipe.json file came from"))
+              .withDetail("recorded in the .recipe.json file: " + hash)
+              .withDetail("either the index differs, or one of the files was altered"));
     }
     URI url = PackageIndexClient.sanitizeUntrustedUrl(file.url());
     return new DistributionFile(file.filename(), url, List.of(hash));

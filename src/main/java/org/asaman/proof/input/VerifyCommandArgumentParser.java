@@ -23,7 +23,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
@@ -245,11 +244,10 @@ public final class VerifyCommandArgumentParser {
                     .orElseThrow(() -> new IllegalArgumentException("no exact version is given"))));
       }
     } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of("'" + argument + "' is neither a file nor a package version")
-                  .withCause(String.valueOf(e.getMessage()))
-                  .withHints(Hint.of("pass an existing path, or a version such as `six==1.17.0`"))),
+      throw AsamanException.usage(
+          Message.of("'" + argument + "' is neither a file nor a package version")
+              .withCause(String.valueOf(e.getMessage()))
+              .withHints(Hint.of("pass an existing path, or a version such as `six==1.17.0`")),
           e);
     }
   }

@@ -30,7 +30,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
@@ -360,12 +359,11 @@ record EnvironmentInstaller(
       ChildProcess.ProcessResult result, Path subject, String failure, Hint... hints) {
     if (result.exitCode() != 0) {
       List<String> lines = result.stderr().lines().filter(line -> !line.isBlank()).toList();
-      throw new AsamanException(
-          new Problem.BadTool(
-              subject.toString(),
-              Message.of(failure, hints)
-                  .withOutput(
-                      lines.subList(Math.max(0, lines.size() - MAX_ERROR_LINES), lines.size()))));
+      throw AsamanException.badTool(
+          subject.toString(),
+          Message.of(failure, hints)
+              .withOutput(
+                  lines.subList(Math.max(0, lines.size() - MAX_ERROR_LINES), lines.size())));
     }
   }
 
@@ -384,14 +382,13 @@ record EnvironmentInstaller(
               TIMEOUT)
           .run();
     } catch (IOException | TimeoutException e) {
-      throw new AsamanException(
-          new Problem.BadTool(
-              program.toString(),
-              Message.of("failed to run this program")
-                  .withDetail("asaman uses it to find or set up your virtual environment")
-                  .withHints(
-                      Hint.of("check that it runs in your shell, and reinstall it if it does not"))
-                  .withCause(String.valueOf(e.getMessage()))),
+      throw AsamanException.badTool(
+          program.toString(),
+          Message.of("failed to run this program")
+              .withDetail("asaman uses it to find or set up your virtual environment")
+              .withHints(
+                  Hint.of("check that it runs in your shell, and reinstall it if it does not"))
+              .withCause(String.valueOf(e.getMessage())),
           e);
     }
   }

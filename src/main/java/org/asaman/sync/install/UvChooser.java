@@ -12,7 +12,6 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Chooses the uv that installs the user's own projects. That uv reads the user's settings, which
@@ -102,11 +101,10 @@ record UvChooser(
                 Hint.of("put a uv that fits on PATH, as with `pipx install '" + requirement + "'`"))
             .findFirst()
             .orElse(SETTING_HINT);
-    return new AsamanException(
-        new Problem.BadTool(
-            "uv",
-            Message.of("cannot install your project", installHint, skipHint)
-                .withCause("neither asaman's uv nor one on PATH accepts your uv settings")
-                .withOutput(complaint(bundled))));
+    return AsamanException.badTool(
+        "uv",
+        Message.of("cannot install your project", installHint, skipHint)
+            .withCause("neither asaman's uv nor one on PATH accepts your uv settings")
+            .withOutput(complaint(bundled)));
   }
 }

@@ -24,7 +24,6 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.CompileTimeEstimator;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
@@ -269,13 +268,12 @@ public record BuildFrontend(
       }
       dynamicRequirements.addAll(newRequirements);
       if (provider instanceof BuildRequirementProvider.Locked locked) {
-        throw new AsamanException(
-            new Problem.StaleLock(
-                locked.pinFile(),
-                source.subject()
-                    + ": its build backend has requirements that are not locked: "
-                    + BuildBackendResponse.abbreviate(newRequirements),
-                source.name().value()));
+        throw AsamanException.staleLock(
+            locked.pinFile(),
+            source.subject()
+                + ": its build backend has requirements that are not locked: "
+                + BuildBackendResponse.abbreviate(newRequirements),
+            source.name().value());
       }
       if (!requirements.satisfiesAll(parseRequirements(source, newRequirements), markers)) {
         listener.onEvent(new ProgressEvent.Phase(source.subject(), "resolve"));

@@ -15,11 +15,9 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlValueFormatter;
 
@@ -90,15 +88,15 @@ public final class PinnedBuildToolValidator {
           graph.unreachableTools().stream()
               .map(tool -> tool.toPin().release().displayName())
               .toList();
-      throw new AsamanException(
-          new Problem.InvalidPin(
-              provider.pinFile(),
+      throw provider
+          .pinFile()
+          .invalidPin(
               Message.of(
                       source.subject()
                           + " does not need its locked build dependency "
                           + BuildBackendResponse.abbreviate(extraTools))
                   .withDetail(
-                      "this may be tampering: an extra build dependency can alter the wheel")));
+                      "this may be tampering: an extra build dependency can alter the wheel"));
     }
     graph.addRequired(BuildFrontend.parseRequirements(source, provider.dynamicRequirements()));
     if (provider.pinFile().strict()) {
@@ -133,20 +131,17 @@ public final class PinnedBuildToolValidator {
             .toList();
     if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
       String pinnedVersion = markers.getOrDefault("python_full_version", "");
-      throw new AsamanException(
-          new Problem.InvalidPin(
-              pinFile,
-              Message.of(
-                      "Python " + pinnedVersion + " is locked, but your settings do not require it")
-                  .withCause(
-                      "this patch version decides whether %s needs %s"
-                          .formatted(
-                              source.subject(),
-                              BuildBackendResponse.abbreviate(differences.getFirst())))
-                  .withHints(
-                      Hint.snippet(
-                          "if you want this version, change `python` in your asaman settings",
-                          List.of("python = " + TomlValueFormatter.value(pinnedVersion))))));
+      throw pinFile.invalidPin(
+          Message.of("Python " + pinnedVersion + " is locked, but your settings do not require it")
+              .withCause(
+                  "this patch version decides whether %s needs %s"
+                      .formatted(
+                          source.subject(),
+                          BuildBackendResponse.abbreviate(differences.getFirst())))
+              .withHints(
+                  Hint.snippet(
+                      "if you want this version, change `python` in your asaman settings",
+                      List.of("python = " + TomlValueFormatter.value(pinnedVersion)))));
     }
   }
 

@@ -218,15 +218,14 @@ public final class RustCrateProvider {
     }
     if (!vendoredCrates.crates().equals(lockedCrates.crates())
         || !(omitsOtherCrates || vendoredCrates.otherCrates().equals(lockedCrates.otherCrates()))) {
-      throw new AsamanException(
-          new Problem.StaleLock(
-              pinFile,
-              source.subject()
-                  + (vendoredCrates.crates().equals(lockedCrates.crates())
-                      ? ": its source does not match"
-                      : ": its Cargo.lock does not match")
-                  + " the locked Rust crates",
-              source.name().value()));
+      throw AsamanException.staleLock(
+          pinFile,
+          source.subject()
+              + (vendoredCrates.crates().equals(lockedCrates.crates())
+                  ? ": its source does not match"
+                  : ": its Cargo.lock does not match")
+              + " the locked Rust crates",
+          source.name().value());
     }
     return vendoredCrates;
   }

@@ -27,7 +27,6 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.OnlineCheck;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ProjectName;
@@ -83,16 +82,14 @@ public record BuildToolAgeCheck(
     if (uploadTime.isAfter(lockedCutoff)
         && (!hasOwnDuration(pins.entry(), tool.name())
             || findUploadTime(pins, release, Optional.empty()).isAfter(lockedCutoff))) {
-      throw new AsamanException(
-          new Problem.InvalidPin(pins.pinFile(), message.withDetail(describeCutoff(lockedCutoff))));
+      throw pins.pinFile().invalidPin(message.withDetail(describeCutoff(lockedCutoff)));
     }
     if (uploadTime.isAfter(projectCutoff)) {
-      throw new AsamanException(
-          new Problem.InvalidPin(
-              pins.pinFile(),
+      throw pins.pinFile()
+          .invalidPin(
               message
                   .withDetail(describeCutoff(projectCutoff))
-                  .withHints(relockHint("if you changed that date, run", pins), LATER_DATE_HINT)));
+                  .withHints(relockHint("if you changed that date, run", pins), LATER_DATE_HINT));
     }
     if (uploadTime.isAfter(currentLimit.cutoff(now))) {
       listener.warn(
@@ -191,15 +188,14 @@ public record BuildToolAgeCheck(
         Message.of("locked conda-forge packages are newer than `exclude-newer` allows")
             .withDetail(describeCutoff(cutoff));
     if (!packageSpecificPins.isEmpty()) {
-      throw new AsamanException(
-          new Problem.InvalidPin(
-              pins.pinFile(),
+      throw pins.pinFile()
+          .invalidPin(
               message
                   .withCause(
                       source.subject()
                           + " uses "
                           + ProblemFormatter.abbreviateList(packageSpecificPins, 10))
-                  .withHints(LATER_DATE_HINT)));
+                  .withHints(LATER_DATE_HINT));
     }
     if (!sharedPackages.isEmpty()) {
       listener.warn(

@@ -29,7 +29,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
@@ -151,13 +150,11 @@ record GitDependencyArchiver(
         }
       }
     }
-    throw new AsamanException(
-        new Problem.StaleLock(
-            plan.lockedPins().orElseThrow().pinFile(),
-            "git commit %.12s of %s has version %s, not %s as locked"
-                .formatted(
-                    target.source().commit(), target.project(), actualVersion, lockedVersion),
-            target.project().value()));
+    throw AsamanException.staleLock(
+        plan.lockedPins().orElseThrow().pinFile(),
+        "git commit %.12s of %s has version %s, not %s as locked"
+            .formatted(target.source().commit(), target.project(), actualVersion, lockedVersion),
+        target.project().value());
   }
 
   /// Looks up a git dependency's source archive in the cache, using the hash in the build lock

@@ -19,7 +19,6 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 
 /// Reads a package's pinned build tools from asaman's lock file. Throws if the lock is out of date,
@@ -74,11 +73,10 @@ public final class LockedBuildTools {
   }
 
   private static AsamanException staleLockError(PinnedVersionsOrigin.Locked pins, String reason) {
-    return new AsamanException(
-        new Problem.StaleLock(
-            pins.pinFile(),
-            pins.entry().release().displayName() + ": " + reason,
-            pins.entry().release().name().value()));
+    return AsamanException.staleLock(
+        pins.pinFile(),
+        pins.entry().release().displayName() + ": " + reason,
+        pins.entry().release().name().value());
   }
 
   /// Returns the locked build tools of the user's own project. Its sdist and its wheel are built

@@ -150,12 +150,11 @@ public record SourceCodePreparer(
     Version version = pins.pinFile().strict() ? versionFinder.find(source, plan) : lockedVersion;
     // Compare strings: 1.0 and 1.0.0 are equal versions, but can produce different wheels.
     if (!version.toString().equals(lockedVersion.toString())) {
-      throw new AsamanException(
-          new Problem.StaleLock(
-              pins.pinFile(),
-              "%s has version %s of %s, not %s as locked"
-                  .formatted(source.sdist().fileName(), version, source.name(), lockedVersion),
-              source.name().value()));
+      throw AsamanException.staleLock(
+          pins.pinFile(),
+          "%s has version %s of %s, not %s as locked"
+              .formatted(source.sdist().fileName(), version, source.name(), lockedVersion),
+          source.name().value());
     }
     return version;
   }

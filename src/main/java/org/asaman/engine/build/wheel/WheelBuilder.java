@@ -162,11 +162,10 @@ public record WheelBuilder(
       return BuildLogReporter.errorWithoutLog(
           source, PureWheelCheck.buildPythonError(source.name(), source.config().file(), reason));
     }
-    return new AsamanException(
-        new Problem.StaleLock(
-            plan.lockedPins().orElseThrow().pinFile(),
-            source.subject() + ": its wheel is locked as shared, but " + reason,
-            source.name().value()));
+    return AsamanException.staleLock(
+        plan.lockedPins().orElseThrow().pinFile(),
+        source.subject() + ": its wheel is locked as shared, but " + reason,
+        source.name().value());
   }
 
   /// Builds a wheel while holding an exclusive lock, so that two asaman processes do not build the

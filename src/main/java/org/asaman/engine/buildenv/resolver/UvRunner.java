@@ -28,7 +28,6 @@ import org.asaman.engine.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelName;
 
 /// Runs uv as a subprocess to resolve and install build requirements. uv's own configuration files
@@ -237,26 +236,24 @@ public record UvRunner(
     } catch (IOException e) {
       throw launchError(binary, e);
     } catch (TimeoutException e) {
-      throw new AsamanException(
-          new Problem.BadTool(
-              "uv",
-              Message.of(
-                      "failed to resolve or install build dependencies",
-                      Hint.of("check the network, and try again"))
-                  .withCause(String.valueOf(e.getMessage()))),
+      throw AsamanException.badTool(
+          "uv",
+          Message.of(
+                  "failed to resolve or install build dependencies",
+                  Hint.of("check the network, and try again"))
+              .withCause(String.valueOf(e.getMessage())),
           e);
     }
   }
 
   static AsamanException launchError(Path binary, Exception e) {
-    return new AsamanException(
-        new Problem.BadTool(
-            binary.toString(),
-            Message.of("failed to start uv")
-                .withDetail("asaman uses uv to resolve and install build dependencies")
-                .withCause(String.valueOf(e.getMessage()))
-                .withHints(
-                    Hint.of("reinstall uv, or delete `.tools` if you run asaman from a checkout"))),
+    return AsamanException.badTool(
+        binary.toString(),
+        Message.of("failed to start uv")
+            .withDetail("asaman uses uv to resolve and install build dependencies")
+            .withCause(String.valueOf(e.getMessage()))
+            .withHints(
+                Hint.of("reinstall uv, or delete `.tools` if you run asaman from a checkout")),
         e);
   }
 

@@ -23,7 +23,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Fetches credentials from the `keyring` command, and caches the result for each index.
@@ -108,17 +107,15 @@ public final class Keyring {
           : Optional.empty();
     } catch (IOException | TimeoutException e) {
       throw new MachineSetupException(
-          new AsamanException(
-              new Problem.BadTool(
-                  program.toString(),
-                  Message.of(
-                          "failed to look up the index credentials",
-                          Hint.of(
-                              "check that `keyring` works, or set `PIP_KEYRING_PROVIDER=disabled`"))
-                      .withCause(
-                          e instanceof IOException cause
-                              ? ProblemFormatter.describe(cause)
-                              : "timed out after 1 minute")),
+          AsamanException.badTool(
+              program.toString(),
+              Message.of(
+                      "failed to look up the index credentials",
+                      Hint.of("check that `keyring` works, or set `PIP_KEYRING_PROVIDER=disabled`"))
+                  .withCause(
+                      e instanceof IOException cause
+                          ? ProblemFormatter.describe(cause)
+                          : "timed out after 1 minute"),
               e));
     }
   }

@@ -14,7 +14,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 
 /// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
 /// variables such as `HTTPS_PROXY` and `NO_PROXY`.
@@ -33,13 +32,12 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
       }
       return url;
     } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of(
-                      "invalid proxy URL",
-                      Hint.of(
-                          "correct pip's `proxy` setting, `HTTPS_PROXY`, `HTTP_PROXY` or `ALL_PROXY`"))
-                  .withCause(String.valueOf(e.getMessage()))),
+      throw AsamanException.usage(
+          Message.of(
+                  "invalid proxy URL",
+                  Hint.of(
+                      "correct pip's `proxy` setting, `HTTPS_PROXY`, `HTTP_PROXY` or `ALL_PROXY`"))
+              .withCause(String.valueOf(e.getMessage())),
           e);
     }
   }

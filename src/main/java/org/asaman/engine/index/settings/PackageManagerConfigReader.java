@@ -16,7 +16,6 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SecretEnvironmentVariableFilter;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -160,13 +159,12 @@ public record PackageManagerConfigReader(
       return new IndexUrl(
           Urls.parseUrlOrPath(url.contains(":") ? url : base.resolve(url).toString()), flat);
     } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of(
-                      "invalid index URL",
-                      Hint.of("use a URL such as https://example.org/simple, or a local path"))
-                  .at(location)
-                  .withCause(String.valueOf(e.getMessage()))),
+      throw AsamanException.usage(
+          Message.of(
+                  "invalid index URL",
+                  Hint.of("use a URL such as https://example.org/simple, or a local path"))
+              .at(location)
+              .withCause(String.valueOf(e.getMessage())),
           e);
     }
   }

@@ -1,12 +1,10 @@
 package org.asaman.engine.source.crates;
 
-import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 
 /// Reads a package's Cargo files, such as `Cargo.toml`, with size limits per file and in total. The
 /// limits are low because parsing TOML takes far more memory and time than the file size suggests.
@@ -45,11 +43,7 @@ final class CargoFileReader {
                 "cannot use " + displayName,
                 Hint.of("report this to the package's maintainers, and use another version"))
             .withCause(cause);
-    return new AsamanException(
-        new Problem.BadArchive(
-            displayName,
-            path,
-            reportText + "; tell the maintainers of the package",
-            Optional.of(explanation)));
+    return AsamanException.badArchive(
+        displayName, path, reportText + "; tell the maintainers of the package", explanation);
   }
 }

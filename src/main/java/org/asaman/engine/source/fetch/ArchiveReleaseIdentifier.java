@@ -9,7 +9,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -90,12 +89,11 @@ record ArchiveReleaseIdentifier(SdistFile file, String fileName, Optional<Releas
                 Hint.of("in a requirements file, write it as `name @ URL`"),
                 Hint.of("or rename it after its package and version, as in demo-1.0.tar.gz"))
             .withCause("neither its PKG-INFO nor its file name has a package name and version");
-    return new AsamanException(
-        new Problem.BadArchive(
-            file.fileName(),
-            "",
-            "its name and version are unknown; rename it to NAME-VERSION.tar.gz",
-            Optional.of(explanation)));
+    return AsamanException.badArchive(
+        file.fileName(),
+        "",
+        "its name and version are unknown; rename it to NAME-VERSION.tar.gz",
+        explanation);
   }
 
   private AsamanException invalidSdist(String member, String message) {
@@ -106,8 +104,7 @@ record ArchiveReleaseIdentifier(SdistFile file, String fileName, Optional<Releas
             .withHints(
                 Hint.of("if you named the file or its URL, check the package name and version"),
                 Hint.of("otherwise, do not install it, and report this to its maintainers"));
-    return new AsamanException(
-        new Problem.BadArchive(file.fileName(), member, message, Optional.of(explanation)));
+    return AsamanException.badArchive(file.fileName(), member, message, explanation);
   }
 
   /// Returns every way to parse a file name as `NAME-VERSION`, trying each dash as the separator.

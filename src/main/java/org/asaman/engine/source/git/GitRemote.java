@@ -1,7 +1,6 @@
 package org.asaman.engine.source.git;
 
 import java.util.Locale;
-import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -96,8 +95,7 @@ public record GitRemote(String url, boolean fromUser) {
                 "cannot use the git repository " + this,
                 Hint.of("use a published source distribution of the package, or another commit"))
             .withCause(SentenceFragments.withSubject("it", message));
-    return new AsamanException(
-        new Problem.BadArchive(toString(), "", message, Optional.of(explanation)));
+    return AsamanException.badArchive(toString(), "", message, explanation);
   }
 
   public boolean isLimitError(Problem problem) {

@@ -187,7 +187,6 @@ public record PyprojectBuildSystem(
             .withHints(
                 Hint.of("if this is your project, give it a valid pyproject.toml"),
                 Hint.of("otherwise, try another version and report this to its maintainers"));
-    return new AsamanException(
-        new Problem.BadArchive(source, member, defect, Optional.of(explanation)));
+    return AsamanException.badArchive(source, member, defect, explanation);
   }
 }

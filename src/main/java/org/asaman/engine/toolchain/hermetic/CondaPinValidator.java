@@ -163,11 +163,9 @@ public final class CondaPinValidator {
 
   private static AsamanException invalidToolchain(
       PinnedBuildInputsFile pinFile, SourcePackage source, String cause) {
-    return new AsamanException(
-        new Problem.InvalidPin(
-            pinFile,
-            Message.of("the locked build environment of " + source.subject() + " is invalid")
-                .withCause(cause)));
+    return pinFile.invalidPin(
+        Message.of("the locked build environment of " + source.subject() + " is invalid")
+            .withCause(cause));
   }
 
   /// Returns the pinned conda packages that the build does not need.

@@ -88,13 +88,10 @@ public record MesonWrapFetcher(
           .filter(download -> download.name().equals(wrap.name()))
           .map(this::fetch)
           .noneMatch(wrap::equals)) {
-        throw new AsamanException(
-            new Problem.InvalidPin(
-                pinFile,
-                Message.of("a locked Meson subproject of " + source.subject() + " is invalid")
-                    .withCause("the source has no .wrap file that names " + wrap)
-                    .withDetail(
-                        "the build would use an archive that the package does not ask for")));
+        throw pinFile.invalidPin(
+            Message.of("a locked Meson subproject of " + source.subject() + " is invalid")
+                .withCause("the source has no .wrap file that names " + wrap)
+                .withDetail("the build would use an archive that the package does not ask for"));
       }
     }
     return withWraps(pinnedWraps);
@@ -171,12 +168,11 @@ public record MesonWrapFetcher(
                   source.settingsHint(
                       "to delete the unused ones with a patch that you write",
                       Map.of("patches", List.of("remove-wraps.patch"))));
-      throw new AsamanException(
-          new Problem.BadArchive(
-              source.sdist().fileName(),
-              "",
-              cause + " (the `patches` setting can remove some)",
-              Optional.of(explanation)));
+      throw AsamanException.badArchive(
+          source.sdist().fileName(),
+          "",
+          cause + " (the `patches` setting can remove some)",
+          explanation);
     }
     List<Download> downloads = new ArrayList<>();
     wrapTexts.forEach((path, text) -> {

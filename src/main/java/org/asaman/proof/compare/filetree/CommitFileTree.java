@@ -25,7 +25,6 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 
 /// The files in a project's directory at one Git commit. Symlinks are followed within the
 /// repository.
@@ -221,8 +220,7 @@ public final class CommitFileTree implements FileTree {
         Message.of("cannot compare the release with its git repository")
             .withCause("the release's commit " + defect)
             .withHints(Hint.of("compare them by hand, as this limit cannot be raised"));
-    return new AsamanException(
-        new Problem.BadArchive("the commit", directory, defect, Optional.of(explanation)));
+    return AsamanException.badArchive("the commit", directory, defect, explanation);
   }
 
   private void addDirectory(
