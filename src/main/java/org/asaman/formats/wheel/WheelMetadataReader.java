@@ -62,12 +62,7 @@ public final class WheelMetadataReader {
             rows.stream()
                 .flatMap(List::stream)
                 .noneMatch(AMBIGUOUS_CHARACTER_PATTERN.asPredicate()))
-        .filter(rows -> rows.stream().allMatch(WheelMetadataReader::hasValidSize))
+        .filter(rows -> rows.stream().allMatch(WheelRecordFile::hasValidSize))
         .map(rows -> rows.stream().map(List::getFirst).toList());
-  }
-
-  /// uv refuses a wheel if a size in RECORD is not a number, although pip installs it.
-  private static boolean hasValidSize(List<String> row) {
-    return row.size() < 3 || WheelRecordFile.SIZE_PATTERN.matcher(row.get(2)).matches();
   }
 }

@@ -22,9 +22,9 @@ public final class WheelRecordFile {
           Arrays.compareUnsigned(
               a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
-  private WheelRecordFile() {}
+  private static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{0,18}");
 
-  static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{0,18}");
+  private WheelRecordFile() {}
 
   /// One row of RECORD. `hash` has the form `algorithm=value`, and `size` is a decimal number. Both
   /// may be empty.
@@ -32,6 +32,11 @@ public final class WheelRecordFile {
     public boolean hasSha256(String hex) {
       return hash.equals("sha256=" + encodeHash(HexFormat.of().parseHex(hex)));
     }
+  }
+
+  /// uv refuses a wheel if a size in RECORD is not a number, although pip installs it.
+  static boolean hasValidSize(List<String> row) {
+    return row.size() < 3 || SIZE_PATTERN.matcher(row.get(2)).matches();
   }
 
   /// Parses a RECORD file strictly.
@@ -44,7 +49,7 @@ public final class WheelRecordFile {
       if (fields.size() != 3) {
         throw new IllegalArgumentException("line " + line + ": is not a path, a hash and a size");
       }
-      if (!SIZE_PATTERN.matcher(fields.get(2)).matches()) {
+      if (!hasValidSize(fields)) {
         throw new IllegalArgumentException(
             "line " + line + ": '" + fields.get(2) + "' is not a size");
       }

@@ -1,12 +1,12 @@
 package org.asaman.proof.service;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.problem.AsamanException;
@@ -31,37 +31,34 @@ record LockedUpdatesCheck(
     String asamanVersion) {
   private static final int MAX_CONCURRENT_REQUESTS = 8;
 
+  /// Has neither indexes nor a failure if the dependency needs no check.
+  private record IndexLookup(
+      DependencyToVerify dependency,
+      Optional<UpdateIndexes> indexes,
+      Optional<CheckedRelease> failure) {}
+
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     ReleaseIndexFinder finder =
         new ReleaseIndexFinder(
             updateCheck.index(),
             changes.baselineIndexes(),
             updateCheck.buildService().environment());
-    Map<DependencyToVerify, UpdateIndexes> indexes = new ConcurrentHashMap<>();
+    List<IndexLookup> lookups =
+        ParallelTasks.map(
+            MAX_CONCURRENT_REQUESTS, dependencies, dependency -> lookUp(finder, dependency));
     List<CheckedRelease> releases = new ArrayList<>();
-    ParallelTasks.map(
-            MAX_CONCURRENT_REQUESTS,
-            dependencies,
-            dependency -> {
-              try {
-                Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
-                if (changes.loosenedSettings().hasOtherIndexes()
-                    || replaced.filter(old -> finder.addsOnlyHashes(dependency, old)).isEmpty()) {
-                  indexes.put(dependency, finder.find(dependency, replaced));
-                }
-                return Optional.<CheckedRelease>empty();
-              } catch (AsamanException e) {
-                return Optional.of(
-                    CheckedRelease.ofFailure(
-                        dependency, changes.findReplacedDependency(dependency), e.problem()));
-              }
-            })
-        .forEach(failure -> failure.ifPresent(releases::add));
+    Map<DependencyToVerify, UpdateIndexes> indexes = new HashMap<>();
     Map<PackageIndexClient, List<DependencyToVerify>> byIndex = new LinkedHashMap<>();
-    for (DependencyToVerify dependency : dependencies) {
-      Optional.ofNullable(indexes.get(dependency))
-          .ifPresent(found ->
-              byIndex.computeIfAbsent(found.client(), _ -> new ArrayList<>()).add(dependency));
+    for (IndexLookup lookup : lookups) {
+      lookup.failure().ifPresent(releases::add);
+      lookup
+          .indexes()
+          .ifPresent(found -> {
+            indexes.put(lookup.dependency(), found);
+            byIndex
+                .computeIfAbsent(found.client(), _ -> new ArrayList<>())
+                .add(lookup.dependency());
+          });
     }
     for (Map.Entry<PackageIndexClient, List<DependencyToVerify>> group : byIndex.entrySet()) {
       for (CheckedRelease release : checkAt(group.getKey(), group.getValue())) {
@@ -73,6 +70,24 @@ record LockedUpdatesCheck(
       }
     }
     return releases;
+  }
+
+  private IndexLookup lookUp(ReleaseIndexFinder finder, DependencyToVerify dependency) {
+    try {
+      Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
+      boolean needsCheck =
+          changes.loosenedSettings().hasOtherIndexes()
+              || replaced.filter(old -> finder.addsOnlyHashes(dependency, old)).isEmpty();
+      return new IndexLookup(
+          dependency,
+          needsCheck ? Optional.of(finder.find(dependency, replaced)) : Optional.empty(),
+          Optional.empty());
+    } catch (AsamanException e) {
+      CheckedRelease failure =
+          CheckedRelease.ofFailure(
+              dependency, changes.findReplacedDependency(dependency), e.problem());
+      return new IndexLookup(dependency, Optional.empty(), Optional.of(failure));
+    }
   }
 
   private List<CheckedRelease> checkAt(

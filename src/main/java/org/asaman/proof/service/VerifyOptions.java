@@ -1,11 +1,11 @@
 package org.asaman.proof.service;
 
 import java.util.Optional;
-import java.util.Set;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.proof.input.LockedReleaseFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -89,12 +89,7 @@ public record VerifyOptions(
     return new VerifyOptions(
         asamanVersion,
         buildRequest,
-        new GroupAndExtraSelection(
-            /* forInstall= */ true,
-            Set.of(),
-            Set.of(),
-            /* allGroups= */ true,
-            /* allExtras= */ true),
+        LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS,
         PublishedDistributionFetcher.WheelFilter.BEST,
         true,
         checksAllPlatforms,

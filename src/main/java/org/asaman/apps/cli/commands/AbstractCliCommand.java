@@ -39,6 +39,13 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     return commandLine;
   }
 
+  /// Like [#removeOptions], and also removes the options that only a build needs.
+  static CommandLine removeBuildOptions(CommandLine commandLine, String... otherOptionNames) {
+    removeOptions(
+        commandLine, "--sde", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
+    return removeOptions(commandLine, otherOptionNames);
+  }
+
   static void setOptionDescription(CommandSpec command, String optionName, String description) {
     OptionSpec option = command.findOption(optionName);
     command.remove(option);

@@ -87,17 +87,11 @@ public final class DiffCommand extends AbstractCliCommand {
   @Override
   public CommandLine createCommandLine(Console commandConsole) {
     CommandLine commandLine =
-        removeOptions(
+        removeBuildOptions(
             super.createCommandLine(commandConsole),
-            "--sde",
             "--no-hash",
             "--with-index",
-            "--jobs",
-            "--exclude-newer",
-            "--sandbox",
-            "--root",
-            "--timeout",
-            "--toolchain-mirror");
+            "--exclude-newer");
     CommandSpec command = commandLine.getCommandSpec();
     setOptionDescription(command, "--verbose", "Show every changed line of two releases.");
     setOptionDescription(command, "--quiet", "Hide the progress of downloads.");

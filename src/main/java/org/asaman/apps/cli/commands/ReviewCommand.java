@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
@@ -129,17 +130,8 @@ public final class ReviewCommand extends AbstractCliCommand {
   @Override
   public CommandLine createCommandLine(Console commandConsole) {
     CommandLine commandLine =
-        removeOptions(
-            super.createCommandLine(commandConsole),
-            "--sde",
-            "--no-hash",
-            "--as-of",
-            "--jobs",
-            "--sandbox",
-            "--root",
-            "--timeout",
-            "--toolchain-mirror",
-            "--html");
+        removeBuildOptions(
+            super.createCommandLine(commandConsole), "--no-hash", "--as-of", "--html");
     CommandSpec command = commandLine.getCommandSpec();
     setOptionDescription(
         command, "--verbose", "Show every finding, each file's reason, and the wheels read.");
@@ -298,12 +290,10 @@ public final class ReviewCommand extends AbstractCliCommand {
     if (acceptOptions.enabled) {
       accept(reviews);
     }
+    List<VerificationRunResult> evaluations =
+        reviews.stream().map(ProjectReview::evaluate).toList();
     VerificationRunResult verification =
-        UpdateReviewService.merge(
-            reviews.stream().map(ProjectReview::evaluate).toList(),
-            leftOut,
-            changes.changedSettings(),
-            baseline);
+        UpdateReviewService.merge(evaluations, leftOut, changes.changedSettings(), baseline);
     UpdateSummary.of(verification.results()).createWarning().ifPresent(console::warning);
     ParseResult parsed = spec.commandLine().getParseResult();
     reportPrinter.print(
@@ -317,7 +307,7 @@ public final class ReviewCommand extends AbstractCliCommand {
                     files.stream().map(Path::toString).toList(), parsed, readDefaultArguments()),
                 Optional.empty(),
                 /* isSynced= */ false,
-                wheel -> findAcceptedFindingsFile(reviews, wheel),
+                wheel -> findAcceptedFindingsFile(reviews, evaluations, wheel),
                 RepeatableVerifyArguments.forDiff(
                     findFilesToDiff(reviews, verification), parsed, readDefaultArguments()))),
         console,
@@ -431,12 +421,15 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   /// Returns the file of a project in which the wheel fails.
   private static Path findAcceptedFindingsFile(
-      List<ProjectReview> reviews, WheelVerificationResult wheel) {
-    return reviews.stream()
-        .filter(project ->
-            project.evaluate().evaluatedWheels().stream()
+      List<ProjectReview> reviews,
+      List<VerificationRunResult> evaluations,
+      WheelVerificationResult wheel) {
+    return IntStream.range(0, reviews.size())
+        .filter(i ->
+            evaluations.get(i).evaluatedWheels().stream()
                 .anyMatch(verdict ->
                     verdict.fails() && verdict.result().artifact().equals(wheel.artifact())))
+        .mapToObj(reviews::get)
         .findFirst()
         .orElse(reviews.getFirst())
         .readPolicies()

@@ -93,15 +93,7 @@ public final class SbomCommand extends AbstractCliCommand {
         commandLine.getCommandSpec(),
         "--python",
         "List only the wheels for this Python version, such as 3.12. May be repeated.");
-    return removeOptions(
-        commandLine,
-        "--source-date-epoch",
-        "--jobs",
-        "--exclude-newer",
-        "--sandbox",
-        "--root",
-        "--timeout",
-        "--toolchain-mirror");
+    return removeBuildOptions(commandLine, "--exclude-newer");
   }
 
   /// Returns the project's settings that apply to `asaman sbom`, as command-line arguments.

@@ -3,9 +3,7 @@ package org.asaman.engine.build.check;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,11 +14,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.MachineCode;
 
@@ -109,13 +109,11 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
   /// the links of a library that `isLeaf` accepts.
   Set<BuildRecord.Graft> findReachable(Predicate<BuildRecord.Graft> isLeaf) {
     Set<BuildRecord.Graft> reachable = new TreeSet<>(Comparator.comparing(BuildRecord.Graft::file));
-    Deque<BuildRecord.Graft> queue = new ArrayDeque<>(modules.libraries());
-    while (!queue.isEmpty()) {
-      BuildRecord.Graft library = queue.remove();
-      if (reachable.add(library) && !isLeaf.test(library)) {
-        queue.addAll(linksOf(library).libraries());
-      }
-    }
+    reachable.addAll(
+        Graphs.findReachable(
+            modules.libraries().stream(),
+            library ->
+                isLeaf.test(library) ? Stream.empty() : linksOf(library).libraries().stream()));
     return reachable;
   }
 }
