@@ -376,12 +376,10 @@ public record ConfigReader(Path folder) {
   /// @param allowedKeys the keys that the table may contain, separated by spaces
   ProjectConfig.PackageEntry parsePackageEntry(
       TomlTableReader packages, String key, String allowedKeys) {
-    Requirement requirement;
-    try {
-      requirement = Requirement.parse(key);
-    } catch (IllegalArgumentException e) {
-      throw packages.error(key, String.valueOf(e.getMessage()), PACKAGE_TABLE_HINT);
-    }
+    Requirement requirement =
+        ExceptionTranslator.parse(
+            () -> Requirement.parse(key),
+            reason -> packages.error(key, reason, PACKAGE_TABLE_HINT));
     if (!requirement.extras().isEmpty()
         || requirement.marker().isPresent()
         || requirement.url().isPresent()) {

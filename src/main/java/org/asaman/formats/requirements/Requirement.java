@@ -56,6 +56,14 @@ public record Requirement(
     return ExceptionTranslator.tryParse(() -> parse(text));
   }
 
+  public Requirement withSpecifier(VersionSpecifierSet newSpecifier) {
+    return new Requirement(name, extras, newSpecifier, marker, url);
+  }
+
+  public Requirement withoutUrl() {
+    return new Requirement(name, extras, specifier, marker, Optional.empty());
+  }
+
   /// Returns true if this requirement has no marker, or its marker holds in the environment.
   ///
   /// @param requestedExtras the enabled extras. For example, `pytest; extra == "test"` applies only

@@ -176,12 +176,7 @@ public record RequirementLine(
     RequirementTarget constrainedTarget =
         target instanceof RequirementTarget.Named(Requirement requirement)
             ? new RequirementTarget.Named(
-                new Requirement(
-                    requirement.name(),
-                    requirement.extras(),
-                    requirement.specifier().and(constraint.specifier()),
-                    requirement.marker(),
-                    requirement.url()))
+                requirement.withSpecifier(requirement.specifier().and(constraint.specifier())))
             : target;
     List<Hash> mergedHashes = hashes.isEmpty() ? constraintHashes : hashes;
     if (!hashes.isEmpty() && !constraintHashes.isEmpty()) {

@@ -30,6 +30,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -399,11 +400,8 @@ public final class TomlTableReader {
   /// Applies `parser` to `text`, and reports an `IllegalArgumentException` as an error at the
   /// position of `key`.
   public <T> T parseValue(String key, String text, Function<String, T> parser) {
-    try {
-      return parser.apply(text);
-    } catch (IllegalArgumentException e) {
-      throw error(key, "'" + key + "': " + e.getMessage());
-    }
+    return ExceptionTranslator.parse(
+        () -> parser.apply(text), reason -> error(key, "'" + key + "': " + reason));
   }
 
   /// Returns the value at `key`, which must be an HTTP or HTTPS URL with a host.

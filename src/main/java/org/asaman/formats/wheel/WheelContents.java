@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
 /// A wheel's file list, requirements and entry points. The ZIP directory and the metadata files are
@@ -81,15 +82,11 @@ public record WheelContents(
   }
 
   private static Optional<Metadata> readMetadata(ZipFile zip, Set<String> paths) {
-    try {
-      return Optional.of(
-          new Metadata(
-              PackageMetadataHeaders.parse(readDistInfoFile(zip, paths, "METADATA"))
-                  .values("Requires-Dist"),
-              parseEntryPoints(readDistInfoFile(zip, paths, "entry_points.txt"))));
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    return ExceptionTranslator.tryRead(() ->
+        new Metadata(
+            PackageMetadataHeaders.parse(readDistInfoFile(zip, paths, "METADATA"))
+                .values("Requires-Dist"),
+            parseEntryPoints(readDistInfoFile(zip, paths, "entry_points.txt"))));
   }
 
   /// Parses `entry_points.txt`, with limits on the length and number of lines. Each entry point

@@ -1,7 +1,7 @@
 package org.asaman.proof.buildsystem;
 
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -52,10 +52,7 @@ public final class CommitToSdistPathMapper {
   /// reported later, when the project is analyzed.
   private static TomlTableReader readTomlOrEmpty(FileTree files, String path) {
     String text = files.readText(path);
-    try {
-      return TomlTableReader.parse(path, text);
-    } catch (AsamanException _) {
-      return TomlTableReader.parse(path, "");
-    }
+    return ExceptionTranslator.tryGet(() -> TomlTableReader.parse(path, text))
+        .orElseGet(() -> TomlTableReader.parse(path, ""));
   }
 }

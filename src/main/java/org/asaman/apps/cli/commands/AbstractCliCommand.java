@@ -1,5 +1,7 @@
 package org.asaman.apps.cli.commands;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,8 @@ import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.check.WheelChecks;
 import picocli.CommandLine;
@@ -44,6 +48,14 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     removeOptions(
         commandLine, "--sde", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
     return removeOptions(commandLine, otherOptionNames);
+  }
+
+  protected static void createDirectory(Path directory, Hint hint) {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw AsamanException.badFile(directory, "failed to create the directory", e, hint);
+    }
   }
 
   static void setOptionDescription(CommandSpec command, String optionName, String description) {

@@ -2,7 +2,6 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -754,15 +753,7 @@ public class VerifyCommand extends AbstractCliCommand {
   }
 
   private static void writeRecipe(RebuildRecipe recipe, Path directory) {
-    try {
-      Files.createDirectories(directory);
-    } catch (IOException e) {
-      throw AsamanException.badFile(
-          directory,
-          "failed to create the directory",
-          e,
-          Hint.of("pass a writable directory with `--recipes`"));
-    }
+    createDirectory(directory, Hint.of("pass a writable directory with `--recipes`"));
     ReportFileWriter.writeFile(
         directory.resolve(recipe.wheel().filename() + RebuildRecipe.FILE_SUFFIX),
         recipe.toFileContent(),

@@ -1,10 +1,8 @@
 package org.asaman.apps.cli.legacy;
 
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -77,12 +75,7 @@ final class LegacyDebugCommand extends AbstractCliCommand {
             AsamanException.usage(
                 "missing the output directory for the man pages",
                 Hint.command("to write them to ./man, run", "asaman", "debug", "man", "./man")));
-    try {
-      Files.createDirectories(directory);
-    } catch (IOException e) {
-      throw AsamanException.badFile(
-          directory, "failed to create the directory", e, Hint.of("pass a writable directory"));
-    }
+    createDirectory(directory, Hint.of("pass a writable directory"));
     String name = command.qualifiedName("-");
     String text =
         new CommandHelpFormatter(command, true)

@@ -214,14 +214,7 @@ public final class BuildRequirementResolver {
               packageLabel.matches("[\\w.-]+ \\d\\S*") ? packageLabel.split(" ", -1)[0] : "PACKAGE",
               "build-requires",
               requirements.stream()
-                  .map(requirement ->
-                      new Requirement(
-                              requirement.name(),
-                              requirement.extras(),
-                              requirement.specifier(),
-                              requirement.marker(),
-                              Optional.empty())
-                          .toString())
+                  .map(requirement -> requirement.withoutUrl().toString())
                   .toList()),
           Hint.of(
               "first check that the packages with these names on the index are the same projects"));

@@ -40,12 +40,7 @@ record RuntimeVersionMatcher(
         findLine(runtimeRequirements(), tool.name())
             .map(line ->
                 line.target() instanceof RequirementTarget.Named(Requirement runtimePin)
-                    ? new Requirement(
-                        tool.name(),
-                        tool.extras(),
-                        runtimePin.specifier(),
-                        tool.marker(),
-                        Optional.empty())
+                    ? tool.withoutUrl().withSpecifier(runtimePin.specifier())
                     : tool);
     if (match.isEmpty() && (isProjectBuild() || findLine(requirements, builtPackage).isPresent())) {
       ignoredSettings.warn(
