@@ -36,8 +36,10 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
 
   List<String> format() {
     List<String> remarks =
-        formatRemarks(maxLines > SHORT_LINES ? maxLines : row.stops().isEmpty() ? MAX_REMARK_LINES : 1);
-    return Stream.concat(formatStops(maxLines - Math.min(remarks.size(), 1)).stream(), remarks.stream())
+        formatRemarks(
+            maxLines > SHORT_LINES ? maxLines : row.stops().isEmpty() ? MAX_REMARK_LINES : 1);
+    return Stream.concat(
+            formatStops(maxLines - Math.min(remarks.size(), 1)).stream(), remarks.stream())
         .toList();
   }
 

@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.requirements.Hash;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Comparator;
@@ -23,6 +22,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -101,8 +101,8 @@ public final class LockedDistributionVerifier {
     requireListed(pin, List.of());
   }
 
-  /// Like [#requireListed(Pin)], but a file that has one of the hashes of the user's requirement may
-  /// also come from a later index.
+  /// Like [#requireListed(Pin)], but a file that has one of the hashes of the user's requirement
+  /// may also come from a later index.
   public void requireListed(Pin pin, List<Hash> requirementHashes) {
     if (pin.pinFile().kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       Pin _ =
@@ -156,7 +156,12 @@ public final class LockedDistributionVerifier {
           return;
         }
         if (!requirementHashes.isEmpty()
-            && isListedIn(pin, index.listFiles(name, requirementHashes, file -> file.matchesName(pin.release(), pin.filename())))) {
+            && isListedIn(
+                pin,
+                index.listFiles(
+                    name,
+                    requirementHashes,
+                    file -> file.matchesName(pin.release(), pin.filename())))) {
           store.putValue(cacheKey(pin, ANY_INDEX), pin.digest());
           return;
         }

@@ -25,8 +25,8 @@ import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SavedOptions;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
-import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.VerifiedFile;
 
 /// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
 /// `asaman sync`.

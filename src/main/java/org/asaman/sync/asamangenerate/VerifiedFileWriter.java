@@ -35,10 +35,10 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedFileCheck;
 import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
-import org.asaman.sync.verifiedfile.VerifiedComments;
 
 /// `asaman-generate`: writes or checks the verified file for wheels that are already built.
 ///
@@ -106,8 +106,8 @@ public record VerifiedFileWriter(
         options.apply(
             source
                 .savedSelection()
-                .orElseGet(
-                    () -> VerifiedComments.selection(output.orElseGet(() -> format.beside(input)))));
+                .orElseGet(() ->
+                    VerifiedComments.selection(output.orElseGet(() -> format.beside(input)))));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);

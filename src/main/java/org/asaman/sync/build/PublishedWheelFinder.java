@@ -251,6 +251,7 @@ final class PublishedWheelFinder {
     List<Hint> hints = new ArrayList<>(lockWheelHints(name));
     hints.add(Hint.of("to build it from source, remove " + name + " from `" + origin + "`"));
     platform.ifPresent(tag -> hints.add(tag.noWheelHint(planned.target().python().platform())));
+    Hint[] all = hints.toArray(Hint[]::new);
     return AsamanException.notFound(
         "a published wheel of "
             + planned.subject()
@@ -258,7 +259,9 @@ final class PublishedWheelFinder {
             + planned.target().key()
             + platform.map(tag -> " that fits " + tag).orElse(""),
         "among the files that " + plan.request().input() + " allows",
-        hints.toArray(Hint[]::new));
+        indexFailed || !planned.isFromIndex()
+            ? all
+            : index().withIndexHint(name.name(), planned.line().allHashes(), all));
   }
 
   /// Whether neither the application's lock nor the index offers an sdist for a requirement.

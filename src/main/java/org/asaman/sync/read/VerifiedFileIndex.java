@@ -19,9 +19,9 @@ import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.CheckCommentFormat;
+import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.SealMigration;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.WheelComment;
@@ -86,7 +86,12 @@ public record VerifiedFileIndex(
 
   VerifiedFileIndex withMigratedSeals(SealMigration migration) {
     return new VerifiedFileIndex(
-        text, hashes, inputs, parseWheelComments(migration.update(text)), assumedSeals, checkComments);
+        text,
+        hashes,
+        inputs,
+        parseWheelComments(migration.update(text)),
+        assumedSeals,
+        checkComments);
   }
 
   VerifiedFileIndex withAssumedSeals(Set<WheelSeal> seals) {

@@ -18,8 +18,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.VerifiedFileCheck;
 import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.VerifiedFileCheck;
 
 /// The expected text of a file that asaman generates.
 ///

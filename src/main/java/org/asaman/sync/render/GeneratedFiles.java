@@ -22,11 +22,11 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
-import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 

@@ -45,7 +45,8 @@ public record CheckCommentVerifier(
             release -> hasResultComment(release) || baseline.history().wasCommitted(release));
     releases.values().removeIf(wheels -> wheels.stream().noneMatch(baseline::needsConfirmation));
     releases.forEach((release, wheels) -> {
-      CheckComment expected = comments().ofResult(wheels, Objects.requireNonNull(results.get(release)));
+      CheckComment expected =
+          comments().ofResult(wheels, Objects.requireNonNull(results.get(release)));
       if (!(hasResultComment(release)
           ? isConfirmed(findComment(release).orElseThrow(), expected)
           : mayLackResult(expected, wheels))) {
@@ -64,7 +65,9 @@ public record CheckCommentVerifier(
   }
 
   private boolean hasResultComment(Release release) {
-    return findComment(release).filter(comment -> comment.status() != Status.FIRST_SYNC).isPresent();
+    return findComment(release)
+        .filter(comment -> comment.status() != Status.FIRST_SYNC)
+        .isPresent();
   }
 
   /// Whether the project's syncs write check comments. They do not if only `--check-updates` asks
@@ -138,7 +141,8 @@ public record CheckCommentVerifier(
                 Hint.of("run the verification again when git can reach the host"), replacement)
         : Message.of(file + " does not say what its update check found")
             .withCause(
-                comment.map(CheckCommentFormat::format)
+                comment
+                    .map(CheckCommentFormat::format)
                     .map(lines -> "it has " + lines.getFirst())
                     .orElse("it has no comment on that check"))
             .withHints(replacement);

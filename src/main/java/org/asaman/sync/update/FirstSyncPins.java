@@ -37,14 +37,20 @@ final class FirstSyncPins {
       DiskCacheStore store,
       Supplier<Optional<SyncRevision>> revision,
       boolean usesCache) {
-    sources = new Lazy<>(() -> {
-      Optional<SyncRevision> synced = revision.get().filter(head -> head.findLastSynced(store).isPresent());
-      List<List<Pin>> committed =
-          synced.stream().flatMap(head -> head.listFirstSyncs(store).stream()).map(first -> toPins(first.lines())).toList();
-      Optional<Pins> cached =
-          JsonCache.find(store, cacheKey(project), Pins.class).filter(_ -> usesCache && (synced.isEmpty() || !committed.isEmpty()));
-      return Stream.concat(committed.stream(), cached.map(Pins::pins).stream()).toList();
-    });
+    sources =
+        new Lazy<>(() -> {
+          Optional<SyncRevision> synced =
+              revision.get().filter(head -> head.findLastSynced(store).isPresent());
+          List<List<Pin>> committed =
+              synced.stream()
+                  .flatMap(head -> head.listFirstSyncs(store).stream())
+                  .map(first -> toPins(first.lines()))
+                  .toList();
+          Optional<Pins> cached =
+              JsonCache.find(store, cacheKey(project), Pins.class)
+                  .filter(_ -> usesCache && (synced.isEmpty() || !committed.isEmpty()));
+          return Stream.concat(committed.stream(), cached.map(Pins::pins).stream()).toList();
+        });
   }
 
   /// Saves the pins of a project whose first sync is under way.
@@ -78,7 +84,10 @@ final class FirstSyncPins {
             .filter(hash -> UpdateBaseline.lockedFile(planned).mayHaveAnyHash(List.of(hash)))
             .map(Hash::toString)
             .toList();
-    Predicate<Pin> matches = pin -> pin.release().equals(release) && pin.hashes().containsAll(hashes);
-    return !hashes.isEmpty() && !sources.get().isEmpty() && sources.get().stream().allMatch(pins -> pins.stream().anyMatch(matches));
+    Predicate<Pin> matches =
+        pin -> pin.release().equals(release) && pin.hashes().containsAll(hashes);
+    return !hashes.isEmpty()
+        && !sources.get().isEmpty()
+        && sources.get().stream().allMatch(pins -> pins.stream().anyMatch(matches));
   }
 }

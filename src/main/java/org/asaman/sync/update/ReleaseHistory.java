@@ -27,9 +27,9 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.CheckComment.Status;
+import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Finds the sdists and wheels of the releases that a project has used, in its files and in git.

@@ -192,15 +192,21 @@ public final class SyncRevision {
   /// Returns none if the project had lost a verified file by then, as the lock file may replace one
   /// that was synced earlier.
   List<SyncRevision> listFirstSyncs(DiskCacheStore store) {
-    List<LocalGitRevision> additions = git().findAdditions(snapshot.root().relativize(verifiedFile()));
-    if (additions.size() > MAX_FIRST_SYNCS || additions.stream().anyMatch(commit -> commit.hasDeleted("verified-*.txt"))) {
+    List<LocalGitRevision> additions =
+        git().findAdditions(snapshot.root().relativize(verifiedFile()));
+    if (additions.size() > MAX_FIRST_SYNCS
+        || additions.stream().anyMatch(commit -> commit.hasDeleted("verified-*.txt"))) {
       return List.of();
     }
     return additions.stream()
         .flatMap(commit ->
             Stream.concat(
                 Stream.of(extract(commit, store)),
-                commit.findParent().map(parent -> extract(parent, store)).filter(SyncRevision::hasInput).stream()))
+                commit
+                    .findParent()
+                    .map(parent -> extract(parent, store))
+                    .filter(SyncRevision::hasInput)
+                    .stream()))
         .toList();
   }
 

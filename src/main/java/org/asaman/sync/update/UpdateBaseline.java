@@ -27,8 +27,8 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.ListedRelease;
 
 /// The releases that a project has used so far. A planned wheel of any other release is an update.
 ///
@@ -100,8 +100,8 @@ public final class UpdateBaseline {
           boolean hasLostComment =
               releases.stream().anyMatch(old -> !old.comment().isInFile())
                   && head.get()
-                      .filter(
-                          revision -> countComments(revision.listed(), name) > countComments(index, name))
+                      .filter(revision ->
+                          countComments(revision.listed(), name) > countComments(index, name))
                       .isPresent();
           return releases.isEmpty() || hasLostComment ? history.listCommitted(name) : releases;
         },
@@ -306,7 +306,8 @@ public final class UpdateBaseline {
   /// Lists a package's releases. A release whose check is pending is replaced by its predecessor.
   private Stream<ListedRelease> listTrusted(ProjectName name) {
     return list(name).stream()
-        .flatMap(old -> old.comment().isPending() ? old.comment().previous().stream() : Stream.of(old));
+        .flatMap(
+            old -> old.comment().isPending() ? old.comment().previous().stream() : Stream.of(old));
   }
 
   ReleaseHistory history() {

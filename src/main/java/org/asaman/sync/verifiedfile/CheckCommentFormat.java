@@ -100,7 +100,9 @@ public final class CheckCommentFormat {
         parseComment(lines.get(i), lines.get(i + 1))
             .ifPresent(comment ->
                 comments.merge(
-                    comment.release(), comment, (first, second) -> first.isPending() ? first : second));
+                    comment.release(),
+                    comment,
+                    (first, second) -> first.isPending() ? first : second));
       }
     }
     return comments;

@@ -70,8 +70,10 @@ public final class VerifiedComments {
                 .filter(comment -> comment.size() == wheel.size());
     List<WheelComment> comments =
         line.wheels().stream()
-            .flatMap(wheel -> lookup.apply(wheel).filter(comment -> comment.seal().isPresent()).stream())
-            .sorted(Comparator.comparing(WheelComment::inputs).thenComparing(WheelComment::fileName))
+            .flatMap(
+                wheel -> lookup.apply(wheel).filter(comment -> comment.seal().isPresent()).stream())
+            .sorted(
+                Comparator.comparing(WheelComment::inputs).thenComparing(WheelComment::fileName))
             .toList();
     return INPUTS
         + line.wheels().stream()
@@ -114,7 +116,8 @@ public final class VerifiedComments {
                 comment.group(1),
                 Long.parseLong(comment.group(2)),
                 inputs.next(),
-                Optional.of(new WheelSeal(comment.group(3), Optional.ofNullable(comment.group(4))))));
+                Optional.of(
+                    new WheelSeal(comment.group(3), Optional.ofNullable(comment.group(4))))));
       }
     }
     return comments;
@@ -123,7 +126,8 @@ public final class VerifiedComments {
   /// Adds a digest of tool files to each seal that has none, if `digestFinder` has one for its
   /// wheel.
   static String addToolFiles(String text, Function<WheelName, Optional<String>> digestFinder) {
-    return WHEEL_PATTERN.matcher(text)
+    return WHEEL_PATTERN
+        .matcher(text)
         .replaceAll(comment ->
             WheelName.tryParse(comment.group(1))
                 .filter(_ -> comment.group(4) == null)
@@ -136,7 +140,8 @@ public final class VerifiedComments {
   public static Predicate<Path> readBuiltWheels(List<Path> files) {
     String text =
         files.stream().map(ProjectDependencyFiles::readText).collect(Collectors.joining("\n"));
-    Set<String> names = wheels(text).stream().map(WheelComment::fileName).collect(Collectors.toSet());
+    Set<String> names =
+        wheels(text).stream().map(WheelComment::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
             && text.contains(WheelWithBuildRecord.hashWheel(wheel).hash());

@@ -157,7 +157,8 @@ public record VerifiedFile(
   /// Returns the file as a sync writes it, with the comments on its wheels and releases.
   public VerifiedFile withComments(
       Map<String, WheelComment> newWheelComments, Map<Release, CheckComment> newCheckComments) {
-    return new VerifiedFile(options, lines, selection, Optional.of(newWheelComments), newCheckComments);
+    return new VerifiedFile(
+        options, lines, selection, Optional.of(newWheelComments), newCheckComments);
   }
 
   public List<Release> published() {
@@ -171,7 +172,9 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return (wheelComments.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED_HEADER + "-generate")
+    return (wheelComments.isPresent()
+            ? BY_SYNC
+            : DependencyFileReader.GENERATED_HEADER + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedComments.of(selection)
         + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());

@@ -14,8 +14,8 @@ import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.update.ProjectUpdateCheck;
 import org.asaman.sync.update.CheckCommentVerifier;
+import org.asaman.sync.update.ProjectUpdateCheck;
 import org.asaman.sync.update.UpdateBaseline;
 import org.asaman.sync.verifiedfile.CheckComment;
 

@@ -225,7 +225,9 @@ record WheelFolderUpdate(
           Message.of("replacing a wheel that has unexpected content")
               .withCause(problem)
               .withHints(Hint.of("check who changed the wheel")));
-    } else if (!old.hasRecordFile() && !ownership.hasWheelComment(old) && wheel.record().isPresent()) {
+    } else if (!old.hasRecordFile()
+        && !ownership.hasWheelComment(old)
+        && wheel.record().isPresent()) {
       log.note("replacing " + old.file() + " with a wheel built from source");
     }
     ownership

@@ -165,7 +165,8 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     List<WheelComment> comments = VerifiedComments.wheels(verified.text());
     if (!request.locked()) {
       // Add `# wheel:` comments to an old file only if `--wheels-from` needs them to find wheels.
-      boolean needsComments = request.sources().hasWheelhouse() || !listed.wheelComments().isEmpty();
+      boolean needsComments =
+          request.sources().hasWheelhouse() || !listed.wheelComments().isEmpty();
       return Files.isSymbolicLink(verified.path())
           || !verified.isCurrent(listed.text())
           || listed.text().isEmpty()

@@ -729,7 +729,8 @@ public class VerifyCommand extends AbstractCliCommand {
     return AvailableWheelInventory.scan(
         Path.of(wheelKindOrDirectory),
         selectedTargets.environments().getFirst().root(),
-        VerifiedComments.readBuiltWheels(SyncOutputFolder.verifiedFilesOf(Path.of(wheelKindOrDirectory))));
+        VerifiedComments.readBuiltWheels(
+            SyncOutputFolder.verifiedFilesOf(Path.of(wheelKindOrDirectory))));
   }
 
   /// Exports the verification results as signed attestations, if the user passed `--sign`. `asaman

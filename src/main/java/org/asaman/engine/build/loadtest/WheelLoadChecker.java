@@ -32,6 +32,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
 
 /// Tests a wheel by importing its modules in a sandbox. If an import fails, decides whether the
 /// wheel is broken or just needs something that the sandbox lacks, such as a GPU driver.
@@ -249,7 +250,9 @@ public record WheelLoadChecker(
     try (ZipFile zip = new ZipFile(store.verifiedPath(wheel.digest()).toFile())) {
       Optional<? extends ZipEntry> program =
           zip.stream()
-              .filter(entry -> entry.getName().endsWith(".data/scripts/" + failure.detail()))
+              .filter(entry ->
+                  WheelPath.mayBeScript(entry.getName())
+                      && entry.getName().endsWith("/" + failure.detail()))
               .findFirst();
       return program.isPresent() && MachineCode.isElf(zip.getInputStream(program.get()));
     } catch (IOException _) {

@@ -259,7 +259,9 @@ public record SourceCodePreparer(
           lineRequest
               .lockedSdist()
               .filter(_ -> !lineRequest.line().pinsSdist())
-              .ifPresent(file -> sdistIndexCheck.requireListed(source.toPin(pinFile, file), lineRequest.line().hashes()));
+              .ifPresent(file ->
+                  sdistIndexCheck.requireListed(
+                      source.toPin(pinFile, file), lineRequest.line().hashes()));
       case SdistFetchRequest.BuildTool toolRequest ->
           toolRequest
               .lockedSdist()

@@ -172,7 +172,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// @param file the path relative to the repository root
   /// @param pattern a POSIX regular expression
   public List<LocalGitRevision> findLastChanges(Path file, String pattern, int maxCount) {
-    return log("-" + maxCount, "--first-parent", "-m", "-G" + pattern, commit, "--", toPathspec(file));
+    return log(
+        "-" + maxCount, "--first-parent", "-m", "-G" + pattern, commit, "--", toPathspec(file));
   }
 
   /// Returns the commits that added a file, on all sides of each merge. Returns none in a shallow
@@ -182,7 +183,14 @@ public record LocalGitRevision(GitRunner git, String commit) {
   }
 
   private List<LocalGitRevision> findCommits(String changeType, String pathspec) {
-    return log("--full-history", "--no-merges", "--no-renames", "--diff-filter=" + changeType, commit, "--", pathspec);
+    return log(
+        "--full-history",
+        "--no-merges",
+        "--no-renames",
+        "--diff-filter=" + changeType,
+        commit,
+        "--",
+        pathspec);
   }
 
   public Optional<LocalGitRevision> findParent() {
@@ -202,7 +210,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
     List<String> command =
         new ArrayList<>(
             List.of(
-                "log", "--root",
+                "log",
+                "--root",
                 "--text",
                 "--no-patch",
                 "--no-textconv",

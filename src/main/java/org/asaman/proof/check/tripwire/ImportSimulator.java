@@ -10,13 +10,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
@@ -95,12 +93,13 @@ final class ImportSimulator {
     /// Returns the first few functions that lead to the effect. With recursion, the full chain is
     /// endless.
     List<String> listFunctions(Effect effect) {
-      return Stream.iterate(
-              callees.get(effect), Objects::nonNull, callee -> callee.trace().callees.get(effect))
-          .limit(MAX_LISTED_FUNCTIONS)
-          .map(Callee::name)
-          .distinct()
-          .toList();
+      List<String> names = new ArrayList<>();
+      for (Callee callee = callees.get(effect);
+          callee != null && names.size() < MAX_LISTED_FUNCTIONS;
+          callee = callee.trace().callees.get(effect)) {
+        names.add(callee.name());
+      }
+      return names.stream().distinct().toList();
     }
 
     /// Adds the effects of `callee`, which is called at `offset`.

@@ -39,7 +39,8 @@ final class RepositorySelectorTest {
   private static final String HAS_MARKER = "stopped: module.py";
   private static final String OTHER = HOST + "team/other";
 
-  private static final PackageHistory NEW_PACKAGE = PackageHistory.withoutComments(Optional.empty());
+  private static final PackageHistory NEW_PACKAGE =
+      PackageHistory.withoutComments(Optional.empty());
 
   @TempDir Path directory;
   private HostedPackageFixture demo;

@@ -29,7 +29,8 @@ final class UpdateCheckFixture {
   private UpdateCheckFixture() {}
 
   static PackageHistory locked(Upload old) {
-    return PackageHistory.withoutComments(Optional.of(Replaced.ofLock(old.release(), old.hashes())));
+    return PackageHistory.withoutComments(
+        Optional.of(Replaced.ofLock(old.release(), old.hashes())));
   }
 
   static UpdateCheckResult run(

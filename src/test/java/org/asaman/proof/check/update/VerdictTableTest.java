@@ -95,7 +95,10 @@ final class VerdictTableTest {
         if (clause.required().contains(fact) || clause.excluded().contains(fact)) {
           clauses.set(
               i,
-              new Clause(clause.reason(), without(clause.required(), fact), without(clause.excluded(), fact)));
+              new Clause(
+                  clause.reason(),
+                  without(clause.required(), fact),
+                  without(clause.excluded(), fact)));
           assertThat(findWrongExamples(clauses)).as("%s without %s", clause, fact).isNotEmpty();
         }
       }
