@@ -77,7 +77,8 @@ public record VerificationReport(
 
   /// Creates the report of `asaman review`.
   ///
-  /// @param uncheckable the new requirements that pin no release of an index
+  /// @param uncheckable the new requirements that cannot be checked, because they name a
+  ///   repository, URL or path, or no exact version
   public static VerificationReport ofReview(
       VerificationRunResult run,
       List<WheelVerificationResult> uncheckable,
@@ -115,7 +116,8 @@ public record VerificationReport(
         .findFirst();
   }
 
-  /// Returns a result of the update that [#diffHint] names.
+  /// Finds the update for which [#diffHint] suggests `asaman diff`, and returns the result of its
+  /// first file.
   public Optional<WheelVerificationResult> findUpdateToDiff() {
     return updates.stream()
         .filter(row -> row.diffHint(List.of()).isPresent())

@@ -36,8 +36,9 @@ public record UpdateFileSelector(
     /// Reads the pure wheels, and one platform wheel if none fits this machine. A release with
     /// machine code can have a hundred wheels, which stay unchecked whether or not they are read.
     SAMPLE,
-    /// Also reads one wheel for another platform. If its machine code has changed, the release is
-    /// unchecked anyway, and the remaining wheels need not be read.
+    /// Like [#SAMPLE], plus one wheel for another platform. If that wheel has machine code that
+    /// asaman cannot check, the update cannot get `passed`, so the caller skips the remaining
+    /// wheels.
     SECOND_PLATFORM,
     ALL
   }

@@ -21,7 +21,8 @@ public record UpdateSummary(Map<Release, UpdateCheckResult> results) {
     return new UpdateSummary(results);
   }
 
-  /// Returns a warning if a code host did not answer. The rows of a report name the updates.
+  /// Returns one warning with the number of updates whose code host did not answer. It omits their
+  /// names, because the report already lists each update.
   public Optional<Message> createWarning() {
     List<UpdateCheckResult> incomplete =
         results.values().stream().filter(UpdateCheckResult::isIncomplete).toList();

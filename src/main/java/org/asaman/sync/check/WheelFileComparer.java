@@ -183,8 +183,8 @@ record WheelFileComparer(
     ComparedWheel other = built.has(path) ? published : built;
     Supplier<Optional<FindingType>> type = new Lazy<>(() -> other.findHarmlessType(path));
     String topDirectory = ArchiveMemberPaths.topLevelDirectory(path);
-    // `UNUSED_FILE` counts only inside tests. Elsewhere it may be the `__init__.py` of a namespace
-    // package, which can break other wheels.
+    // Treat an `UNUSED_FILE` as a minor difference only inside a test suite. That type also covers
+    // a namespace package's `__init__.py`, which can break other wheels in the namespace.
     return isAuxiliary(owner, path)
         || (TestFiles.isTestOrSample(topDirectory) && !other.files().hasDirectory(topDirectory))
         || (isInTestSuite(owner, path) && type.get().equals(Optional.of(FindingType.UNUSED_FILE)))

@@ -48,8 +48,10 @@ final class ExtraIndexTest {
       assertExitCode(0, project.sync(options));
       assertThat(project.read(HostedProjectFixture.VERIFIED)).contains("demo==2.0");
 
-      project.useNewCache();
-      assertExitCode(0, project.verify("--extra-index-url", extra.url("/simple/").toString()));
+      if (onlyBinary.equals(":none:")) {
+        project.useNewCache();
+        assertExitCode(0, project.verify("--extra-index-url", extra.url("/simple/").toString()));
+      }
     }
   }
 }

@@ -73,6 +73,7 @@ public record EmbeddedPythonAdvisor(SourcePackage source, String python) {
                         venv,
                         ShellQuoter.quote(file.resolveSibling("wheels-" + name)),
                         ShellQuoter.quote(file.resolveSibling("verified-" + name + ".txt"))))));
+    hints.add(Hint.of("then run `asaman sync` again for your other packages"));
     if (isKnown(source.name())) {
       hints.add(Hint.of("start it with `" + venv + "/bin/" + KNOWN.get(source.name()) + "`"));
     }

@@ -167,8 +167,9 @@ record PatchEvidence(
         OutdatedCythonFiles.describe(generatedPath, step.changedPaths(), tree, store)
             .orElseThrow()
             .source();
-    // Cython quotes source lines in the C file, but never plain declarations. A file with only
-    // declarations therefore counts as current if the module's main source does.
+    // Cython copies source lines into comments in the C file, which show which version it compiled.
+    // It never copies plain declarations, so for a file such as a `.pxd`, check the lines of the
+    // module's main source instead.
     boolean isCurrent =
         matchesQuotes(generatedPath, sourcePath)
             .or(() ->

@@ -127,7 +127,9 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   /// pinned hashes. Throws if no file remains.
   private List<DistributionFile> listMatchingFiles(
       String packageLabel, PinnedBuildRequirement pin) {
-    Optional<IndexProjectPage> project = index.findProject(pin.name());
+    Optional<IndexProjectPage> project =
+        index.findProject(
+            pin.name(), pin.hashes(), file -> file.isWheel() && file.belongsTo(pin.release()));
     List<DistributionFile> files =
         project.stream()
             .flatMap(listing -> listing.files().stream())
@@ -137,7 +139,9 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
       throw BuildRequirementResolver.resolutionError(
           packageLabel,
           pin.name() + " " + pin.version() + ": no file on the index has the expected hash",
-          project.isEmpty()
+          project.stream()
+                  .flatMap(listing -> listing.files().stream())
+                  .noneMatch(file -> file.belongsTo(pin.release()))
               ? Hint.of("pass the URL of the index that has it with `--with-index`")
               : UvCommandFailure.CHANGED_FILE_HINT);
     }

@@ -229,8 +229,9 @@ final class NewCallFinder {
         altered.map(gone -> gone.effect().inputs()).orElse(List.of()));
   }
 
-  /// Finds an existing top-level module whose import now leads to a call that both releases have.
-  /// If no literal identifies the call and it has not moved, modules at any level count.
+  /// Finds a module that both releases have, and whose import runs this old call only in the new
+  /// release. Considers only top-level modules, unless the call has no literal arguments and is
+  /// still in every module that had it.
   private Optional<NewCall> findNewTrigger(
       Signature signature, List<Occurrence> calls, List<Occurrence> before) {
     Set<String> oldTriggers =

@@ -26,9 +26,9 @@ import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Collects the facts on those files of a wheel's sdist that differ from the commit. They matter if
-/// they may have changed the wheel's machine code, or if the lock lets an installer build the
-/// sdist.
+/// Describes each file in a release's sdist that differs from the git commit. Such a file matters
+/// if it may have affected the wheel's machine code, or if the lock file lets an installer build
+/// the sdist.
 final class SdistEvidence {
   private final PackageUpdate update;
   private final FileTracer wheel;

@@ -64,7 +64,7 @@ public final class RequirementResolverFixture {
     return configuration(List.of(), List.of(folder.toUri()));
   }
 
-  static IndexConfiguration indexConfig(String... urls) {
+  public static IndexConfiguration indexConfig(String... urls) {
     return configuration(Stream.of(urls).map(URI::create).map(IndexUrl::new).toList(), List.of());
   }
 

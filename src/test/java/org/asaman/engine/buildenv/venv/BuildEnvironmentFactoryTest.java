@@ -37,6 +37,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -275,6 +276,28 @@ class BuildEnvironmentFactoryTest {
           .extracting(BuildEnvironment.Entry::path)
           .contains("pyvenv.cfg", "bin/python")
           .noneMatch(path -> path.contains("site-packages"));
+    }
+  }
+
+  @Test
+  void takesAPinnedToolFromALaterIndex() throws IOException {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
+        FakeIndex first = new FakeIndex();
+        FakeIndex second = new FakeIndex()) {
+      List<PinnedBuildRequirement> pins =
+          resolvePins(store).stream().filter(pin -> pin.name().value().equals("low")).toList();
+      String name = "low-2.0-py3-none-any.whl";
+      FakeIndex _ = first.add("low", "low-1.0-py3-none-any.whl", new byte[1], Map.of());
+      FakeIndex _ = second.add("low", name, Files.readAllBytes(findLinks.resolve(name)), Map.of());
+
+      assertThat(
+              RequirementResolverFixture.downloadWheels(
+                  store,
+                  RequirementResolverFixture.indexConfig(
+                      first.url("/simple/").toString(), second.url("/simple/").toString()),
+                  pins))
+          .extracting(BuildToolWheel::fileName)
+          .containsExactly(name);
     }
   }
 
