@@ -111,6 +111,7 @@ public record UpdateFileSelector(
     // build.
     Optional<String> lastName =
         otherNames.stream()
+            .filter(name -> !name.endsWith("-any.whl"))
             .max(Comparator.naturalOrder())
             .filter(_ -> otherWheels == OtherWheels.SECOND_PLATFORM);
     return own.add(

@@ -122,7 +122,10 @@ record PublishedUpdateCheck(
               .map(result -> markUnread(result, replaced))
               .toList(),
           listUpdates(
-              dependency, files, wheel -> Objects.requireNonNull(wheels.get(wheel)).isScreened()),
+              dependency,
+              files,
+              otherWheels,
+              wheel -> Objects.requireNonNull(wheels.get(wheel)).isScreened()),
           plan.skippedItems());
     } catch (AsamanException e) {
       return CheckedRelease.ofFailure(dependency, replaced, e.problem());
@@ -134,6 +137,7 @@ record PublishedUpdateCheck(
   private List<PackageUpdate> listUpdates(
       DependencyToVerify dependency,
       UpdateFileSelector.Selection files,
+      OtherWheels otherWheels,
       Predicate<WheelToVerify> isReadable) {
     InstallableWheelFinder finder = selector.finder();
     PublishedUpdateFactory factory =
@@ -149,10 +153,19 @@ record PublishedUpdateCheck(
                 .flatMap(reason -> files.wheels().listLeftOut(reason).stream())
                 .toList(),
             files.wheels().listLeftOut(VerificationScope.SkipReason.HASH));
+    Comparator<WheelToVerify.Published> order =
+        Comparator.comparing(wheel -> wheel.name().isForAnyPlatform());
+    if (otherWheels == OtherWheels.SECOND_PLATFORM) {
+      // The added wheel must come first, as the sample's wheels have no unchecked machine code.
+      order =
+          order
+              .thenComparing(wheel -> !finder.isForOtherPlatform(wheel))
+              .thenComparing(WheelToVerify.Published::filename, Comparator.reverseOrder());
+    }
     List<PackageUpdate> updates = new ArrayList<>();
     files.wheels().wheels().stream()
         .filter(isReadable)
-        .sorted(Comparator.comparing(wheel -> wheel.name().isForAnyPlatform()))
+        .sorted(order)
         .forEachOrdered(wheel ->
             updates.add(
                 factory.ofWheel(

@@ -325,6 +325,21 @@ final class UpdateReasonsTest {
   }
 
   @Test
+  void readsNoFurtherWheelOnceAnotherPlatformHasNewMachineCode() throws Exception {
+    start(compiled("1.0", ""));
+    project.lock(compiled("1.1", "").withWheelFile("_fast.so", BINARY + "1.0").upload());
+    addHash(demo.release("1.1").wheelFor("py3-none-macosx_11_0_arm64").uploadWheel().wheel);
+    addHash(
+        demo.release("1.1")
+            .wheelFor(WINDOWS)
+            .withWheelFile("_fast.so", BINARY + "new")
+            .uploadWheel()
+            .wheel);
+
+    assertThat(review("unchecked")).contains("_fast.so machine-code", "unread-wheel");
+  }
+
+  @Test
   void leavesMachineCodeUncheckedEvenIfStrict() throws Exception {
     start(compiled("1.0", "").append("parser.c", "int a;\n"));
     project.lock(
