@@ -23,7 +23,8 @@ from released.sample_groups import for_each_distinct_stored_project
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda, for_each_distinct_stored_project("reviewed", "*")]
 DECISIONS, VERIFIED_FILE = "asaman-accepted.toml", "verified-requirements.txt"
 # `generated` has a decision too, but its old release had the same kind of file, so the update need not stop.
-NEED_DECISION = {"added", "edited", "hooked", "moved", "padded", "patterned", "scripted", "tripped"}
+# Nor does `moved`, whose new repository has the same owner.
+NEED_DECISION = {"added", "edited", "hooked", "padded", "patterned", "scripted", "tripped"}
 
 
 @pytest.fixture(autouse=True)
