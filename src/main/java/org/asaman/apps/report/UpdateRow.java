@@ -325,6 +325,10 @@ public record UpdateRow(
 
   /// Returns the entries of `asaman-accepted.toml` that let the update pass.
   List<AcceptedFinding> suggestEntries(String reason) {
+    if (stops.isEmpty()) {
+      // The name may be a whole requirement, such as `demo>=1`.
+      return List.of();
+    }
     return VerificationPolicyViolation.acceptAll(
         ProjectName.of(name()),
         AcceptedFindingsUpdatePlanner.findUnacceptedViolations(

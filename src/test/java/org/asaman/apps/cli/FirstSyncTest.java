@@ -129,7 +129,7 @@ final class FirstSyncTest {
   void dryRunRefusesWhatTheSyncRefuses() {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertExitCode(
-        1, sync("--dry-run"), "error: closed==1.0 has no source", " --only-binary closed\n");
+        1, sync("--dry-run"), "error: cannot build closed 1.0", " --only-binary closed\n");
 
     fixture.writeFile("app/asaman.toml", "");
     assertExitCode(2, sync("--dry-run", "--python", "3.8"), "need Python 3.10 or newer");
