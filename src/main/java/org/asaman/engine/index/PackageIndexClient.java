@@ -240,10 +240,12 @@ public final class PackageIndexClient {
   /// Returns the hints for a file that was not found. If later indexes were not searched, the first
   /// hint says why.
   public Hint[] withIndexHint(ProjectName name, List<Hash> hashes, Hint... hints) {
-    Stream<Hint> firstIndex =
-        Stream.of(name)
-            .filter(_ -> hashes.isEmpty() && hasLaterIndexes(name))
-            .flatMap(_ -> findProjectOnIndex(name).flatMap(IndexProjectPage::index).stream())
+    if (!hashes.isEmpty() || !hasLaterIndexes(name)) {
+      return hints;
+    }
+    Optional<Hint> firstIndex =
+        findProjectOnIndex(name)
+            .flatMap(IndexProjectPage::index)
             .map(index ->
                 Hint.of(
                     "asaman searched only "
@@ -251,7 +253,7 @@ public final class PackageIndexClient {
                         + ", the first index that has "
                         + name
                         + "; to use another, add the file's hash to the requirement"));
-    return Stream.concat(firstIndex, Stream.of(hints)).toArray(Hint[]::new);
+    return Stream.concat(firstIndex.stream(), Stream.of(hints)).toArray(Hint[]::new);
   }
 
   private boolean hasLaterIndexes(ProjectName name) {

@@ -271,7 +271,8 @@ public final class UpdateBaseline {
     }
   }
 
-  /// Whether the wheel's release came into the lock with the first sync, and replaces no other.
+  /// Whether the application's lock already had this release when the project was first synced, so
+  /// that it is no update. False if it replaces another version of the package.
   boolean isFirstSync(PlannedWheel planned) {
     Release release = planned.lockedRelease().withoutLocal();
     List<ListedRelease> listed = list(release.name());

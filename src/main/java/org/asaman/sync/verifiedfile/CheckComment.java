@@ -64,7 +64,8 @@ public record CheckComment(
     return status == Status.UNREACHABLE || status == Status.SKIPPED;
   }
 
-  /// False if this value only stands in for a check comment that the verified file never had.
+  /// Whether the verified file has this comment. For a release without one, asaman uses a
+  /// placeholder with the status [Status#UNRECORDED].
   public boolean isInFile() {
     return status != Status.UNRECORDED;
   }

@@ -115,8 +115,8 @@ public final class ComparisonBuild {
     outputs.removeAll(copies);
     SortedSet<String> unstableFiles = new TreeSet<>(outputs);
     if (!outputs.isEmpty()) {
-      // Repeat the older of the two builds, because that also reveals a file that contains the
-      // date.
+      // Find the files that change in every build. Repeat the build that ran earlier, so that a
+      // file with the build date in it differs too.
       unstableFiles.retainAll(
           cachedWheel.isPresent()
               ? changedWheel.changesFrom(repeat(tree))

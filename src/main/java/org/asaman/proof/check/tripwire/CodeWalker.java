@@ -28,7 +28,8 @@ import org.asaman.proof.check.tripwire.PossibleValues.Value;
 /// Visits statements and expressions once each, and works out their [PossibleValues]. It takes
 /// every branch, except those that an import never takes, such as `if __name__ == "__main__":`.
 final class CodeWalker {
-  /// The prefix of a text that encodes a list of numbers, which may be the bytes of some code.
+  /// Marks a string that stands for a list of number literals in the analyzed code. Such a list is
+  /// tracked like a string literal, because it may hold the bytes of hidden code.
   static final String NUMBERS = "\0";
 
   private static final int MIN_NUMBERS = 4;

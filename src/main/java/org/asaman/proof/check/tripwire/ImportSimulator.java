@@ -57,7 +57,8 @@ final class ImportSimulator {
 
   private final List<PackageModule> decodingModules = new ArrayList<>();
 
-  /// The modules that some loaded module may import, even from a function that no import runs.
+  /// The modules that are still to be analyzed. A test module is added only if an analyzed module
+  /// or the release's metadata refers to it, even if only inside a function.
   private final Deque<PackageModule> mentioned = new ArrayDeque<>();
 
   private String currentPath = "";

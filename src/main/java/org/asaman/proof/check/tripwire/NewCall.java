@@ -31,7 +31,7 @@ record NewCall(
   /// How the call differs from the old release.
   enum Change {
     ADDED,
-    /// The call now gets different string literals.
+    /// The old release made this call too, but with other string arguments.
     ALTERED,
     /// The old release made the same call less often.
     REPEATED,

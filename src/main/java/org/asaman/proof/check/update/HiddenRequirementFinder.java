@@ -243,9 +243,8 @@ public final class HiddenRequirementFinder {
             });
   }
 
-  /// Returns the packages that nothing can require. Omits those that may be required through
-  /// something that this check cannot see: an absent wheel, an unknown extra or another machine's
-  /// markers.
+  /// Returns the packages that are certainly not a dependency of any other. A package is left out
+  /// if a missing wheel, an unknown extra or another platform's markers may hide its dependent.
   private List<ProjectName> findOrphans(Set<ProjectName> unrequired, Stream<Node> roots) {
     if (dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty())) {
       return List.of();
