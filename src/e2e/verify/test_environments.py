@@ -215,6 +215,15 @@ def test_verify_checks_virtualenv_against_pylock(app_project):
 
 
 @pytest.mark.heavy
+@pytest.mark.parametrize("version", ["0.1.45", "0.4.0", "0.12.21"])
+def test_verify_accepts_startup_hook_that_older_uv_writes(app_project, version):
+    app_project.append_to_file("requirements.txt", "\n".join(PINS))
+    app_project.run(f"uv tool run uv@{version} venv; uv pip install --python .venv --no-index -f wheels -r requirements.txt")
+    assert (app_project.site_packages / "_virtualenv.py").is_file()
+    assert app_project.verify_venv("2 of 2", options="--quick") == {}
+
+
+@pytest.mark.heavy
 @pytest.mark.parametrize(("lock", "backend", "layout", "install"), [
     ("poetry.lock", "poetry-core", ".", "POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install"),
     ("pdm.lock", "pdm-backend", "src", "pdm venv create $UV_PYTHON; pdm install"),
