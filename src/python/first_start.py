@@ -115,7 +115,7 @@ class CheckoutSetup:
                 return subprocess.call(command, cwd=staging, env=launcher.create_jvm_environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
             run_java(["-Xshare:off", "-XX:DumpLoadedClassList=1.list"], "--help")
-            # Record which Java classes `asaman verify` loads. --no-index keeps this sample run offline, and also makes it fail.
+            # Find out which Java classes `asaman verify` loads. --no-index keeps this sample run offline, and also makes it fail.
             # The failure is harmless, because the command has loaded many of its usual classes by then.
             run_java(["-XX:DumpLoadedClassList=2.list"], "verify", "--quick", "--no-index", "--cache-dir", "cache", "--format", "json", "sample.txt")
             run_java([], "3.list", str(app / "asaman.jar"), *launcher.list_jars_in_directory(str(app / "lib")), main=build_tools.CLASS_LIST)

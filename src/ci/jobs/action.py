@@ -17,7 +17,7 @@ MAX_SUMMARY_BYTES = 1_000_000
 
 
 def require_valid_switches() -> None:
-    """Otherwise, a typo could silently turn off a check."""
+    """Fails unless each boolean input is true, false or empty, so that a typo cannot silently turn off a check."""
     for name in ("check", "stress", "verify", "quick", "repository"):
         if get_input(name.upper()) not in ("true", "false", ""):
             raise JobError(f'the input "{name}" must be true or false')
@@ -27,7 +27,7 @@ def get_lines(name: str) -> list[str]:
     return [line for line in get_input(name).split("\n") if line]
 
 
-def run_and_record(arguments: list[str]) -> tuple[int, bytes]:
+def run_and_capture(arguments: list[str]) -> tuple[int, bytes]:
     """Runs asaman, and returns its exit code and its standard output, which also goes to the log."""
     lines = []
     with subprocess.Popen([str(ASAMAN), *arguments], stdout=subprocess.PIPE, env={**os.environ, **list_git_tokens()}) as process:
@@ -56,7 +56,7 @@ def format_as_code(output: bytes) -> bytes:
 
 def install() -> int:
     cache = get_input("CACHE")
-    # actions/cache gets the job's variables unchanged, and restores asaman with the `tar` on PATH.
+    # Skip the cache if one of these variables pointed into the checkout: actions/cache would still use it, and run the pull request's `tar`.
     if cache in ("", "auto", "true") and any(name == "PATH" or name.startswith(("LD_", "DYLD_", "NODE_", "TAR_")) for name in ORIGINALS):
         cache = "false"
     run_installer(mode=get_input("MODE"), version=get_input("VERSION"), wheel=get_input("WHEEL"), cache=cache)
@@ -88,7 +88,7 @@ def build() -> int:
             raise JobError('the input "stress" is for the mode build')
         arguments.append("--check")
 
-    code, table = run_and_record(arguments + get_lines("ARGUMENTS"))
+    code, table = run_and_capture(arguments + get_lines("ARGUMENTS"))
     add_to_summary(b"### asaman\n\n" + format_as_code(table))
     if code == 0 and get_input("CHECK") == "true" and not is_sync:
         subprocess.run([f"{ASAMAN}-generate", "--check", "-w", output, *([requirements] if requirements else [])], check=True)
@@ -108,7 +108,7 @@ def verify() -> int:
     if base := find_action_base():
         arguments.append(f"--since={base}")
 
-    code, markdown = run_and_record([*arguments, *get_lines("ARGUMENTS"), "--", *get_lines("TARGETS")])
+    code, markdown = run_and_capture([*arguments, *get_lines("ARGUMENTS"), "--", *get_lines("TARGETS")])
     add_to_summary(markdown or f"asaman stopped with exit code {code}. See the log of this job.\n".encode())
     return code
 

@@ -15,7 +15,7 @@ from runner import JobError
 from verified_file import decode_utf8, parse_hashes
 
 BUILD_LOCK, VERIFIED_FILE = "build-lock.toml", "verified.txt"
-# The names of the wheels that are in the wheel directory after the sync. This list can prevent a removal, but never allow one.
+# The names of the wheels that are in the wheel directory after the sync. The list is untrusted, so it can only keep a wheel from being deleted.
 KEPT_WHEELS = "kept.txt"
 RECORD_SUFFIX = ".build.json"
 WHEEL_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.+!-]{,230}\.whl")

@@ -13,7 +13,7 @@ def find_trusted_tip() -> str:
     The merge base cannot take its place. It may be a commit from the middle of another pull request, which nobody has proved.
     """
     base = get_input("BASE")
-    # Nobody may have proved another branch, and a pull request keeps its passed checks when its author changes the target.
+    # Always compare with the default branch. Another target may have unverified wheels, and checks stay green if the author changes the target.
     if get_input("TARGET_BRANCH") not in ("", get_input("DEFAULT_BRANCH")):
         base = f"refs/remotes/origin/{get_input('DEFAULT_BRANCH')}"
     return base and run_git("rev-parse", "--verify", f"{fetch_if_missing(base)}^{{commit}}").strip()
@@ -29,7 +29,7 @@ def find_base() -> str:
 
 
 def require_pull_request_in_checkout() -> None:
-    """On the event `pull_request_target`, actions/checkout takes the base unless the workflow names another commit."""
+    """Fails if the checkout lacks the pull request. On the event `pull_request_target`, actions/checkout takes the base branch by default."""
     if os.environ.get("GITHUB_EVENT_NAME") == "pull_request_target" and get_input("SINCE") != "HEAD":
         if get_input("PULL_HEAD") not in (resolve_commit("HEAD"), *list_parents("HEAD")):
             raise JobError("on pull_request_target the checkout lacks the pull request; use the event pull_request")

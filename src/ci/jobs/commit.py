@@ -69,7 +69,10 @@ def list_outdated_files(project: Project, artifact: Path, own_wheels: set[Path])
 
 
 def renovate_expects_unsigned_author() -> bool:
-    """Renovate stops updating a pull request that has a commit of an unknown author, and GitHub signs only with the token's own address."""
+    """Returns whether Renovate's settings allow the author of asaman's unsigned commits.
+
+    A signed commit has the token's address instead, and Renovate stops updating a pull request that has an unknown author.
+    """
     return subprocess.run(["git", "grep", "-qF", UNSIGNED_AUTHOR_EMAIL, "HEAD", "--", *RENOVATE_FILES]).returncode == 0
 
 

@@ -23,7 +23,7 @@ def suggest_settings(directory: Path) -> Hint:
 
 
 def require_unchanged_settings(directory: Path) -> None:
-    """Fails if a first sync has saved a setting, such as the fix for a build. Without it, the proof would fail."""
+    """Fails if a first sync has saved a setting, such as the fix for a build. The job `prove` would fail without that setting."""
     files = [folder / name for folder in (directory, directory / "requirements") for name in ("asaman.toml", "pyproject.toml")]
     if changes := run_git("diff", "--no-color", "--", *files):
         raise JobError(

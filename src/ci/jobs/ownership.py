@@ -37,7 +37,7 @@ def was_written_for(lock: Lock, wheel: Path, digest: str) -> bool:
 
 
 def find_own_wheels(project: Project) -> set[Path]:
-    """Call this before the generated files are replaced."""
+    """Returns the committed wheels that asaman wrote. It reads the generated files, so call it before they are replaced."""
     supplied_files = {file for lock in project.locks for file in list_supplied_wheels(lock)}
     wheels = set()
     for lock in project.locks:

@@ -50,7 +50,7 @@ def resolve_remote_ref(ref: str) -> str:
 
 
 def choose_branch_or_tag(name: str, tag_commit: str) -> str:
-    """Returns the commit of the remote's branch, or else the tag's. asaman cannot notice that they differ, as it sees only local refs."""
+    """Returns the commit of the remote's branch `name`, or else `tag_commit`. Fails if both exist and differ."""
     branch_commit = resolve_remote_ref(f"refs/heads/{name}")
     if branch_commit and tag_commit and branch_commit != tag_commit:
         raise JobError(

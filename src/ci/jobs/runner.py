@@ -116,7 +116,7 @@ def list_git_tokens() -> dict[str, str]:
         entry = f"{os.environ['CI_SERVER_FQDN']}=gitlab-ci-token:{token}"
     else:
         return {}
-    # The last entry for a host counts, so the user's own tokens stay in force.
+    # asaman uses the last entry for a host, so the user's own token overrides this one.
     return {"ASAMAN_GIT_TOKENS": f"{entry} {os.environ.get('ASAMAN_GIT_TOKENS', '')}".strip()}
 
 

@@ -14,17 +14,17 @@ from typing import Mapping
 
 from asaman.messages import Message
 
-# The variables of all programs that the jobs start. Others stay, as a requirements file may refer to them.
+# The variables that are checked: those that configure a program which the jobs start. A requirements file may need any other.
 TOOL_VARIABLES = (
     r"PATH|HOME|TMPDIR|ENV|BASH_ENV|CDPATH|CLASSPATH|GCONV_PATH|CC|CXX|WORKON_HOME|VIRTUAL_ENV|RUNNER_TOOL_CACHE|AGENT_TOOLSDIRECTORY"
     r"|(PYTHON|PYENV|_?JAVA|MAVEN|RUST).*|(ASAMAN|ASDF|CARGO|CONDA|DYLD|GIT|JDK|LD|M2|MISE|NODE|OPENSSL|PDM|PIP|PIPENV|POETRY|SSH|TAR|UV|XDG)_.*"
 )
-# Inputs, logins and certificates choose no program. GIT_CONFIG_* has settings, which `remove_git_settings` examines one by one.
+# Not checked: inputs, credentials and certificates cannot select a program. `remove_git_settings` checks GIT_CONFIG_* instead.
 EXEMPT_VARIABLES = (
     r"ASAMAN_CI_.*|.*(TOKEN|PASSWORD|PASSPHRASE|USERNAME|HEADER|CERT|CAINFO|CAPATH|_KEY).*"
     r"|GIT_(AUTHOR_.*|COMMITTER_.*|CONFIG_(VALUE_\d+|PARAMETERS))"
 )
-# These say where the project and its packages are, which its own files can say too. Only the installation of asaman must ignore them.
+# These locate the project and its packages, which a pull request controls anyway. They are removed only while asaman itself is installed.
 PROJECT_VARIABLES = (
     r"(PIP|UV|PDM|PIPENV|POETRY)_.*(CONFIG_FILE|CONFIG_DIR|FIND_LINKS|INDEX|CONSTRAINT|OVERRIDE|PIPFILE).*|UV_(PROJECT|WORKING_DIR.*)"
 )
@@ -40,7 +40,7 @@ ORIGINALS: dict[str, str] = {}
 
 
 def is_in_checkout(path: str) -> bool:
-    """Tests the directories above the path too, as a committed link can lead out of the checkout."""
+    """Returns whether the path is relative or passes through the checkout, even if a committed symlink then leads out of it."""
     if not os.path.isabs(path := os.path.expanduser(path)):
         return True
     normalized = Path(os.path.normpath(path))
@@ -49,7 +49,7 @@ def is_in_checkout(path: str) -> bool:
 
 
 def points_into_checkout(name: str, value: str) -> bool:
-    """The value is a path, a URL, or a command line such as `-javaagent:tools/agent.jar`."""
+    """Returns whether a variable refers to the checkout. Its value may be a path, a URL, or options such as `-javaagent:tools/agent.jar`."""
     value = re.sub(r"\b(?!file:)[a-z][a-z0-9+]*://\S*", "", value).replace("file://", "").strip()
     if re.fullmatch(PATH_NAMES, name):
         return value.lower() not in ("", "0", "1", "true", "false", "yes", "no") and is_in_checkout(value)
@@ -77,7 +77,7 @@ def remove_git_settings(environment: dict[str, str]) -> None:
 
     for name, key in list(environment.items()):
         if name.startswith("GIT_CONFIG_KEY_") and is_unsafe(key, environment.get(name.replace("KEY", "VALUE"), "")):
-            # git fails on a gap in the numbers.
+            # Replace the key instead of removing it, because git fails on a gap in the numbers of GIT_CONFIG_KEY_*.
             environment[name] = "asaman.ignored"
     settings = re.findall(r"(?:'[^']*'|\\.|[^\s'])+", environment.get("GIT_CONFIG_PARAMETERS", ""))
     safe_settings = [setting for setting in settings if not is_unsafe(*shlex.split(setting)[0].partition("=")[::2])]

@@ -115,7 +115,7 @@ def list_jars_in_directory(directory: str) -> list[str]:
 def get_jvm_class_data_sharing_archive_path(app_directory: str) -> str:
     """Returns the path of the class data sharing (CDS) archive for the jars in `app_directory`. That archive makes the JVM start faster.
 
-    The archive records the paths of the jars. If the directory moves, those outdated paths stop some jars (the "sealed" ones) from loading.
+    The archive stores the paths of the jars. If the directory moves, those outdated paths stop some jars (the "sealed" ones) from loading.
     So the archive's name contains a hash of the directory's path. After a move, the launcher no longer finds the old archive.
     """
     return os.path.join(app_directory, f"classes-{binascii.crc32(os.fsencode(os.path.realpath(app_directory))):08x}.jsa")
@@ -275,7 +275,7 @@ def exec_jvm(command_line: list[str], arguments: list[str]) -> None:
     elif git_hook.is_sync_in_hook(arguments):
         exit_code = os.spawnve(os.P_WAIT, command_line[0], command_line, create_jvm_environment())
     else:
-        # A review runs no build, so this setting of glibc reaches none. Fewer memory pools keep a long review smaller.
+        # Fewer malloc arenas reduce the memory of a long review. Other commands must not get this variable, as builds could inherit it.
         defaults = {"MALLOC_ARENA_MAX": "2"} if arguments[:1] == ["review"] else {}
         os.execve(command_line[0], command_line, {**defaults, **create_jvm_environment()})
     sys.exit(git_hook.adjust_exit_code(arguments, exit_code))

@@ -1,7 +1,7 @@
 """Answers an `asaman sync` that has nothing to do, without starting a JVM.
 
 After a sync, SyncReplay.java saves in the cache what the run depended on, and what the next run would print.
-This module compares that record with the present state, and repeats the output. Any difference or doubt leads to a full run.
+This module compares that snapshot with the present state, and repeats the output. Any difference or doubt leads to a full run.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ def describe_terminal(descriptor: int) -> tuple[object, ...]:
 
 
 def find_cache_directory(arguments: list[str]) -> str:
-    """Returns the cache that the command will use. A wrong guess is harmless, because that cache has no record of the command."""
+    """Returns the cache that the command will use. A wrong guess is harmless, because that cache has no snapshot of the command."""
     for argument, following in zip(arguments, [*arguments[1:], ""]):
         option, equals, value = argument.partition("=")
         if option in CACHE_OPTIONS:
@@ -77,47 +77,47 @@ def is_private(path: str) -> bool:
 
 
 class SyncReplay:
-    """The record of the last successful run of one command line in one directory."""
+    """The snapshot of the last successful run of one command line in one directory."""
 
     def __init__(self, arguments: list[str], environment: dict[str, str], program_file: str) -> None:
         """`environment` has the variables that the JVM would get. `program_file` is a file that each installation of asaman writes."""
         self.arguments, self.environment = arguments, environment
         program = os.stat(program_file)
-        # Each command line has one key, so a new record replaces the outdated one.
+        # Each command line has one key, so a new snapshot replaces the outdated one.
         self.key = hash_values("sync", os.getcwd(), arguments, describe_terminal(1), describe_terminal(2))
         # Cooldowns such as `exclude-newer = "7 days"` count from the start of the day in UTC, and markers can test the kernel's version.
         day = time.time() // SECONDS_PER_DAY
         self.context = hash_values(day, tuple(os.uname()), os.getuid(), sys.executable, program_file, program.st_ino, program.st_ctime_ns)
 
     def jvm_options(self) -> list[str]:
-        """Returns the options that make a full run save a new record."""
+        """Returns the options that make a full run save a new snapshot."""
         return [f"-Dasaman.replay.key={self.key}", f"-Dasaman.replay.context={self.context}"]
 
-    def read_record(self) -> bytes:
-        """Reads the record as DiskCacheStore.java stores a value. Raises ValueError if it is corrupt, or if another user could have written it."""
+    def read_snapshot(self) -> bytes:
+        """Reads the snapshot as DiskCacheStore.java stores a value. Raises ValueError if it is corrupt, or if another user could have written it."""
         cache = find_cache_directory(self.arguments)
         if not os.path.exists(os.path.join(cache, "CACHEDIR.TAG")):
             cache = os.path.join(cache, "v2")  # ValidatedCacheDirectory.java uses this beside an old version's cache.
         name = hashlib.sha256(self.key.encode()).hexdigest()
         with open(os.path.join(cache, "ac", name[:2], name), "rb") as file:
-            checksum, record = file.read(CHECKSUM_BYTES), file.read()
+            checksum, snapshot = file.read(CHECKSUM_BYTES), file.read()
             is_trusted = is_private(cache) and os.fstat(file.fileno()).st_uid == os.getuid()
-        if not is_trusted or checksum != hashlib.sha256(record).digest():
-            raise ValueError("the record cannot be trusted")
-        return record
+        if not is_trusted or checksum != hashlib.sha256(snapshot).digest():
+            raise ValueError("the snapshot cannot be trusted")
+        return snapshot
 
     def find_output(self) -> tuple[str, str] | None:
         """Returns the text for stdout and stderr, or None if the sync must run."""
         try:
-            record = json.loads(self.read_record())
+            snapshot = json.loads(self.read_snapshot())
             is_current = (
-                record["context"] == self.context
-                and record["variableHash"] == hash_variables(self.environment, record["variablePattern"])
-                and all(describe_type(path) == kind for path, kind in record["types"].items())
-                and all(list_matching(listing["folder"], listing["glob"]) == listing["entries"] for listing in record["listings"])
-                and all(os.stat(path).st_ctime_ns == time_ns for path, time_ns in record["changeTimes"].items())
+                snapshot["context"] == self.context
+                and snapshot["variableHash"] == hash_variables(self.environment, snapshot["variablePattern"])
+                and all(describe_type(path) == kind for path, kind in snapshot["types"].items())
+                and all(list_matching(listing["folder"], listing["glob"]) == listing["entries"] for listing in snapshot["listings"])
+                and all(os.stat(path).st_ctime_ns == time_ns for path, time_ns in snapshot["changeTimes"].items())
             )
-            return (record["stdout"], record["stderr"]) if is_current else None
+            return (snapshot["stdout"], snapshot["stderr"]) if is_current else None
         except (OSError, ValueError, LookupError, TypeError, re.error):
             return None
 
