@@ -222,7 +222,8 @@ final class CondaPackageDownloader {
     return !store.has(pkg.content()) || !isFromChannel(pkg);
   }
 
-  /// Returns true if the cache records that this package was downloaded from the conda channel.
+  /// Returns true if the cache has a marker showing that this package was downloaded from the conda
+  /// channel.
   ///
   /// Without this check, a malicious lock file could list the hash of any cached file, and asaman
   /// would install that file as a package.

@@ -100,7 +100,8 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   /// is split.
   void relocate(String path, InputStream in, OutputStream out) throws IOException {
     Placeholder placeholder = Objects.requireNonNull(placeholders.get(path));
-    // A regex search can skip ahead by the placeholder's length, while `contains` tests every byte.
+    // Search with a regex, which is faster than `String.contains` for a long placeholder: it can
+    // skip ahead by the length of the placeholder, instead of testing every byte.
     Pattern search = Pattern.compile(Pattern.quote(placeholder.text()));
     StringBuilder pendingText = new StringBuilder();
     byte[] buffer = new byte[1 << 16];

@@ -132,8 +132,8 @@ public enum HermeticBuildRules {
     return compareTo(FOURTH) >= 0;
   }
 
-  /// Returns true if the source files keep the order of their modification times in the sdist.
-  /// Otherwise they all get the same time.
+  /// Returns true if a file that is newer than another in the sdist also gets a later mtime in the
+  /// build directory. Under older rules, all source files get one fixed mtime.
   public boolean keepsFileTimeOrder() {
     return compareTo(FOURTH) >= 0;
   }

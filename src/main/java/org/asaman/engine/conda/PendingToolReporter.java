@@ -26,8 +26,8 @@ final class PendingToolReporter {
     this.listener = listener;
   }
 
-  /// Classifies packages that are fetched together. If one of them is Python, all packages except
-  /// compilers count as part of Python.
+  /// Labels each package as compilers, Python or libraries, for the progress display. If the list
+  /// includes `python`, every package that is not a compiler is labelled as Python.
   static Map<CondaPackage, ToolKind> classify(List<CondaPackage> packages) {
     ToolKind otherKind =
         packages.stream().anyMatch(pkg -> pkg.name().equals("python"))
@@ -49,7 +49,7 @@ final class PendingToolReporter {
     reportChange();
   }
 
-  /// Marks the packages as fetched. Packages that are not pending are ignored.
+  /// Removes the packages from the progress display. Ignores packages that it is not showing.
   synchronized void finish(Collection<CondaPackage> packages) {
     packages.forEach(pendingPackages::remove);
     reportChange();

@@ -105,8 +105,8 @@ public record ToolchainSpec(
     return VERSION_PATTERN.matcher(text).matches();
   }
 
-  /// Returns the toolchain that a build record names. Returns empty if it is malformed, because the
-  /// rebuild reports that error later.
+  /// Parses the toolchain stored in a wheel's build record. Returns empty if there is none, or if
+  /// it is malformed. A malformed toolchain is reported later, when the wheel is rebuilt.
   public static Optional<ToolchainSpec> recordedIn(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()

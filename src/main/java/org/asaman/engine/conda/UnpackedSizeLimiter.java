@@ -28,8 +28,9 @@ final class UnpackedSizeLimiter {
   /// packages together, are too large.
   long check(CondaPackage pkg, Path folder) {
     LongSummaryStatistics fileSizes = new LongSummaryStatistics();
-    // Add up the sizes in the filter, because `Files.find` has already read each file's attributes.
-    // The search stops as soon as there are too many files.
+    // Sum the file sizes inside the predicate of `Files.find`, which receives each file's
+    // attributes without a second `stat` call. The predicate matches, and so ends the walk, once
+    // there are too many files.
     try (Stream<Path> surplusFiles =
         Files.find(
             folder,

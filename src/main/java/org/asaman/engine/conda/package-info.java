@@ -9,12 +9,13 @@
 /// the solver. [CondaPackageDownloader] downloads and unpacks concurrently. Each package stays one
 /// directory in the cache, and root file systems link to its files ([CondaFileLocator]).
 ///
-/// A pinned toolchain is an input directory of the action, like the build environment. So sandboxes
-/// and build servers need no special support for it. For a hermetic build, [CondaRootfsAssembler]
-/// puts the packages into `/usr`, and the rest works as with `--root`.
+/// Pinned compilers are passed to a build as an ordinary input directory, like its virtual
+/// environment, so sandboxes and build servers need no special support for them. For a hermetic
+/// build, [CondaRootfsAssembler] instead merges the packages into `/usr` of a new root file system.
+/// That file system is then used like a container image given with `--root`.
 ///
-/// A build lock names its revision of the [HermeticBuildRules]. These files decide the bytes of
-/// hermetic wheels, so a change to their output needs a new revision:
+/// Each build lock stores which revision of the [HermeticBuildRules] it uses. The following files
+/// affect the bytes of hermetic wheels, so changing their output requires a new revision:
 ///
 /// - All revisions use [CondaRootfsAssembler], [CondaPrefixRelocator], `repair.py` and
 ///   `portable.py`.
@@ -22,7 +23,7 @@
 /// - Revision 3 adds `defaults-3.toml`, `zlib.h` and `openblas64.ld`.
 /// - Revision 4 adds no file here. It changes how `BuildActionFactory` calls a backend.
 ///
-/// The default settings come from the revision and never from the lock, so an edited lock cannot
-/// add a setting. Changing which packages a new lock pins needs no new revision, but
-/// `CondaPinValidator` must still accept the pins of old locks.
+/// A package's default build settings are looked up by revision and never read from the build lock,
+/// so nobody can add a setting by editing the lock. Changing which conda packages asaman pins in
+/// new locks needs no new revision, but `CondaPinValidator` must still accept the old locks.
 package org.asaman.engine.conda;

@@ -158,7 +158,9 @@ public record DistributionFile(
         : !requirement.hashesOf(filename).isEmpty();
   }
 
-  /// Like [#isPermittedBy], but a file that a lock lists by name must also have the locked hash.
+  /// Returns true if the requirement allows this file, and no hash on the index contradicts the
+  /// requirement's hashes. Unlike [#isPermittedBy], this also compares hashes for a lock file such
+  /// as `uv.lock`, which lists files by name.
   public boolean isLockedBy(RequirementLine requirement) {
     return isPermittedBy(requirement) && mayHaveAnyHash(requirement.hashesOf(filename));
   }
@@ -195,8 +197,9 @@ public record DistributionFile(
     return version(release.name()).equals(Optional.of(release.version()));
   }
 
-  /// Returns true if this file matches a locked file name. Wheel names must be identical. Sdists
-  /// are compared only by project and version, because a build lock normalizes an sdist's name.
+  /// Returns true if this is the file that a lock file calls `lockedFilename`. A wheel must have
+  /// exactly that name. For an sdist, only the project and version must match, because asaman
+  /// normalizes sdist names in its build lock (`Foo-1.0.zip` becomes `foo-1.0.zip`).
   public boolean matchesName(Release release, String lockedFilename) {
     return belongsTo(release)
         && (ArchiveFileExtensions.isWheel(lockedFilename)

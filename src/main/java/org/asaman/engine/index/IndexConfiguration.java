@@ -210,7 +210,8 @@ public record IndexConfiguration(
         Stream.concat(indexUrls, findLinks.stream()).toList(), indexSelector, keyring, environment);
   }
 
-  /// Returns the indexes for all packages, and then those that serve only some.
+  /// Returns every index: first the general ones, and then those that are configured only for
+  /// specific packages, as in `[tool.uv.sources]`. Returns an empty list with `--no-index`.
   public List<IndexUrl> listAllIndexes() {
     return noIndex
         ? List.of()
@@ -219,7 +220,8 @@ public record IndexConfiguration(
             .toList();
   }
 
-  /// Returns a copy that uses only these indexes, and merges their files for each package.
+  /// Returns a copy that queries only `onlyIndexes`. A package's files are collected from all of
+  /// them, instead of from the first index that has the package.
   IndexConfiguration onlyAt(List<IndexUrl> onlyIndexes) {
     return withRouting(
         onlyIndexes,

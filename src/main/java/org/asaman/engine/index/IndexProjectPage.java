@@ -25,7 +25,7 @@ public record IndexProjectPage(
     return new IndexProjectPage(name, "in " + index, files, status, Optional.of(index));
   }
 
-  /// Returns a copy that lists `newFiles` instead. The copy is not attributed to any index.
+  /// Returns a copy with `newFiles` as its files, and with an empty `index`.
   public IndexProjectPage withFiles(List<DistributionFile> newFiles) {
     return new IndexProjectPage(name, location, newFiles, status);
   }

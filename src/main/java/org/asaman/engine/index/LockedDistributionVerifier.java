@@ -101,8 +101,9 @@ public final class LockedDistributionVerifier {
     requireListed(pin, List.of());
   }
 
-  /// Like [#requireListed(Pin)], but a file that has one of the hashes of the user's requirement
-  /// may also come from a later index.
+  /// Like [#requireListed(Pin)], which looks only at the first index that has the project. This
+  /// variant also searches the remaining indexes, for a file with one of `requirementHashes` (the
+  /// hashes in the user's requirements or lock file).
   public void requireListed(Pin pin, List<Hash> requirementHashes) {
     if (pin.pinFile().kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       Pin _ =
@@ -292,7 +293,8 @@ public final class LockedDistributionVerifier {
     }
   }
 
-  /// Warns if a build lock pins a yanked wheel. For a yanked sdist, the build prints the warning.
+  /// Warns if the build lock pins a wheel that the index has yanked. A yanked sdist is not reported
+  /// here, because the code that builds it prints that warning.
   private void warnIfYanked(Pin pin, List<DistributionFile> indexFiles) {
     if (pin.isWheel() && pin.pinFile().kind() != PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE) {
       YankedRelease.find(

@@ -159,9 +159,9 @@ public final class PackageIndexClient {
     return new PackageIndexClient(this, pageCache);
   }
 
-  /// Returns a client that ignores `--find-links`, and may skip all versions but those in
-  /// `releases`. The new client gets its own copy of the page cache, so that its filtered pages do
-  /// not affect this client.
+  /// Returns a client that ignores `--find-links`, and may omit other versions than those in
+  /// `releases` when it parses their index pages. The new client copies the page cache instead of
+  /// sharing it, so that this client never sees such an incomplete page.
   public PackageIndexClient limitedTo(List<Release> releases) {
     PackageIndexClient client = new PackageIndexClient(this, new ConcurrentHashMap<>(pageCache));
     client.filterToReleases(releases);
@@ -207,9 +207,9 @@ public final class PackageIndexClient {
                 page.flatMap(IndexProjectPage::status)));
   }
 
-  /// Like [#findProject(ProjectName)], but adds files from the later indexes if the first one lacks
-  /// the wanted file. It does so only for a requirement with hashes, which no unrelated project of
-  /// the same name can match.
+  /// Like [#findProject(ProjectName)], but also searches the remaining indexes if the first index
+  /// with the project lacks the file that `isWanted` and `hashes` describe. Without `hashes`, they
+  /// are not searched, because a project of the same name there could be unrelated.
   public Optional<IndexProjectPage> findProject(
       ProjectName name, List<Hash> hashes, Predicate<DistributionFile> isWanted) {
     Predicate<DistributionFile> isLocked = isWanted.and(file -> file.mayHaveAnyHash(hashes));
@@ -228,7 +228,8 @@ public final class PackageIndexClient {
                     page.status()));
   }
 
-  /// Returns the files of [#findProject(ProjectName, List, Predicate)] that the filter accepts.
+  /// Returns the project's files that `isWanted` accepts. Searches the same indexes as
+  /// [#findProject(ProjectName, List, Predicate)].
   public List<DistributionFile> listFiles(
       ProjectName name, List<Hash> hashes, Predicate<DistributionFile> isWanted) {
     return findProject(name, hashes, isWanted).stream()
@@ -237,8 +238,8 @@ public final class PackageIndexClient {
         .toList();
   }
 
-  /// Returns the hints for a file that was not found. If later indexes were not searched, the first
-  /// hint says why.
+  /// Returns `hints` for a "file not found" error. If some indexes were not searched because the
+  /// requirement has no hashes, prepends a hint that explains this.
   public Hint[] withIndexHint(ProjectName name, List<Hash> hashes, Hint... hints) {
     if (!hashes.isEmpty() || !hasLaterIndexes(name)) {
       return hints;
@@ -306,7 +307,8 @@ public final class PackageIndexClient {
     return listFilesFromAllIndexes(name);
   }
 
-  /// Undoes [#filterToReleases] for one project.
+  /// Makes this client list all versions of a project again, after [#filterToReleases] limited it
+  /// to some.
   public synchronized void removeVersionFilter(ProjectName name) {
     if (versionFilters.remove(name) != null) {
       pageCache.remove(name);
@@ -806,10 +808,11 @@ public final class PackageIndexClient {
         .orElse(false);
   }
 
-  /// Returns a client that merges the files of these indexes and of `--find-links`, and asks no
-  /// other index. It gets this client's version filters.
+  /// Returns a client that queries only `indexes` and `--find-links`, and combines the files from
+  /// all of them. Version limits set with [#filterToReleases] also apply to the new client.
   ///
-  /// @param indexes must come from the user's settings, because they get the user's credentials
+  /// @param indexes must come from the user's settings, because asaman sends the user's credentials
+  ///   to them
   public PackageIndexClient onlyAt(List<IndexUrl> indexes, Map<String, String> environment) {
     PackageIndexClient client =
         new PackageIndexClient(this, configuration.get().onlyAt(indexes), environment);

@@ -30,8 +30,8 @@ record RemoteWheelSummarizer(DistributionFile file, Path sparseCopy, long tailBy
   /// and the metadata.
   static Optional<WheelContents> fetchSummary(
       DistributionFile file, IndexHttpClient httpClient, Path sparseCopy) {
-    // For a wheel over 256 MiB, stop after the 16 MiB request. The next request, for 256 MiB, is
-    // worth its cost only if it downloads the whole wheel.
+    // The requests grow from 64 KiB to 1, 16 and 256 MiB. Skip the last one for a wheel over 256
+    // MiB: so large a download is worthwhile only if it yields the whole wheel.
     long maxTailBytes =
         file.size().orElse(0) <= MAX_DOWNLOAD_BYTES ? MAX_DOWNLOAD_BYTES : MAX_DOWNLOAD_BYTES / 16;
     Optional<WheelContents> summary = Optional.empty();

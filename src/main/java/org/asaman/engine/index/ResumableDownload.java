@@ -93,7 +93,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
-  /// Only records the HTTP status code. Always returns false, so that the HTTP client handles error
+  /// Only saves the HTTP status code. Always returns false, so that the HTTP client handles error
   /// statuses as usual.
   @Override
   public boolean handlesStatus(int status) {

@@ -138,9 +138,9 @@ public final class WheelhouseClient {
     try {
       return fatalMiss.isPresent() ? fatalMiss.get() : search(request);
     } catch (MachineSetupException e) {
-      return recordFatalError(MissReason.UNAUTHORIZED, e.error());
+      return saveFatalError(MissReason.UNAUTHORIZED, e.error());
     } catch (AsamanException e) {
-      return recordFatalError(MissReason.REQUEST_FAILED, e);
+      return saveFatalError(MissReason.REQUEST_FAILED, e);
     }
   }
 
@@ -155,7 +155,7 @@ public final class WheelhouseClient {
         : miss;
   }
 
-  private Miss recordFatalError(MissReason reason, AsamanException e) {
+  private Miss saveFatalError(MissReason reason, AsamanException e) {
     if (!(e.problem() instanceof Problem.IndexFailed failure)) {
       throw e;
     }

@@ -10,7 +10,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Release;
 
-/// A release whose file the index has yanked (PEP 592).
+/// A release with a file that is marked as yanked on the index (PEP 592).
 ///
 /// @param reason the publisher's explanation, which may be empty
 public record YankedRelease(Release release, String reason) {

@@ -67,7 +67,8 @@ record PythonInterpreterInspector(
             ClasspathResources.text("engine/python/describe.py"),
             programRunner.fingerprint(),
             program.toString(),
-            // Only a pyenv shim chooses its Python by the working directory.
+            // A pyenv shim starts a different Python depending on the working directory, so that
+            // directory must be part of the cache key.
             isPyenvShim(program) ? Path.of("").toAbsolutePath().toString() : "",
             environment.getOrDefault("PYENV_VERSION", ""),
             System.getProperty("os.version"));

@@ -19,8 +19,10 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// The Python version requested by a project file such as `.python-version`. These files are
 /// untrusted, so they can select a version but never a program to run.
 ///
-/// @param version such as `3`, `3.12` or `3.12.4`; `3` for a range with several minor versions
-/// @param range the range of a request such as `>=3.12,<3.14`; otherwise it allows every version
+/// @param version the requested version, such as `3`, `3.12` or `3.12.4`. It is `3` if `range`
+///   allows several minor versions
+/// @param range the requested range, such as `>=3.12,<3.14`, or `ANY` if the file has a single
+///   version
 public record RequestedPythonVersion(
     Path file,
     String implementation,
@@ -76,9 +78,11 @@ public record RequestedPythonVersion(
                 Files.isDirectory(folder.resolve("lib/python" + request.minor() + "t"))));
   }
 
-  /// Reads a `.python-version` file. Returns empty if its first entry is no version or range.
+  /// Reads the first entry of a `.python-version` file. Returns empty unless it is a version or a
+  /// version range.
   public static Optional<RequestedPythonVersion> fromVersionFile(Path file) {
-    // A range may have spaces. pyenv allows further versions on the same line.
+    // pyenv allows several versions on one line (`3.12 3.11`), so take only the first word. Do not
+    // split a range, which may contain spaces (`>=3.12, <3.14`).
     return readLines(file)
         .findFirst()
         .map(line ->
@@ -116,7 +120,8 @@ public record RequestedPythonVersion(
     return pythonName().minor();
   }
 
-  /// Whether this is a range with several minor versions, of which the caller must choose one.
+  /// Returns true if the request is a range that allows several minor versions, such as `>=3.12`.
+  /// Use [#narrowedTo] to choose one.
   public boolean isRange() {
     return !range.equals(VersionSpecifierSet.ANY) && !version.contains(".");
   }
@@ -130,9 +135,9 @@ public record RequestedPythonVersion(
         : List.of(minor());
   }
 
-  /// Narrows a range to the first of the `preferred` minor versions that it allows, or else to the
-  /// version at its upper bound, or at its lower bound if it has no upper one. Any other request
-  /// stays as it is.
+  /// Chooses one minor version from a range: the first in `preferred` that the range allows. If
+  /// there is none, `>=3.12,<3.14` gives its newest version (3.13), and an open range such as
+  /// `>=3.12` gives its oldest. Returns `this` if the request is not a range.
   public RequestedPythonVersion narrowedTo(List<String> preferred) {
     List<String> minors = minors();
     boolean isOpenEnded = range.contains(PythonVersionName.HERMETIC_VERSIONS.getLast());
@@ -147,7 +152,7 @@ public record RequestedPythonVersion(
   }
 
   /// Parses a request in uv's notation, such as `3.12`, `cp312`, `pypy@3.10` or `>=3.12,<3.14`.
-  /// Returns empty if the text is none of these, or is a range without a known version.
+  /// Returns empty for any other text, and for a range that allows no Python from 3.8 to 3.39.
   ///
   /// @param file the file that the text came from
   public static Optional<RequestedPythonVersion> parse(Path file, String text) {

@@ -190,7 +190,8 @@ public sealed interface TargetSystem
     return rootfs(pins).map(rootfs -> rootfs.rootfs().digest());
   }
 
-  /// Downloads and unpacks the compilers and libraries for a build. By default, there are none.
+  /// Downloads and unpacks the conda compilers and libraries in `pins`. The default implementation
+  /// does nothing, because only hermetic builds have such pins.
   default void fetchTools(PackagePins pins) {}
 
   /// Returns the environment variables that programs in the build's file system need, such as
@@ -238,8 +239,9 @@ public sealed interface TargetSystem
         python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
-  /// Returns true if each hook of a build backend runs in a fresh process. Only hermetic locks with
-  /// older build rules run both hooks in one process, because their wheels must not change.
+  /// Returns true if each PEP 517 hook of a build backend runs in its own process, as with pip.
+  /// Hermetic builds with build rules before revision 4 share one process between the hooks,
+  /// because their wheels must stay byte-identical.
   default boolean usesFreshProcesses() {
     return true;
   }

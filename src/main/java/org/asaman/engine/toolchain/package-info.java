@@ -5,6 +5,6 @@
 ///
 /// There are four kinds of target system: [LocalMachineTargetSystem], [ContainerImageTargetSystem],
 /// [PinnedCompilerTargetSystem] and [HermeticTargetSystem]. Code that runs builds never checks
-/// which kind it has. It asks for a Python, a root file system or an executor, and methods such as
-/// `bundlesLibraries` and `rules` cover the other differences.
+/// which kind it has. Instead, it calls [TargetSystem] to get a Python, a root file system or an
+/// executor, and to query the remaining differences, as with `bundlesLibraries()`.
 package org.asaman.engine.toolchain;

@@ -4,13 +4,15 @@
 ///
 /// Start at [NativeOrCrossBuildStrategy].
 ///
-/// Few packages support cross-compiling, and a whole build in QEMU is many times slower, so asaman
-/// relies on neither. [CrossBuildRootfsAssembler] puts both architectures into one `/usr`. In
-/// `engine/cross`, `disguise.py` and `disguise.c` report an Arm processor. `disguise.sh` preloads
-/// `disguise.c`, which also starts Arm programs in QEMU through `emulator.sh`.
+/// Few packages support cross-compiling, and running a whole build in QEMU is many times slower.
+/// Instead, [CrossBuildRootfsAssembler] puts x86-64 tools and Arm libraries into one `/usr`. The
+/// resources `disguise.py` and `disguise.c` in `engine/cross` tell the build that the processor is
+/// Arm. `disguise.sh` preloads the compiled `disguise.c`, which also starts any Arm program in QEMU
+/// through `emulator.sh`.
 ///
-/// Other code asks the strategy for requirements, a layout or a command. A `TargetSystem` has both
-/// the `python()` that the wheels are for and the `toolPython()` that builds them.
+/// Other packages call [NativeOrCrossBuildStrategy] to adapt conda requirements, the file layout
+/// and commands to the target. In a cross-build, `TargetSystem.python()` is the Arm Python that the
+/// wheels are for, and `toolPython()` is the x86-64 Python that builds them.
 ///
 /// Like the `HermeticBuildRules`, the classes and scripts of this package affect the bytes of the
 /// built wheels.

@@ -17,8 +17,8 @@ import org.asaman.formats.problem.FailedBuildDirectory;
 /// @param log the digest of the combined stdout and stderr
 /// @param worker where the step ran: the name of a local sandbox, or [#REMOTE_WORKER]
 /// @param seconds the run time, or 0 if unknown
-/// @param directory whether a failed step's working directory was kept, and where. This field is
-///   never cached
+/// @param directory where `--keep-failed` saved the working directory of a failed step, or why it
+///   was not saved. This field is not stored in the cache
 public record BuildActionResult(
     List<OutputFile> outputs,
     int exitCode,

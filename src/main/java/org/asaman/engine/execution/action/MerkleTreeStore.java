@@ -168,7 +168,8 @@ public record MerkleTreeStore(DiskCacheStore store) {
     }
   }
 
-  /// Returns the entries of the subdirectory at `path`, or none if it is not a directory.
+  /// Returns the entries of the subdirectory at `path`, or an empty map if there is no such
+  /// directory.
   public SortedMap<String, Node> readEntries(Digest folder, String path) {
     return findNode(folder, path).orElse(null) instanceof Node.Folder(Digest subdirectory)
         ? readEntries(subdirectory)

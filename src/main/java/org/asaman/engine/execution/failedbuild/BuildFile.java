@@ -5,8 +5,9 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// A file or directory that a build left behind. The methods throw `IOException` only for a failure
-/// that ends the whole copy, and not for one unreadable file.
+/// A file or directory in the working directory of a failed build, which asaman is copying. The
+/// methods report an unreadable file through their return value. They throw `IOException` only if
+/// no further files can be copied, for example because the sandbox has exited.
 interface BuildFile {
   enum Kind {
     DIRECTORY,

@@ -24,12 +24,15 @@ public final class FailedBuildCapture implements AutoCloseable {
   private final Set<String> inputNames;
   private final ScratchFolder folder;
 
-  /// The result of the copy so far. A `Kept` result points to the temporary `folder`.
+  /// Whether the build's files were copied. After a successful copy, this is a `Kept` value with
+  /// the path of the temporary `folder`.
   private volatile FailedBuildDirectory outcome =
       new FailedBuildDirectory.Lost("the sandbox ended before its files could be copied");
 
-  /// @param label the prefix of the copy's directory name, such as `demo-1.0`
-  /// @param inputNames the names of the inputs in the working directory
+  /// @param label the start of the name of the directory that receives the files, such as
+  ///   `demo-1.0`
+  /// @param inputNames the top-level files and directories that were inputs of the build. They are
+  ///   not copied
   public FailedBuildCapture(DiskCacheStore store, String label, Set<String> inputNames) {
     this.store = store;
     this.label = label;
@@ -48,8 +51,9 @@ public final class FailedBuildCapture implements AutoCloseable {
         .toList();
   }
 
-  /// Waits for the first byte of a sandbox's stdout. If that byte is the file server's greeting,
-  /// copies the sandbox's files. Otherwise pushes the byte back and returns false.
+  /// Copies the files of a failed build out of its sandbox, and returns true. The first byte of
+  /// `stdout` shows whether the build failed: `file_server.py` then runs and sends a greeting byte.
+  /// Any other byte is pushed back, and this method returns false.
   public boolean copyFromSandbox(OutputStream stdin, PushbackInputStream stdout)
       throws IOException {
     int firstByte = stdout.read();
@@ -84,8 +88,9 @@ public final class FailedBuildCapture implements AutoCloseable {
     }
   }
 
-  /// Moves the copy to the cache's staging area, from where it can be published. Its name ends with
-  /// a hash of the action and the log, so that different failures get different directories.
+  /// Hands the copied files to `FailedBuildCache`, which keeps them if this failure is later
+  /// reported to the user. The directory's name ends with a hash of the action and the log, so that
+  /// different failures get different directories.
   public FailedBuildDirectory stage(Digest action, Digest log) {
     FailedBuildDirectory directory = outcome;
     if (!(directory instanceof FailedBuildDirectory.Kept copy)) {

@@ -86,8 +86,8 @@ final class FailedBuildCopier {
     this.limits = limits;
   }
 
-  /// Copies the contents of `directory` into `target`. Returns one message for each reason why
-  /// files were left out.
+  /// Copies the contents of `directory` into `target`. Returns messages about the files that were
+  /// skipped, one per reason (such as the size limit).
   ///
   /// @param inputNames the top-level entries to skip
   /// @throws IOException if nothing could be copied
@@ -119,8 +119,8 @@ final class FailedBuildCopier {
     int remainingEntries = limits.maxEntries() * LISTED_PER_KEPT_ENTRY;
     while (!directories.isEmpty()) {
       Entry directory = directories.remove();
-      // List at most half of the remaining limit, so that one huge directory cannot crowd out the
-      // others.
+      // One directory may use at most half of `remainingEntries`, so that a huge directory does not
+      // prevent the others from being listed.
       int maxEntries = remainingEntries / 2;
       Optional<List<BuildFile>> listing = directory.file.list(maxEntries);
       if (listing.isEmpty()) {
@@ -150,9 +150,9 @@ final class FailedBuildCopier {
     return entries;
   }
 
-  /// Returns a low cost for small files, logs and headers, so that they are copied first. A file in
-  /// a crowded directory costs more, so that a flood of empty files cannot use up the limit on the
-  /// number of files.
+  /// Returns a file's sort key: files with a lower cost are copied first. Small files, logs and
+  /// headers are cheap. Each sibling in the same directory raises the cost, so that thousands of
+  /// empty files in one directory cannot use up `maxEntries`.
   private long cost(BuildFile file, int siblingCount) {
     long cost = Math.min(file.size(), limits.maxBytes()) + siblingCount * COST_PER_SIBLING;
     return LOG_OR_HEADER.matcher(file.name()).find() ? cost / LOG_OR_HEADER_DISCOUNT : cost;
@@ -208,8 +208,9 @@ final class FailedBuildCopier {
     return path;
   }
 
-  /// Returns a printable name that cannot escape its directory. The name is never `.git`: shell
-  /// prompts and editors run git automatically, and git runs programs named in `.git/config`.
+  /// Escapes control characters and path separators in a file name, and renames `.`, `..` and
+  /// `.git`. A copied `.git` would be dangerous: shell prompts and editors run git automatically,
+  /// and git runs the programs that `.git/config` specifies.
   private static String safeName(String name) {
     String printableName = DisplayTextSanitizer.escape(name).replace('\\', '%').replace('/', '%');
     return Set.of(".", "..", ".git").contains(printableName.toLowerCase(Locale.ROOT))

@@ -15,13 +15,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.apache.commons.io.function.IOConsumer;
+import org.asaman.formats.python.PythonAstNode.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files in a running sandbox, by sending requests to `file_server.py`. A malicious build
 /// can impersonate that script, so every response is validated.
 final class SandboxFileClient {
-  /// The first byte that `file_server.py` sends. A successful build sends a tar archive on the same
-  /// stream, but that archive never starts with this byte.
+  /// The first byte that `file_server.py` writes to stdout. A successful build writes a tar archive
+  /// to stdout instead, which never starts with this byte.
   static final int GREETING = 1;
 
   private static final int END_OF_ANSWER = 0;

@@ -45,7 +45,7 @@ record ByteStreamClient(
       try {
         uploadOnce(blob, capabilities.supportsZstd() && failures == 0);
         connection.bytesSent.add(blob.digest().size());
-        connection.retrier.recordSuccess();
+        connection.retrier.markReachable();
         return;
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() == Status.Code.ALREADY_EXISTS) {
@@ -94,7 +94,7 @@ record ByteStreamClient(
           resumeDownload(digest, compressed, offset, file);
           if (store.putFile(file).equals(digest)) {
             connection.bytesReceived.add(digest.size());
-            connection.retrier.recordSuccess();
+            connection.retrier.markReachable();
             return;
           }
           Files.delete(file);

@@ -66,7 +66,7 @@ final class GrpcRetrier {
     for (int failures = 1; ; failures++) {
       try {
         T result = call.run();
-        recordSuccess();
+        markReachable();
         return result;
       } catch (StatusRuntimeException e) {
         backOffOrThrow(callDescription, e, failures);
@@ -75,7 +75,7 @@ final class GrpcRetrier {
   }
 
   /// Marks the server as reachable. This re-enables retries after an outage.
-  void recordSuccess() {
+  void markReachable() {
     serverDown = false;
   }
 

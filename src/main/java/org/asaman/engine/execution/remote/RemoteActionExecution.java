@@ -123,7 +123,7 @@ final class RemoteActionExecution {
       while (true) {
         Operation operation = readUpdate(stream);
         operationName = operation.getName();
-        connection.retrier.recordSuccess();
+        connection.retrier.markReachable();
         trackStage(operation);
         if (operation.getDone()) {
           operationName = ""; // A finished operation must not be resumed or cancelled.

@@ -4,7 +4,7 @@
 ///
 /// Start at [RemoteBuildClient]. [ActionResultCache] combines the local and remote caches.
 ///
-/// [RemoteWorkerProbe] checks which files the workers really have: it runs the resource
-/// `engine/remote/look.py`, which hashes a sample of a worker's files. A server's results are
-/// cached separately from local ones.
+/// [RemoteWorkerProbe] checks that the server's workers have the expected Python and system files.
+/// It runs the resource `engine/remote/look.py` on a worker, to hash a sample of those files. A
+/// server's results are cached separately from the results of local builds.
 package org.asaman.engine.execution.remote;

@@ -142,10 +142,11 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     return execute(action, "", observer, Optional.empty());
   }
 
-  /// Like [#execute(BuildAction, Observer)], but copies the working directory of a step that fails.
-  /// The step's command must start Python, with a script as its last argument.
+  /// Like [#execute(BuildAction, Observer)], but if the step fails, saves a copy of its working
+  /// directory for `--keep-failed`. The step's command must start Python, with a script as its last
+  /// argument.
   ///
-  /// @param label the prefix of the copy's directory name, such as `demo-1.0`
+  /// @param label the start of the saved directory's name, such as `demo-1.0`
   public BuildActionResult executeKeepingFailed(BuildAction action, Observer observer, String label)
       throws InterruptedException {
     try (FailedBuildCapture capture =
@@ -215,8 +216,9 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           new SandboxInputMounts(
               store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
       inputs.add(inputDirectory, workingDirectory);
-      // A sandbox with real mounts keeps its files in memory, so asaman needs a file server to copy
-      // them. With emulated mounts, the files are on the host's disk.
+      // With bubblewrap or `unshare`, a failed build's files exist only inside the sandbox, so a
+      // script there must send them to asaman. Landlock emulates mounts in a directory on the host,
+      // from which asaman copies the files directly.
       Optional<Path> emulatedRoot = launcher.orElseThrow().emulatedRoot(scratch);
       Optional<FailedBuildCapture> sandboxCapture = capture.filter(_ -> emulatedRoot.isEmpty());
       SandboxSpec spec =

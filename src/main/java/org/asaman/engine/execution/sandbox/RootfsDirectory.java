@@ -39,7 +39,7 @@ public record RootfsDirectory(Path folder, Digest digest) {
   /// line. For a container image, these are the `ENV` settings.
   public static final String ENVIRONMENT_FILE = "etc/asaman/environment";
 
-  /// The file that records which conda package each library comes from, one `PATH PACKAGE VERSION`
+  /// The file that lists which conda package each library comes from, one `PATH PACKAGE VERSION`
   /// per line. The path of this file is relative to the root file system.
   public static final String LIBRARIES_FILE = "etc/asaman/libraries";
 

@@ -45,8 +45,8 @@ final class SandboxOutputReader {
   private volatile long lastOutputNanos = System.nanoTime();
   private volatile boolean isCopyFinished;
 
-  /// The sandbox's stdin, for requests to the script that serves a failed build's files. It is
-  /// empty if the sandbox has no such file server.
+  /// The sandbox's stdin, through which asaman requests the files of a failed build from
+  /// `file_server.py`. Empty if the sandbox does not run that script.
   private final Optional<OutputStream> sandboxInput;
 
   private final FutureTask<Long> logTask;
@@ -128,7 +128,8 @@ final class SandboxOutputReader {
     try {
       var _ = outputsTask.get(1, TimeUnit.MINUTES);
     } catch (TimeoutException | ExecutionException _) {
-      // The build's failure is still reported, and that report says if the copy is missing.
+      // Ignore the error, so that it does not replace the build's own failure. The message about
+      // the failed build tells the user if its files could not be copied.
     }
   }
 

@@ -36,9 +36,9 @@ public final class SandboxPreflightCheck {
                     environment)
                 .selectSandbox(kind);
       } catch (AsamanException e) {
-        // This check tries Landlock in /tmp, but a hermetic build does not use /tmp. So ignore the
-        // error if /tmp is unusable. Each build selects its sandbox again, so a build that needs
-        // /tmp still gets the error.
+        // The trial run above needs a writable, executable /tmp for Landlock, but hermetic builds
+        // do not. So ignore the failure if /tmp is unusable. A build that does need /tmp reports
+        // the error later, when it selects its own sandbox.
         if (forRootfs
             || OperatingSystem.current() != OperatingSystem.LINUX
             || HostBuildDirectory.isAvailable()) {

@@ -15,13 +15,13 @@
 /// [LandlockSandbox] and `--sandbox none` have no mounts. There, a build runs in a
 /// [HostBuildDirectory] with copies of its inputs.
 ///
-/// Landlock's supervisor is written in Python, because it must fork. It must also keep running if
-/// asaman is killed, so that it can stop the build. Its scripts are in the resource directory
-/// `engine/exec`:
+/// The Landlock sandbox has a supervisor process, which watches the build. The supervisor is a
+/// separate Python program, because it must fork, and must outlive a killed asaman in order to stop
+/// the build. Its scripts are in the resource directory `engine/exec`:
 ///
 /// - `confine.py` starts the build, and `kernel.py` wraps the system calls.
-/// - `restrictions.py` and `supervisor.py` protect the machine.
-/// - `view.py` hides the paths that the other sandboxes do not mount.
+/// - `restrictions.py` and `supervisor.py` limit what the build may do on the machine.
+/// - `view.py` hides host paths from the build, so that it sees the same paths as under bubblewrap.
 /// - If asaman is killed, `keeper.py` ends the build's processes, and `leftovers.py` removes its
 ///   files.
 /// - `emulated_root.py` traces a hermetic build and rewrites its paths ([LandlockRootfsSandbox]).

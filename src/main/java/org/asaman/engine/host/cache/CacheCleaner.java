@@ -133,7 +133,7 @@ public final class CacheCleaner {
     Instant now = Instant.now();
     Instant lastChecked = Files.getLastModifiedTime(limitFile).toInstant();
     if (lastChecked.isBefore(now.minus(SIZE_CHECK_INTERVAL)) || lastChecked.isAfter(now)) {
-      // Record the time of this size check first, so that other asaman processes do not start
+      // Store the time of this size check first, so that other asaman processes do not start
       // pruning at the same time.
       Files.setLastModifiedTime(limitFile, FileTime.from(now));
       var _ =

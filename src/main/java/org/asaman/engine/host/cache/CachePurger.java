@@ -15,8 +15,8 @@ import org.asaman.formats.project.DirectoryLister;
 
 /// Removes cache entries by category, for `asaman cache clean` and `asaman cache prune`.
 ///
-/// It removes only what asaman can download or build again. So it keeps the backups of deleted
-/// wheels, the size limit setting, and every top-level file that asaman did not create.
+/// This class removes only what asaman can download or build again. It never removes the backups of
+/// deleted wheels, the size limit setting, or top-level files that asaman did not create.
 public final class CachePurger {
   /// Which entries to remove.
   public enum Scope {
@@ -49,8 +49,9 @@ public final class CachePurger {
     return purge(scope, /* force= */ true).orElseThrow();
   }
 
-  /// Moves the entries to a trash folder while holding the cache's lock, and deletes them there. A
-  /// new run waits for that lock, so it never sees a half-deleted entry.
+  /// Moves the entries to a trash folder while holding the cache's lock, and then deletes that
+  /// folder. A newly started asaman process waits for the lock, so it never sees a half-deleted
+  /// entry.
   private Optional<Size> purge(Scope scope, boolean force) throws IOException {
     List<Path> downloads = scope == Scope.ALL_BUT_RESULTS ? listDownloads() : List.of();
     Path trash = tempDirectory.createFolder("removed");
@@ -84,8 +85,8 @@ public final class CachePurger {
     return entries;
   }
 
-  /// Lists the downloaded blobs. Every download is in the SHA-256 index, while a built wheel is
-  /// found through its cached build action.
+  /// Lists the cached blobs that were downloaded rather than built. `findBySha256` tells them
+  /// apart: asaman registers every download for that lookup, but not the wheels that it builds.
   private List<Path> listDownloads() throws IOException {
     return store.cleaner().listBlobs().stream()
         .filter(blob -> store.findBySha256(String.valueOf(blob.getFileName())).isPresent())

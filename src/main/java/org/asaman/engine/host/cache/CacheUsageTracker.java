@@ -19,13 +19,13 @@ import java.util.concurrent.CancellationException;
 import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.host.files.PollingFileLocker;
 
-/// Records when each cache entry was last used, for LRU eviction.
+/// Tracks when each cache entry was last used, for LRU eviction.
 ///
 /// On Unix the time of last use is the file's ctime, which a no-op `chmod` updates. Changing the
 /// mtime could affect builds, because their inputs are hard links to cached files. On Windows
 /// builds get copies, so the mtime is used.
 record CacheUsageTracker(Path lockFile) {
-  /// The minimum time between two updates of a cache entry's last-use time. The recorded time can
+  /// The minimum time between two updates of a cache entry's last-use time. The stored time can
   /// therefore be up to an hour too early.
   static final Duration UPDATE_INTERVAL = Duration.ofHours(1);
 

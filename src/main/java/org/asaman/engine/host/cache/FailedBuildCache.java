@@ -8,11 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 
-/// The directories that `--keep-failed` keeps, in the cache's `failed` folder.
+/// Stores the working directories of failed builds in the cache's `failed` folder, for
+/// `--keep-failed`.
 ///
-/// A run does not report every failed build, because a retry may follow. So [#stage] first moves
-/// each directory to the run's temporary files. It is deleted with those files, unless [#publish]
-/// moves it to `failed`.
+/// asaman may retry a failed build, and then does not report the first failure. So a directory is
+/// stored in two steps. [#stage] moves it to a temporary folder that is deleted when asaman exits.
+/// If the failure is reported, [#publish] moves it on to `failed`.
 public final class FailedBuildCache {
   static final String FOLDER = "failed";
 
@@ -27,7 +28,7 @@ public final class FailedBuildCache {
     this.tempDirectory = tempDirectory;
   }
 
-  /// Moves `directory` to the run's temporary files, and returns its final path after [#publish].
+  /// Moves `directory` to a temporary folder. Returns the path that it will have after [#publish].
   public synchronized Path stage(Path directory, String name) throws IOException {
     Path target = folder.resolve(name);
     Path stagedPath = tempDirectory.newFilePath();

@@ -65,7 +65,7 @@ public final class FileDigestCache {
         : Optional.empty();
   }
 
-  /// Records the digest of a file that the caller has just written or linked.
+  /// Stores the digest of a file that the caller has just written or linked.
   public synchronized void put(UnixFileStat stat, Digest digest) {
     if (stat.hasReliableCtime()) {
       load();

@@ -90,15 +90,11 @@ public final class LastRunCache implements ProgressListener {
 
   @Override
   public void onEvent(ProgressEvent event) {
-    recordEvent(event);
-    listener.onEvent(event);
-  }
-
-  private void recordEvent(ProgressEvent event) {
     MessageEventCodec.encode(event).ifPresent(messages::add);
     if (event instanceof ProgressEvent.UncacheableRun) {
       inputs.markUncacheable();
     }
+    listener.onEvent(event);
   }
 
   /// Returns the previous run's result, and prints that run's notes and warnings again. Returns
@@ -131,7 +127,8 @@ public final class LastRunCache implements ProgressListener {
                 environment.digest(entry.variablePattern())));
   }
 
-  /// Caches the command's result for the next run, unless [RunInputs#snapshot] returns empty.
+  /// Caches the command's result for the next run. Does nothing if the result is not safe to reuse,
+  /// for example because an input file changed while the command ran.
   public void save(String result) {
     inputs
         .snapshot()

@@ -28,7 +28,8 @@ public final class RunInputs {
   /// The state of a command's inputs.
   ///
   /// @param variablePattern a regular expression for the names of the environment variables
-  /// @param variableDigest a hash of those variables, stored because their values may be secret
+  /// @param variableDigest a hash of those variables. Their values may be secret, so they are not
+  ///   stored
   public record Snapshot(
       Map<Path, TreeSnapshot> trees,
       Map<FileChangeProbe, SortedMap<Path, String>> probes,
@@ -40,22 +41,22 @@ public final class RunInputs {
     this.environment = TrackedEnvironmentVariables.of(environment);
   }
 
-  /// Records the state of a file or folder. Call this before reading `path`.
+  /// Takes a snapshot of a file or folder. Call this before reading `path`.
   public void watch(Path path) {
     trees.computeIfAbsent(path.toAbsolutePath().normalize(), TreeSnapshot::take);
   }
 
-  /// Updates the recorded state of `path` after asaman itself has written to it. Otherwise the next
-  /// run would see a changed file.
+  /// Takes a new snapshot of `path` after asaman itself has written to it. Otherwise the next run
+  /// would see a changed file.
   public void recordWrite(Path path) {
     trees.put(path.toAbsolutePath().normalize(), TreeSnapshot.take(path));
   }
 
-  /// Like [#recordWrite], for a folder whose contents the command has checked, such as a virtual
-  /// environment. Marks the run uncacheable if a file has changed since the folder's last snapshot,
-  /// because the check may have missed that change.
+  /// Takes a new snapshot of a folder whose contents the command has just verified, such as a
+  /// virtual environment. If a file changed since the previous snapshot, the verification may have
+  /// missed the change, so this method disables caching of the command's result.
   ///
-  /// @param ownFile a file that asaman itself may have written since the snapshot
+  /// @param ownFile a file whose changes are ignored, because asaman itself writes it
   public void recordChecked(Path folder, Path ownFile) {
     Path key = folder.toAbsolutePath().normalize();
     Optional<TreeSnapshot> before = trees.getOrDefault(key, Optional.empty());
@@ -69,16 +70,16 @@ public final class RunInputs {
     }
   }
 
-  /// Makes the cached result valid only while `file` is missing, even if it existed earlier in this
-  /// run. If the file still exists, the result is not cached.
+  /// Makes the cached result depend on `file` not existing, and discards any earlier snapshot of
+  /// the file. If the file exists at the time of this call, the result is not cached.
   public void requireMissing(Path file) {
     trees.put(
         file.toAbsolutePath().normalize(),
         TreeSnapshot.take(file).filter(snapshot -> snapshot.changeTimes().isEmpty()));
   }
 
-  /// Records every file, directory listing and environment variable that the current command has
-  /// read. Call this just before [#snapshot].
+  /// Adds every file, directory listing and environment variable that the current command has read.
+  /// Call this just before [#snapshot].
   public void watchReads() {
     List<Path> watchedPaths = Stream.concat(trees.keySet().stream(), Stream.of(cacheRoot)).toList();
     Predicate<Path> isWatched =
@@ -90,11 +91,11 @@ public final class RunInputs {
     }
     FileAccessTracker.forEachProbe((probe, firstResult) -> {
       if (!isWatched.test(probe.path())) {
-        // Record each file's state as the command first saw it, so that an edit during the run
+        // Store each file's state as the command first saw it, so that an edit during the run
         // invalidates the result.
         //
         // The exceptions are the cache folder and the paths passed to `watch` or `recordWrite`. The
-        // command itself may write there, so record their current state.
+        // command itself may write there, so store their current state.
         SortedMap<Path, String> watchedFiles = probe.execute();
         watchedFiles.keySet().removeIf(isWatched.negate());
         SortedMap<Path, String> result = new TreeMap<>(firstResult);
@@ -106,7 +107,8 @@ public final class RunInputs {
     variablePattern = environment.accessedNamesPattern();
   }
 
-  /// Prevents caching, for a result that depends on something untracked, such as a network failure.
+  /// Prevents the command's result from being cached. Call this if the result depends on something
+  /// that this class cannot track, such as a network failure.
   public void markUncacheable() {
     uncacheable = true;
   }

@@ -19,11 +19,13 @@ import org.asaman.formats.snapshot.FileChangeProbe;
 /// The state of a file, or of a folder with everything in it. Comparing two snapshots detects
 /// changes without reading any file's content.
 ///
-/// @param rootType what [FileChangeProbe.FileType] reports for the root, such as `missing`
+/// @param rootType the type of the top-level path, such as `missing` (see
+///   [FileChangeProbe.FileType])
 /// @param changeTimes the ctime of each path in nanoseconds. A program cannot set a ctime, and a
 ///   folder gets a new one when an entry is added or removed
 public record TreeSnapshot(String rootType, Map<String, Long> changeTimes) {
-  /// Returns empty if the ctimes are unavailable, or too coarse to show every change.
+  /// Takes a snapshot of `root`. Returns empty if the file system has no ctimes, or if they are too
+  /// coarse to reveal a later change.
   static Optional<TreeSnapshot> take(Path root) {
     String rootType = new FileChangeProbe.FileType(root).describeType();
     if (!Files.exists(root)) {

@@ -14,8 +14,8 @@ public final class Lazy<T> implements Supplier<T> {
     this.supplier = supplier;
   }
 
-  /// Creates a lazy value from a step that may block. If the step is interrupted, the task that
-  /// asked for the value is cancelled.
+  /// Creates a lazy value from code that may throw `InterruptedException`. On an interrupt, [#get]
+  /// throws `CancellationException` and leaves the thread's interrupt flag set.
   public static <T> Lazy<T> ofInterruptible(ValueOrProblem.Step<T> step) {
     return new Lazy<>(() -> {
       try {

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Makes the mtimes in a folder deterministic. Every file gets one fixed mtime, except that a
-/// Python module gets the mtime recorded in its `.pyc` file. Python would otherwise ignore the
+/// Python module gets the mtime stored in its `.pyc` file. Python would otherwise ignore the
 /// bytecode as stale.
 public final class FileTimeNormalizer {
   /// The mtime to give files, which equals asaman's default `SOURCE_DATE_EPOCH`. A build backend
@@ -55,7 +55,7 @@ public final class FileTimeNormalizer {
     }
   }
 
-  /// Returns the mtime of the `.py` file as recorded in a `.pyc` header (bytes 8 to 11). Returns
+  /// Returns the mtime of the `.py` file as stored in a `.pyc` header (bytes 8 to 11). Returns
   /// empty for a hash-based `.pyc` file, which has nonzero flags (bytes 4 to 7).
   private static Optional<FileTime> readSourceMtime(Path bytecodeFile) throws IOException {
     try (InputStream in = Files.newInputStream(bytecodeFile)) {

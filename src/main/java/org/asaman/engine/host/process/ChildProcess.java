@@ -214,14 +214,14 @@ public record ChildProcess(
     return new TimeoutException("timed out after " + timeout.toSeconds() + " s");
   }
 
-  /// Ends an idle process by closing its input. That is much cheaper than [#killTree], which lists
-  /// all processes of the machine, and which follows only if the process does not exit at once.
+  /// Stops an idle process by closing its stdin, and kills it if it has not exited after 100 ms.
+  /// Closing stdin is much cheaper than [#killTree], which lists all processes of the machine.
   public static void closeInputAndWait(Process process) {
     try {
       process.getOutputStream().close();
       boolean _ = process.waitFor(100, TimeUnit.MILLISECONDS);
     } catch (IOException _) {
-      // The process has closed its input already.
+      // The process has already closed its stdin.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -26,7 +26,8 @@ import org.asaman.formats.problem.ReasonCode;
 public final class NetworkErrorClassifier {
   private NetworkErrorClassifier() {}
 
-  /// A transfer failure that asaman itself detects. A retry may succeed.
+  /// A failed transfer that asaman detects rather than the HTTP library, such as a download that is
+  /// too short. A retry may succeed.
   public static class TransferException extends IOException {
     private static final long serialVersionUID = 1L;
     final transient CodedReason reason;

@@ -11,8 +11,8 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Assigns each package to the index that the application's lock file (such as `uv.lock`) records
-/// for it.
+/// Assigns each package to the index that the application's lock file (such as `uv.lock`) lists for
+/// it.
 ///
 /// Only indexes that are configured in the project can be assigned. A package is skipped if the
 /// project's settings already choose its index.

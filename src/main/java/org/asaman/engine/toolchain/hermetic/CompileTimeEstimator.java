@@ -13,7 +13,7 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 
 /// Estimates the CPU time needed to compile an sdist, without running any of the package's code.
 public final class CompileTimeEstimator {
-  /// The estimate for a build that is known to be slow, but whose amount of code is unknown.
+  /// The time to assume for a slow build whose code size cannot be measured, such as a Rust build.
   public static final Duration TYPICAL_LONG_BUILD = Duration.ofMinutes(3);
 
   private static final Duration MIN_LONG_BUILD = Duration.ofMinutes(1);
@@ -77,8 +77,9 @@ public final class CompileTimeEstimator {
         .plus(runsConfigure ? MIN_LONG_BUILD : MIN_TIME);
   }
 
-  /// Reads the start of a file from the sdist's archive. This is needed because only a few files,
-  /// such as `setup.py`, are cached individually.
+  /// Returns the first 1 MiB of a file in the sdist, or `""` if there is no such file. Reads the
+  /// archive itself, because the cache holds only a few files, such as `setup.py`, in extracted
+  /// form.
   private String readFromArchive(String projectPath) {
     String wantedPath = source.resolveProjectPath(projectPath);
     StringBuilder text = new StringBuilder();

@@ -10,10 +10,12 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// An estimate of which `.py` files in an sdist are compiled with mypyc or Cython.
 ///
-/// @param includes globs for the compiled files. A match may start in any directory of the sdist
+/// @param includes globs for the compiled files. They match at any depth, so `a/*.py` also matches
+///   `src/a/b.py`
 /// @param excludes globs for the files that are not compiled, even if `includes` matches them
 record CompiledPythonFiles(List<String> includes, List<String> excludes) {
-  /// Matches the line of `pyproject.toml` that names a build script, and captures the path.
+  /// Matches a line such as `build = "build.py"` in `pyproject.toml`, and captures the script's
+  /// path.
   static final Pattern SCRIPT_SETTING_PATTERN =
       Pattern.compile("(?m)^(?:build|script) ?= ?.([\\w/]{1,100}\\.py)");
 
@@ -23,11 +25,13 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
   private static final Pattern QUOTED_FILE_PATTERN =
       Pattern.compile("[\"']([\\w*][\\w*./-]{0,200}\\.py)[\"']");
 
-  /// Matches files that a build script names only for metadata, such as the package's version.
+  /// Matches files such as `_version.py`, which a build script mentions to read metadata from them
+  /// and not to compile them.
   private static final Pattern METADATA_FILE_PATTERN =
       Pattern.compile("(?:.*/)?(?:setup|__init__|__about__|_*version_*)\\.py");
 
-  /// Matches calls whose glob arguments select source files. Globs elsewhere select data files.
+  /// Matches the start of a call such as `cythonize(`. A glob shortly after it is assumed to select
+  /// files to compile, and any other glob to select data files.
   private static final Pattern SOURCE_CALL_PATTERN =
       Pattern.compile("(?:glob|cythonize|mypycify|Extension)\\(");
 
@@ -96,8 +100,8 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
             .limit(MAX_GLOBS)
             .toList();
     if (script.contains("mypycify")) {
-      // If the script finds its modules with `glob` or `walk`, the files that it names are
-      // exclusions, so assume that all modules are compiled.
+      // A script that searches for modules with `glob` or `walk` usually mentions a file by name
+      // only to exclude it. In that case, assume that all modules are compiled.
       boolean searches = namedFiles.isEmpty() || FILE_SEARCH_PATTERN.matcher(script).find();
       return new CompiledPythonFiles(searches ? ALL_FILES : namedFiles, List.of());
     }
@@ -134,8 +138,8 @@ record CompiledPythonFiles(List<String> includes, List<String> excludes) {
             .split("\\*+", -1));
   }
 
-  /// Whether `path` contains all `parts` in order. This takes linear time, whereas a regular
-  /// expression built from an untrusted glob could backtrack.
+  /// Returns true if `path` contains all `parts` in order. This takes linear time, whereas a
+  /// regular expression built from an untrusted glob could backtrack for very long.
   private static boolean containsInOrder(String path, List<String> parts) {
     int position = 0;
     for (String part : parts) {

@@ -181,7 +181,7 @@ public final class CondaPinValidator {
       ProgressListener listener) {
     // Count `git` as needed if the pins come from a `.build.json` file or a recipe (a file of build
     // instructions). The wheel may have been built from a local project, which needs git, and
-    // `.build.json` does not record whether it was.
+    // `.build.json` does not say whether it was.
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(

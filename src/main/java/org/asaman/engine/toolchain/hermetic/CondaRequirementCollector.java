@@ -147,8 +147,8 @@ record CondaRequirementCollector(
         .map(CondaRequirement.Kind.FOUND::of);
   }
 
-  /// Reports in `--verbose` output why the build gets each library. Skips libraries that are not
-  /// among the pinned `packages`.
+  /// Prints in `--verbose` output why each conda library was added to the build. Skips libraries
+  /// that are not in `packages`, the conda packages that were finally pinned.
   void reportReasons(
       List<CondaRequirement> libraries, List<CondaPackage> packages, ProgressListener listener) {
     Map<String, CondaRequirement> librariesByName = new TreeMap<>();
@@ -237,7 +237,7 @@ record CondaRequirementCollector(
             ? requirement.requirement().substring(name.length())
             : "";
     return KnownNativeDependencies.LIBRARY
-        .findPackages(rowName -> requirement.names().anyMatch(rowName::equals))
+        .findPackages(library -> requirement.names().anyMatch(library::equals))
         .map(replacements ->
             replacements.stream()
                 .map(replacement ->

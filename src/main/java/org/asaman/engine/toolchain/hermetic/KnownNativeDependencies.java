@@ -18,7 +18,7 @@ enum KnownNativeDependencies {
   CRATE,
   WORD;
 
-  private static final List<List<String>> ROWS =
+  private static final List<List<String>> ENTRIES =
       ClasspathResources.lines("engine/hermetic/needs.tsv")
           .map(line -> line.replace("PLATFORM", LinuxTargetPlatform.BUILD_HOST.condaSubdir()))
           .map(line -> List.of(line.split("\t", -1)))
@@ -28,9 +28,10 @@ enum KnownNativeDependencies {
   /// that they list. For example, the library `blas` gives `openblas`. Returns `Optional.empty()`
   /// if no line matches.
   Optional<List<String>> findPackages(Predicate<String> nameFilter) {
-    return ROWS.stream()
-        .filter(row -> row.get(0).equalsIgnoreCase(name()) && nameFilter.test(row.get(1)))
-        .map(row -> row.get(2).equals("-") ? List.<String>of() : List.of(row.get(2).split(",", -1)))
+    return ENTRIES.stream()
+        .filter(fields -> fields.get(0).equalsIgnoreCase(name()) && nameFilter.test(fields.get(1)))
+        .map(fields ->
+            fields.get(2).equals("-") ? List.<String>of() : List.of(fields.get(2).split(",", -1)))
         .reduce((first, second) -> Stream.concat(first.stream(), second.stream()).toList());
   }
 }

@@ -49,7 +49,7 @@ public record MesonWrapFetcher(
   /// An archive to download, with its URLs in the order in which Meson tries them.
   private record Download(String name, String sha256, List<String> urls) {}
 
-  /// Downloads the Meson subproject archives, and returns a copy of the source package that records
+  /// Downloads the Meson subproject archives, and returns a copy of the source package that pins
   /// their hashes.
   ///
   /// A hash mismatch is an error. A failed download causes only a warning, because Meson can often

@@ -96,7 +96,8 @@ public final class NativeDependencyScanner {
     }
   }
 
-  /// Returns the flags from [#findExtensionFlags] that a hermetic build sets.
+  /// Returns the environment variables that only turn on compiled speed-ups, such as
+  /// `FOO_USE_MYPYC`. A hermetic build sets them to 1. They are a subset of [#findExtensionFlags].
   public List<String> findSpeedupFlags() {
     return findExtensionFlags().stream().filter(SPEEDUP_FLAG_PATTERN.asMatchPredicate()).toList();
   }
