@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,9 +13,11 @@ import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Looks up files by hash in the folders of unpacked conda packages. The files can then be used in
@@ -58,12 +61,37 @@ final class CondaFileLocator {
                 locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
   }
 
+  /// Writes a toolchain's file tree or root file system to the cache folder
+  /// `cacheSubfolder/DIGEST`, and returns that folder. Files from conda packages are hard-linked to
+  /// save disk space.
+  Path materializeTree(Digest tree, String cacheSubfolder) {
+    try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
+      Path folder = scratch.resolve("tree");
+      Map<Path, Digest> digestsByPath = new HashMap<>();
+      new MerkleTreeStore(store)
+          .materialize(
+              tree,
+              folder,
+              (content, target, executable) -> {
+                materialize(content, target, executable);
+                digestsByPath.put(target, content);
+              });
+      return directoryCache(cacheSubfolder).put(folder, tree.hash(), digestsByPath);
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          store.root(),
+          "failed to install the compiler toolchain into the cache",
+          e,
+          DiskCacheStore.ioErrorHints());
+    }
+  }
+
   /// Creates the file `target` with the given content. If an unpacked conda package has an
   /// identical file, hard-links that file where possible.
   ///
   /// If no package has the file, copies the blob from the cache. Blobs are not hard-linked, because
   /// a write to `target` would then corrupt them.
-  void materialize(Digest content, Path target, boolean executable) throws IOException {
+  private void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
       DiskCacheStore.linkOrCopy(locate(content), target, executable);
     } else {

@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -22,7 +21,8 @@ import org.asaman.formats.resource.ClasspathResources;
 /// glibc comes from the sysroot package.
 ///
 /// Edit with care: any change to the layout can change the bytes of the wheels built in it.
-record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) {
+record CondaRootfsAssembler(
+    DiskCacheStore store, CondaFileLocator fileLocator, ToolchainSpec spec) {
   private static final String SYSROOT = LinuxTargetPlatform.BUILD_HOST.sysroot();
 
   /// Maps each symlink's path to its target. The targets are relative, so they also resolve when
@@ -43,23 +43,23 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
 
   /// Returns the contents of the files that asaman adds to the root file system, such as
   /// `rustc.sh`, for use in a cache key.
-  static String addedFilesFingerprint(ToolchainSpec spec) {
-    return siteCustomize(spec)
+  String addedFilesFingerprint() {
+    return siteCustomize()
         + (spec.rules().configuresCompilers()
-            ? readResource(spec, "hardening.specs") + readResource(spec, "rustc.sh")
+            ? readResource("hardening.specs") + readResource("rustc.sh")
             : "")
         + (spec.rules().optimizesExtensions()
-            ? readResource(spec, "zlib.h") + readResource(spec, "openblas64.ld")
+            ? readResource("zlib.h") + readResource("openblas64.ld")
             : "")
         + spec.buildStrategy().addedFilesFingerprint();
   }
 
-  private static String siteCustomize(ToolchainSpec spec) {
+  private String siteCustomize() {
     return spec.buildStrategy()
         .adaptRootfsFile("sitecustomize.py", RootfsDirectory.sortedListingsScript());
   }
 
-  private static String readResource(ToolchainSpec spec, String name) {
+  private String readResource(String name) {
     return spec.buildStrategy()
         .adaptRootfsFile(name, ClasspathResources.text("engine/toolchain/" + name));
   }
@@ -67,7 +67,7 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
   /// Builds the Merkle tree of the rootfs, and returns its digest.
   ///
   /// @param packageTrees the file tree of each package; later packages overwrite earlier ones
-  Digest buildTree(SequencedMap<CondaPackage, Digest> packageTrees, ToolchainSpec spec) {
+  Digest buildTree(SequencedMap<CondaPackage, Digest> packageTrees) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     String triple = spec.platform().triple("conda");
@@ -76,7 +76,7 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
     packageTrees.forEach((pkg, tree) -> {
       SortedMap<String, Node> topLevelEntries = treeStore.readEntries(tree);
       Node info = topLevelEntries.remove("info");
-      Digest treeWithoutInfo = store.put(new MerkleTreeDirectory(topLevelEntries).toBytes());
+      Digest treeWithoutInfo = treeStore.putDirectory(topLevelEntries);
       packages.add(new NativeOrCrossBuildStrategy.UnpackedPackage(pkg.subdir(), treeWithoutInfo));
       if (pkg.runsOn(spec.platform())) {
         targetTrees.put(pkg, treeWithoutInfo);
@@ -94,11 +94,11 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
     MerkleTreeBuilder rootfs = new MerkleTreeBuilder();
     rootfs.addDirectory("usr", treeStore.merge(toolAliases.store(store), usr));
     if (spec.rules().configuresCompilers()) {
-      configureCompilers(usr, spec, overlay);
+      configureCompilers(usr, overlay);
     }
     if (spec.rules().optimizesExtensions()) {
-      optimizeExtensions(usr, spec, overlay);
-      addLibraryAliases(usr, spec, overlay);
+      optimizeExtensions(usr, overlay);
+      addLibraryAliases(usr, overlay);
     }
     SYMLINKS.forEach(overlay::addSymlink);
     // Conda's GCC and linker look for headers and libraries only in their sysroot folder. Add
@@ -108,14 +108,14 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
           "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
     }
     overlay.addFile(
-        "usr/lib/python" + spec.python() + "/sitecustomize.py", store.putText(siteCustomize(spec)));
+        "usr/lib/python" + spec.python() + "/sitecustomize.py", store.putText(siteCustomize()));
     overlay.addFile(RootfsDirectory.LIBRARIES_FILE, store.putText(formatLibraryIndex(targetTrees)));
     return treeStore.merge(rootfs.store(store), overlay.store(store));
   }
 
   /// Makes GCC and rustc always use hardening flags and a fixed target CPU. Build scripts often
   /// ignore CFLAGS, so the flags go into GCC's specs file and a rustc wrapper.
-  private void configureCompilers(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
+  private void configureCompilers(Digest usr, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     for (String path : treeStore.listFiles(usr, "lib/gcc")) {
       boolean forTarget =
@@ -126,69 +126,51 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
             fileLocator.readText(treeStore.findFile(usr, "lib/gcc/" + path).orElseThrow());
         overlay.addFile(
             "usr/lib/gcc/" + path,
-            store.putText(specs.stripTrailing() + "\n\n" + readResource(spec, "hardening.specs")));
+            store.putText(specs.stripTrailing() + "\n\n" + readResource("hardening.specs")));
       }
     }
     treeStore
         .findFile(usr, "bin/rustc")
         .ifPresent(rustc -> {
           overlay.addExecutable("usr/bin/rustc.real", rustc);
-          overlay.addExecutable("usr/bin/rustc", store.putText(readResource(spec, "rustc.sh")));
+          overlay.addExecutable("usr/bin/rustc", store.putText(readResource("rustc.sh")));
         });
   }
 
   /// Makes setuptools compile with `-O3`, like the wheels on PyPI. setuptools takes its flags from
   /// Python's sysconfig data, where conda-forge sets `-O2`.
-  private void optimizeExtensions(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
-    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+  private void optimizeExtensions(Digest usr, MerkleTreeBuilder overlay) {
     String stdlibPath = "lib/python" + spec.python();
-    if (treeStore.findNode(usr, stdlibPath).orElse(null) instanceof Node.Folder(Digest modules)) {
-      for (String name : treeStore.readEntries(modules).keySet()) {
-        if (name.matches("_sysconfigdata.*\\.py")) {
-          treeStore
-              .findFile(modules, name)
-              .map(file -> store.putText(fileLocator.readText(file).replace("-O2", "-O3")))
-              .ifPresent(file -> overlay.addFile("usr/" + stdlibPath + "/" + name, file));
-        }
+    for (var entry : new MerkleTreeStore(store).readEntries(usr, stdlibPath).entrySet()) {
+      if (entry.getKey().matches("_sysconfigdata.*\\.py")
+          && entry.getValue() instanceof Node.File file) {
+        String text = fileLocator.readText(file.content()).replace("-O2", "-O3");
+        overlay.addFile("usr/" + stdlibPath + "/" + entry.getKey(), store.putText(text));
       }
     }
   }
 
   /// Makes zlib-ng and 64-bit OpenBLAS available under the file names that builds look for.
-  private void addLibraryAliases(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
+  private void addLibraryAliases(Digest usr, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     if (treeStore.findNode(usr, "include/zlib-ng.h").isPresent()) {
-      overlay.addFile("usr/include/zlib-ng/zlib.h", store.putText(readResource(spec, "zlib.h")));
+      overlay.addFile("usr/include/zlib-ng/zlib.h", store.putText(readResource("zlib.h")));
     }
     if (treeStore.findNode(usr, "lib/libopenblas64_.so").isPresent()) {
-      overlay.addFile(
-          "usr/lib/libopenblas64.so", store.putText(readResource(spec, "openblas64.ld")));
+      overlay.addFile("usr/lib/libopenblas64.so", store.putText(readResource("openblas64.ld")));
     }
   }
 
   private String formatLibraryIndex(SequencedMap<CondaPackage, Digest> packages) {
     SortedMap<String, String> lines = new TreeMap<>();
-    packages.forEach((pkg, tree) ->
-        new MerkleTreeStore(store)
-            .listFiles(tree, "").stream()
-                .filter(path -> path.matches("\\S*\\.so(\\.[^/\\s]*)?"))
-                .forEach(path ->
-                    lines.put(
-                        path,
-                        "/usr/"
-                            + path
-                            + " "
-                            + pkg.name()
-                            + " "
-                            + pkg.version().orElse("")
-                            + "\n")));
+    packages.forEach((pkg, tree) -> {
+      for (String path : new MerkleTreeStore(store).listFiles(tree, "")) {
+        if (path.matches("\\S*\\.so(\\.[^/\\s]*)?")) {
+          lines.put(
+              path, "/usr/" + path + " " + pkg.name() + " " + pkg.version().orElse("") + "\n");
+        }
+      }
+    });
     return String.join("", lines.values());
-  }
-
-  /// Writes a root file system to the cache folder `roots/DIGEST`. Files from conda packages are
-  /// hard-linked to save disk space.
-  RootfsDirectory materialize(Digest rootfs) {
-    return new RootfsDirectory(
-        InstalledToolchain.materialize(store, rootfs, "roots", fileLocator), rootfs);
   }
 }

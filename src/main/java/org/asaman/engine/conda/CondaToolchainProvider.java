@@ -1,5 +1,6 @@
 package org.asaman.engine.conda;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -326,27 +327,21 @@ public final class CondaToolchainProvider {
   public SequencedMap<CondaPackage, CondaPackageContents> readContents(PinnedToolchain toolchain) {
     Function<CondaPackage, Digest> key =
         pkg -> Digest.ofLines("conda contents 1", origin(), pkg.toString());
-    Map<CondaPackage, CondaPackageContents> contentsByPackage = new HashMap<>();
-    toolchain
-        .packagesFor(toolchain.spec().platform())
-        .forEach(pkg ->
-            JsonCache.find(store, key.apply(pkg), CondaPackageContents.class)
-                .ifPresent(contents -> contentsByPackage.put(pkg, contents)));
-    Map<CondaPackage, Digest> trees =
-        downloader.unpack(
-            toolchain.spec(),
-            toolchain.packagesFor(toolchain.spec().platform()).stream()
-                .filter(pkg -> !contentsByPackage.containsKey(pkg))
-                .toList());
-    trees.forEach((pkg, tree) ->
-        contentsByPackage.put(
-            pkg,
-            JsonCache.put(
-                store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
-    SequencedMap<CondaPackage, CondaPackageContents> sortedContents =
+    SequencedMap<CondaPackage, CondaPackageContents> contentsByPackage =
         new TreeMap<>(Comparator.comparing(CondaPackage::path));
-    sortedContents.putAll(contentsByPackage);
-    return sortedContents;
+    List<CondaPackage> uncachedPackages = new ArrayList<>();
+    for (CondaPackage pkg : toolchain.packagesFor(toolchain.spec().platform())) {
+      JsonCache.find(store, key.apply(pkg), CondaPackageContents.class)
+          .ifPresentOrElse(
+              contents -> contentsByPackage.put(pkg, contents), () -> uncachedPackages.add(pkg));
+    }
+    downloader
+        .unpack(toolchain.spec(), uncachedPackages)
+        .forEach((pkg, tree) -> {
+          CondaPackageContents contents = CondaPackageContents.read(tree, store, fileLocator);
+          contentsByPackage.put(pkg, JsonCache.put(store, key.apply(pkg), contents));
+        });
+    return contentsByPackage;
   }
 
   /// Looks up a Python package on conda-forge, and returns the native libraries that it depends on
@@ -548,14 +543,12 @@ public final class CondaToolchainProvider {
   public InstalledToolchain install(PinnedToolchain toolchain) {
     return installedToolchains.get(
         toolchain,
-        () ->
-            new InstalledToolchain(
-                store,
-                fileLocator,
-                new ToolchainFolderAssembler(store)
-                    .buildTree(
-                        List.copyOf(
-                            downloader.unpack(toolchain.spec(), toolchain.packages()).values()))));
+        () -> {
+          List<Digest> trees =
+              List.copyOf(downloader.unpack(toolchain.spec(), toolchain.packages()).values());
+          return new InstalledToolchain(
+              fileLocator, new ToolchainFolderAssembler(store).buildTree(trees));
+        });
   }
 
   /// Returns the digest of the root file system that is assembled from the toolchain's packages.
@@ -581,27 +574,30 @@ public final class CondaToolchainProvider {
         () ->
             store
                 .findDigest(rootfsKey(toolchain))
-                .flatMap(digest ->
-                    fileLocator
-                        .directoryCache("roots")
-                        .find(digest.hash())
-                        .map(folder -> new RootfsDirectory(folder, digest)))
-                .orElseGet(() -> {
-                  CondaRootfsAssembler assembler = new CondaRootfsAssembler(store, fileLocator);
-                  RootfsDirectory rootfs =
-                      assembler.materialize(
-                          assembler.buildTree(
-                              downloader.unpack(toolchain.spec(), toolchain.packages()),
-                              toolchain.spec()));
-                  store.putValue(rootfsKey(toolchain), rootfs.digest());
-                  return rootfs;
-                }));
+                .flatMap(this::findRootfs)
+                .orElseGet(() -> assembleRootfs(toolchain)));
+  }
+
+  private Optional<RootfsDirectory> findRootfs(Digest digest) {
+    return fileLocator
+        .directoryCache("roots")
+        .find(digest.hash())
+        .map(folder -> new RootfsDirectory(folder, digest));
+  }
+
+  private RootfsDirectory assembleRootfs(PinnedToolchain toolchain) {
+    Digest digest =
+        new CondaRootfsAssembler(store, fileLocator, toolchain.spec())
+            .buildTree(downloader.unpack(toolchain.spec(), toolchain.packages()));
+    Path folder = fileLocator.materializeTree(digest, "roots");
+    store.putValue(rootfsKey(toolchain), digest);
+    return new RootfsDirectory(folder, digest);
   }
 
   private Digest rootfsKey(PinnedToolchain toolchain) {
     return Digest.ofLines(
         "pinned root 1",
-        CondaRootfsAssembler.addedFilesFingerprint(toolchain.spec()),
+        new CondaRootfsAssembler(store, fileLocator, toolchain.spec()).addedFilesFingerprint(),
         origin(),
         toolchain.toString());
   }

@@ -1,11 +1,8 @@
 package org.asaman.engine.conda;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +18,7 @@ import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import tools.jackson.core.JacksonException;
@@ -147,23 +145,15 @@ final class NativeLibraryVersionCheck {
     // GCC's version is constrained through its C++ package, `gxx_impl`. Check the C package,
     // `gcc_impl`, too. Otherwise a build lock file could bypass the version check by omitting
     // `gxx_impl`.
-    Deque<CondaPackage> queue =
+    return Graphs.findReachable(
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
             .flatMap(
-                startName -> trees.keySet().stream().filter(pin -> pin.name().equals(startName)))
-            .collect(Collectors.toCollection(ArrayDeque::new));
-    Set<CondaPackage> subpackages = new LinkedHashSet<>();
-    while (!queue.isEmpty()) {
-      CondaPackage subpackage = queue.remove();
-      if (subpackages.add(subpackage)) {
-        trees.keySet().stream()
-            .filter(otherPackage ->
-                findSiblingNames(subpackage).contains(otherPackage.name())
-                    || findSiblingNames(otherPackage).contains(subpackage.name()))
-            .forEach(queue::add);
-      }
-    }
-    return subpackages;
+                startName -> trees.keySet().stream().filter(pin -> pin.name().equals(startName))),
+        subpackage ->
+            trees.keySet().stream()
+                .filter(otherPackage ->
+                    findSiblingNames(subpackage).contains(otherPackage.name())
+                        || findSiblingNames(otherPackage).contains(subpackage.name())));
   }
 
   /// Returns the dependencies that a conda package pins to its own version. For example, `libxml2`
@@ -216,26 +206,22 @@ final class NativeLibraryVersionCheck {
           requirement.isTool()
               ? List.of("bin")
               : List.of("lib", "lib64", "lib/pkgconfig", "include", "bin")) {
-        if (treeStore.findNode(tree(pin), prefix + folder).orElse(null)
-            instanceof Node.Folder(Digest content)) {
-          collectFiles(prefix, folder, content, files);
-        }
+        collectFiles(prefix, folder, treeStore.readEntries(tree(pin), prefix + folder), files);
       }
     }
     return files;
   }
 
-  private void collectFiles(String prefix, String folder, Digest content, List<PackageFile> files) {
-    treeStore
-        .readEntries(content)
-        .forEach((name, node) -> {
-          String path = folder + "/" + name;
-          if (!(node instanceof Node.Folder(Digest subtree))) {
-            files.add(new PackageFile(searchName(path), prefix + path, node));
-          } else if (folder.startsWith("include")) {
-            collectFiles(prefix, path, subtree, files);
-          }
-        });
+  private void collectFiles(
+      String prefix, String folder, Map<String, Node> entries, List<PackageFile> files) {
+    entries.forEach((name, node) -> {
+      String path = folder + "/" + name;
+      if (!(node instanceof Node.Folder(Digest subtree))) {
+        files.add(new PackageFile(searchName(path), prefix + path, node));
+      } else if (folder.startsWith("include")) {
+        collectFiles(prefix, path, treeStore.readEntries(subtree), files);
+      }
+    });
   }
 
   private String searchName(String path) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.event.ToolKind;
@@ -33,15 +32,12 @@ final class PendingToolReporter {
         packages.stream().anyMatch(pkg -> pkg.name().equals("python"))
             ? ToolKind.PYTHON
             : ToolKind.LIBRARIES;
-    return packages.stream()
-        .distinct()
-        .collect(
-            Collectors.toMap(
-                pkg -> pkg,
-                pkg ->
-                    COMPILER_PATTERN.matcher(pkg.name()).matches()
-                        ? ToolKind.COMPILERS
-                        : otherKind));
+    Map<CondaPackage, ToolKind> kinds = new HashMap<>();
+    for (CondaPackage pkg : packages) {
+      kinds.put(
+          pkg, COMPILER_PATTERN.matcher(pkg.name()).matches() ? ToolKind.COMPILERS : otherKind);
+    }
+    return kinds;
   }
 
   synchronized void start(List<CondaPackage> packages) {

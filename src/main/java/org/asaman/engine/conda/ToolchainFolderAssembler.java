@@ -15,11 +15,9 @@ record ToolchainFolderAssembler(DiskCacheStore store) {
   static final String PROGRAMS_FOLDER = "path";
 
   static final String TARGET_TRIPLE = LinuxTargetPlatform.BUILD_HOST.triple("conda");
+  private static final String MULTIARCH = LinuxTargetPlatform.BUILD_HOST.multiarch();
   private static final List<String> PROGRAM_PREFIXES =
-      List.of(
-          "",
-          LinuxTargetPlatform.BUILD_HOST.multiarch() + "-",
-          LinuxTargetPlatform.BUILD_HOST.triple("pc") + "-");
+      List.of("", MULTIARCH + "-", LinuxTargetPlatform.BUILD_HOST.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST_PROGRAMS = List.of("cargo", "rustc", "rustdoc");
 
@@ -40,8 +38,8 @@ record ToolchainFolderAssembler(DiskCacheStore store) {
     Digest compilerWrapper =
         store.putText(
             ClasspathResources.text("engine/toolchain/compiler.sh")
-                .replace("@TRIPLE@", LinuxTargetPlatform.BUILD_HOST.triple("conda"))
-                .replace("@MULTIARCH@", LinuxTargetPlatform.BUILD_HOST.multiarch()));
+                .replace("@TRIPLE@", TARGET_TRIPLE)
+                .replace("@MULTIARCH@", MULTIARCH));
     PROGRAM_PREFIXES.forEach(prefix ->
         COMPILERS.forEach(
             name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
@@ -49,12 +47,7 @@ record ToolchainFolderAssembler(DiskCacheStore store) {
     // its own sysroot. Add a stub pyconfig.h to that sysroot for each Python from 3.8 to 3.29. Each
     // stub has just an `#include` of Debian's header.
     for (int minor = 8; minor < 30; minor++) {
-      String header =
-          "/usr/include/"
-              + LinuxTargetPlatform.BUILD_HOST.multiarch()
-              + "/python3."
-              + minor
-              + "/pyconfig.h";
+      String header = "/usr/include/" + MULTIARCH + "/python3." + minor + "/pyconfig.h";
       overlay.addFile(
           LinuxTargetPlatform.BUILD_HOST.sysroot() + header,
           store.putText("#include \"" + header + "\"\n"));

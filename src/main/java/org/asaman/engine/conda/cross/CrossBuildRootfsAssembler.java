@@ -5,7 +5,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
@@ -58,7 +57,8 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     // target platform's packages.
     programs.addDirectory(
         "bin",
-        storeDirectory(listEntries(buildHostTree, "bin", name -> !name.matches(".*[-_]config"))));
+        treeStore.putDirectory(
+            listEntries(buildHostTree, "bin", name -> !name.matches(".*[-_]config"))));
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     overlay.addExecutable(TARGET_PYTHON, requireProgram(targetTree, "python" + python));
     Digest _ = requireProgram(buildHostTree, "qemu-execve-" + target.machine());
@@ -84,7 +84,7 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     return packages.stream()
         .filter(pkg -> pkg.subdir().equals(subdir))
         .map(NativeOrCrossBuildStrategy.UnpackedPackage::tree)
-        .reduce(storeDirectory(new TreeMap<>()), treeStore::merge);
+        .reduce(treeStore.putDirectory(new TreeMap<>()), treeStore::merge);
   }
 
   private Digest requireProgram(Digest tree, String name) {
@@ -106,7 +106,7 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     topLevelEntries.put(
         "lib",
         new Node.Folder(
-            storeDirectory(
+            treeStore.putDirectory(
                 listEntries(
                     buildHostTree,
                     "lib",
@@ -124,9 +124,9 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
         .removeIf(entry -> entry.getKey().endsWith(".so") && entry.getValue() instanceof Node.Link);
     MerkleTreeBuilder movedLibraries = new MerkleTreeBuilder();
     movedLibraries.addDirectory(
-        LinuxTargetPlatform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
+        LinuxTargetPlatform.BUILD_HOST.sysroot() + "/lib64", treeStore.putDirectory(libraries));
     return treeStore.merge(
-        storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
+        treeStore.putDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }
 
   /// Creates a `lib` folder with symlinks to the Arm glibc libraries, and returns the digest of the
@@ -144,15 +144,8 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
 
   private SortedMap<String, Node> listEntries(
       Digest tree, String folder, Predicate<String> nameFilter) {
-    SortedMap<String, Node> nodes =
-        treeStore.findNode(tree, folder).orElse(null) instanceof Node.Folder(Digest subtree)
-            ? treeStore.readEntries(subtree)
-            : new TreeMap<>();
+    SortedMap<String, Node> nodes = treeStore.readEntries(tree, folder);
     nodes.keySet().removeIf(nameFilter.negate());
     return nodes;
-  }
-
-  private Digest storeDirectory(SortedMap<String, Node> nodes) {
-    return treeStore.store().put(new MerkleTreeDirectory(nodes).toBytes());
   }
 }

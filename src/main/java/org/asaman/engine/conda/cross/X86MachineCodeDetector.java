@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.io.IOUtils;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
@@ -71,11 +72,7 @@ final class X86MachineCodeDetector {
       if (parseElfArchitecture(memberPrefix) != Architecture.NONE) {
         return parseElfArchitecture(memberPrefix);
       }
-      for (int remainingBytes = size + size % 2 - memberPrefix.length();
-          remainingBytes > 0;
-          remainingBytes -= 1 << 16) {
-        var _ = read(in, Math.min(remainingBytes, 1 << 16));
-      }
+      long _ = IOUtils.skip(in, size + size % 2 - memberPrefix.length());
     }
     return Architecture.NONE;
   }

@@ -66,17 +66,7 @@ public final class MerkleTreeBuilder {
 
   /// Returns true if the cache contains a directory and all files and subdirectories below it.
   public static boolean isFullyCached(Digest folder, DiskCacheStore store) {
-    return store.has(folder)
-        && new MerkleTreeStore(store)
-            .readEntries(folder).values().stream().allMatch(node -> isFullyCached(node, store));
-  }
-
-  private static boolean isFullyCached(Node node, DiskCacheStore store) {
-    return switch (node) {
-      case Node.File(Digest content, boolean _) -> store.has(content);
-      case Node.Folder(Digest subdirectory) -> isFullyCached(subdirectory, store);
-      case Node.Link _ -> true;
-    };
+    return new MerkleTreeStore(store).isCached(folder, store::has);
   }
 
   private void put(String path, Node node) {

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
@@ -31,11 +32,9 @@ public record MerkleTreeStore(DiskCacheStore store) {
   }
 
   public Optional<Digest> findFile(Digest folder, String path) {
-    return findNode(folder, path)
-        .flatMap(node ->
-            node instanceof Node.File(Digest content, boolean _)
-                ? Optional.of(content)
-                : Optional.empty());
+    return findNode(folder, path).orElse(null) instanceof Node.File file
+        ? Optional.of(file.content())
+        : Optional.empty();
   }
 
   /// Adds a file to a copy of the tree `folder`, and returns the copy's digest. The file's parent
@@ -52,7 +51,7 @@ public record MerkleTreeStore(DiskCacheStore store) {
       }
       nodes.put(name, new Node.Folder(withFile(subdirectory, path.substring(slash + 1), content)));
     }
-    return store.put(new MerkleTreeDirectory(nodes).toBytes());
+    return putDirectory(nodes);
   }
 
   /// Applies a function to every regular file in a tree, and returns the new tree's digest. No file
@@ -80,7 +79,7 @@ public record MerkleTreeStore(DiskCacheStore store) {
             case Node.Link link -> nodes.put(name, link);
           }
         });
-    return store.put(new MerkleTreeDirectory(nodes).toBytes());
+    return putDirectory(nodes);
   }
 
   /// Merges two trees recursively, and returns the new digest. On a conflict, the entry of `upper`
@@ -95,7 +94,7 @@ public record MerkleTreeStore(DiskCacheStore store) {
                         && node instanceof Node.Folder(Digest upperChild)
                     ? new Node.Folder(merge(lowerChild, upperChild))
                     : node));
-    return store.put(new MerkleTreeDirectory(nodes).toBytes());
+    return putDirectory(nodes);
   }
 
   /// Lists all regular files below `subpath`, relative to it. An empty `subpath` lists the whole
@@ -153,11 +152,25 @@ public record MerkleTreeStore(DiskCacheStore store) {
   /// Returns true if the cache has the listings of `folder` and all its subdirectories. File
   /// contents are not checked.
   public boolean hasAllDirectories(Digest folder) {
+    return isCached(folder, _ -> true);
+  }
+
+  /// Returns true if the cache has every directory listing of a tree, and `hasFile` accepts the
+  /// digest of every file.
+  boolean isCached(Digest folder, Predicate<Digest> hasFile) {
     return store.has(folder)
         && readEntries(folder).values().stream()
             .allMatch(node ->
-                !(node instanceof Node.Folder(Digest subdirectory))
-                    || hasAllDirectories(subdirectory));
+                switch (node) {
+                  case Node.File(Digest content, boolean _) -> hasFile.test(content);
+                  case Node.Folder(Digest subdirectory) -> isCached(subdirectory, hasFile);
+                  case Node.Link _ -> true;
+                });
+  }
+
+  /// Stores one directory listing in the cache, and returns its digest.
+  public Digest putDirectory(SortedMap<String, Node> nodes) {
+    return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
 
   public SortedMap<String, Node> readEntries(Digest folder) {
