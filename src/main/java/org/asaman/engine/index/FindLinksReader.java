@@ -3,6 +3,7 @@ package org.asaman.engine.index;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -68,7 +69,7 @@ final class FindLinksReader {
     }
     return httpClient
         .get()
-        .fetchPage(location)
+        .fetchPage(location, new IndexPageReader(IndexPageVersionFilter.ALL, Map.of()), () -> false)
         .map(IndexPageReader.Listing::files)
         .orElseThrow(() ->
             NetworkErrorClassifier.requestError(

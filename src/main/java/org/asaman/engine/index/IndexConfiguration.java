@@ -154,10 +154,11 @@ public record IndexConfiguration(
   /// Returns true if requests to the URL cannot be intercepted (it is local or uses HTTPS), or if
   /// its host is a `--trusted-host`.
   boolean isSecure(URI url) {
-    return Urls.isFile(url)
-        || Urls.isHttps(url)
-        || Urls.isLocalhost(url)
-        || ServerCertificateVerifier.isTrustedHost(trustedHosts, url.getHost(), Urls.port(url));
+    return Urls.isFile(url) || Urls.isHttps(url) || Urls.isLocalhost(url) || isTrustedHost(url);
+  }
+
+  boolean isTrustedHost(URI url) {
+    return ServerCertificateVerifier.isTrustedHost(trustedHosts, url.getHost(), Urls.port(url));
   }
 
   /// Returns a copy with `url` as an additional package index. A URL that is not HTTP(S) is

@@ -23,7 +23,6 @@ import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -65,6 +64,14 @@ public final class IndexHttpClient {
     /// Converts the HTTP response to a result. An `IOException` makes the client retry the request,
     /// so implementations should throw it only for transient errors.
     T read(HttpResponse response) throws IOException;
+  }
+
+  /// A request that downloads a file. Its time limit grows with the number of bytes received.
+  public interface FileRequest<T> extends Request<T> {
+    @Override
+    default ResponseBodyStream.TimeLimit timeLimit() {
+      return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
+    }
   }
 
   private final IndexConfiguration configuration;
@@ -144,15 +151,10 @@ public final class IndexHttpClient {
     }
   }
 
-  /// Fetches an index page or a `--find-links` page.
+  /// Fetches and parses an index page or a `--find-links` page. Returns empty if it does not exist.
   ///
   /// Rejects plain HTTP, because asaman relies on the page's links and hashes. As in pip, localhost
   /// and `--trusted-host` hosts are exempt.
-  Optional<IndexPageReader.Listing> fetchPage(URI url) {
-    return fetchPage(url, new IndexPageReader(IndexPageVersionFilter.ALL, Map.of()), () -> false);
-  }
-
-  /// Fetches and parses an index page. Returns empty if the page does not exist.
   ///
   /// @param forbiddenIsMissing whether to treat HTTP 403 like 404
   Optional<IndexPageReader.Listing> fetchPage(
@@ -208,11 +210,6 @@ public final class IndexHttpClient {
                 : reader.read(response);
           }
         });
-  }
-
-  private boolean isTrustedHost(URI url) {
-    return ServerCertificateVerifier.isTrustedHost(
-        configuration.trustedHosts(), url.getHost(), Urls.port(url));
   }
 
   /// Returns the user's credentials for a URL, as the value of an `Authorization` header.
@@ -297,8 +294,8 @@ public final class IndexHttpClient {
     throw NetworkErrorClassifier.responseError(
         originalUrl,
         ReasonCode.TOO_MANY_REDIRECTS.with(MAX_REDIRECTS),
-        Message.of("the server redirects more than " + MAX_REDIRECTS + " times")
-            .withDetail(describeRedirect(url.toString())));
+        redirectMessage(
+            "the server redirects more than " + MAX_REDIRECTS + " times", url.toString()));
   }
 
   /// Returns true if access is denied to the whole index, and not just to one project's page.
@@ -344,26 +341,23 @@ public final class IndexHttpClient {
       throw NetworkErrorClassifier.responseError(
           from,
           ReasonCode.REDIRECT_TO_INVALID_URL.with(),
-          Message.of("the server redirects to an invalid URL")
-              .withDetail(describeRedirect(location)));
+          redirectMessage("the server redirects to an invalid URL", location));
     }
     if (!Urls.isValidHttpUrl(to)) {
       throw NetworkErrorClassifier.responseError(
           from,
           ReasonCode.REDIRECT_TO_OTHER_SCHEME.with(),
-          Message.of("the server's redirect is not a valid http or https URL")
-              .withDetail(describeRedirect(location)));
+          redirectMessage("the server's redirect is not a valid http or https URL", location));
     }
     if (!Urls.isLinkAllowed(from, to)) {
       throw NetworkErrorClassifier.responseError(
           from,
           ReasonCode.REDIRECT_TO_LOCALHOST.with(),
-          Message.of("refusing to follow a remote server's redirect to this machine")
-              .withDetail(describeRedirect(location))
+          redirectMessage("refusing to follow a remote server's redirect to this machine", location)
               .withDetail(
                   "the server is misconfigured, or is trying to reach your local services"));
     }
-    if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
+    if (Urls.isHttps(from) && !Urls.isHttps(to) && !configuration.isTrustedHost(to)) {
       throw NetworkErrorClassifier.requestError(
           from,
           ReasonCode.REDIRECT_TO_HTTP.with(Urls.redact(to), to.getHost()),
@@ -376,8 +370,9 @@ public final class IndexHttpClient {
     return to;
   }
 
-  private static String describeRedirect(String target) {
-    return "redirect target: " + DisplayTextSanitizer.truncate(Urls.redact(target), 200);
+  private static Message redirectMessage(String summary, String target) {
+    return Message.of(summary)
+        .withDetail("redirect target: " + DisplayTextSanitizer.truncate(Urls.redact(target), 200));
   }
 
   /// Throws if the response has an HTTP error status. A temporary error such as 503 is thrown as an

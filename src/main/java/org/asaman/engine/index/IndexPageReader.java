@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.io.function.IOFunction;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
@@ -88,18 +89,6 @@ record IndexPageReader(
     return status == 304 && !conditionalHeaders.isEmpty();
   }
 
-  private static Listing withRevalidationHeaders(Listing listing, HttpResponse response) {
-    Map<String, String> revalidationHeaders = new HashMap<>();
-    Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since")
-        .forEach((responseHeader, requestHeader) ->
-            response
-                .header(responseHeader)
-                .filter(value -> value.matches("[ -~]{1,200}"))
-                .ifPresent(value -> revalidationHeaders.put(requestHeader, value)));
-    return new Listing(
-        listing.files(), listing.status(), revalidationHeaders, /* notModified= */ false);
-  }
-
   @Override
   public Map<String, String> requestHeaders() {
     Map<String, String> headers = new HashMap<>(conditionalHeaders);
@@ -135,14 +124,18 @@ record IndexPageReader(
         throw new InvalidPageException(
             ReasonCode.CONTENT_TYPE.with(mediaType), "unexpected content type '" + mediaType + "'");
       }
-      Listing listing = parsePage(response.url(), body, mediaType, contentType, versionFilter);
+      IOFunction<IndexPageVersionFilter, Listing> parser =
+          filter ->
+              mediaType.endsWith("json")
+                  ? parseJson(response.url(), body, filter)
+                  : parseHtml(response.url(), body, parseCharset(contentType), filter);
+      Listing listing = parser.apply(versionFilter);
+      if (!versionFilter.matchesAny(listing.files())) {
+        listing = parser.apply(IndexPageVersionFilter.ALL);
+      }
+      Map<String, String> headers = response.revalidationHeaders(/* maxLength= */ 200);
       return Optional.of(
-          withRevalidationHeaders(
-              versionFilter.matchesAny(listing.files())
-                  ? listing
-                  : parsePage(
-                      response.url(), body, mediaType, contentType, IndexPageVersionFilter.ALL),
-              response));
+          new Listing(listing.files(), listing.status(), headers, /* notModified= */ false));
     } catch (IllegalArgumentException | JacksonException e) {
       RuntimeException defect = e instanceof JacksonException ? invalidJson() : e;
       String description = String.valueOf(defect.getMessage());
@@ -170,18 +163,6 @@ record IndexPageReader(
 
   private static InvalidPageException invalidJson() {
     return new InvalidPageException(ReasonCode.INVALID_JSON.with(), "invalid JSON");
-  }
-
-  private static Listing parsePage(
-      URI pageUrl,
-      byte[] body,
-      String mediaType,
-      String contentType,
-      IndexPageVersionFilter versionFilter)
-      throws IOException {
-    return mediaType.endsWith("json")
-        ? parseJson(pageUrl, body, versionFilter)
-        : parseHtml(pageUrl, body, parseCharset(contentType), versionFilter);
   }
 
   private static InputStream decompressBody(HttpResponse response) throws IOException {

@@ -82,6 +82,10 @@ public final class LockedDistributionVerifier {
       return ArchiveFileExtensions.isWheel(filename);
     }
 
+    boolean matchesName(DistributionFile file) {
+      return file.matchesName(release, filename);
+    }
+
     AsamanException notListedError() {
       return pinFile.invalidPin(
           Message.of("the index does not list the locked file " + filename, INDEX_HINT)
@@ -157,12 +161,7 @@ public final class LockedDistributionVerifier {
           return;
         }
         if (!requirementHashes.isEmpty()
-            && isListedIn(
-                pin,
-                index.listFiles(
-                    name,
-                    requirementHashes,
-                    file -> file.matchesName(pin.release(), pin.filename())))) {
+            && isListedIn(pin, index.listFiles(name, requirementHashes, pin::matchesName))) {
           store.putValue(cacheKey(pin, ANY_INDEX), pin.digest());
           return;
         }
@@ -178,9 +177,7 @@ public final class LockedDistributionVerifier {
             || indexFiles.stream().anyMatch(file -> file.belongsTo(pin.release()))
             || findLinksFiles.stream().anyMatch(file -> file.filename().equals(pin.filename()));
     if (hasConflictingFile
-        || pin.url()
-            .filter(url -> DistributionFile.of(url).matchesName(pin.release(), pin.filename()))
-            .isEmpty()) {
+        || pin.url().map(DistributionFile::of).filter(pin::matchesName).isEmpty()) {
       throw pin.notListedError();
     }
     if (pin.pinFile().strict() && indexFiles.isEmpty()) {
@@ -244,8 +241,7 @@ public final class LockedDistributionVerifier {
 
   private boolean isListedIn(Pin pin, List<DistributionFile> files) {
     return files.stream()
-        .anyMatch(file ->
-            file.matchesName(pin.release(), pin.filename()) && matchesDigest(file, pin.digest()));
+        .anyMatch(file -> pin.matchesName(file) && matchesDigest(file, pin.digest()));
   }
 
   /// Returns true if a file on the index has the given digest. If the index lists no hash,

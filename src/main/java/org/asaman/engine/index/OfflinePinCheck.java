@@ -3,13 +3,11 @@ package org.asaman.engine.index;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -33,15 +31,13 @@ public record OfflinePinCheck(
   /// metadata, contradicts the pin.
   boolean isConfirmed(LockedDistributionVerifier.Pin pin) {
     Path file = store.verifiedPath(pin.digest());
-    Predicate<List<Hash>> matches =
-        hashes -> !hashes.isEmpty() && FileHasher.matchesAny(file, hashes);
     List<RequirementLine> lines =
         requirements.get().stream().filter(line -> line.allows(pin.release())).toList();
-    if (lines.stream().anyMatch(line -> matches.test(line.hashesOf(pin.filename())))
+    if (lines.stream().anyMatch(line -> FileHasher.matchesAny(file, line.hashesOf(pin.filename())))
         || constraints.get().stream()
             .anyMatch(constraint ->
                 constraint.requirement().name().equals(pin.release().name())
-                    && matches.test(constraint.hashes()))) {
+                    && FileHasher.matchesAny(file, constraint.hashes()))) {
       return true;
     }
     for (RequirementLine line : lines) {

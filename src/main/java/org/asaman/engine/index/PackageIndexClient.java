@@ -25,7 +25,6 @@ import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
-import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
@@ -322,9 +321,7 @@ public final class PackageIndexClient {
   /// The map is empty if the project's files can also come from another index or from
   /// `--find-links`.
   public Map<String, String> conditionalHeaders(ProjectName name) {
-    return findSoleIndex(name)
-        .map(_ -> conditionalHeaders.getOrDefault(name, Map.of()))
-        .orElse(Map.of());
+    return findSoleIndex(name).map(_ -> conditionalHeaders.get(name)).orElse(Map.of());
   }
 
   /// Returns true if the index confirms (HTTP 304) that a project's page is the same as in an
@@ -564,15 +561,10 @@ public final class PackageIndexClient {
           .get()
           .get(
               file.url(),
-              new IndexHttpClient.Request<Void>() {
+              new IndexHttpClient.FileRequest<Void>() {
                 @Override
                 public Map<String, String> requestHeaders() {
                   return Map.of("Accept-Encoding", "identity");
-                }
-
-                @Override
-                public ResponseBodyStream.TimeLimit timeLimit() {
-                  return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
                 }
 
                 @Override

@@ -12,7 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.formats.wheel.WheelContents;
 
 /// Lists the entries of a remote wheel, and reads its metadata. If the server supports range
@@ -21,7 +20,7 @@ import org.asaman.formats.wheel.WheelContents;
 /// @param sparseCopy a local file that receives the downloaded bytes at their original offset
 /// @param tailBytes how many bytes to request from the end of the archive
 record RemoteWheelSummarizer(DistributionFile file, Path sparseCopy, long tailBytes)
-    implements IndexHttpClient.Request<Boolean> {
+    implements IndexHttpClient.FileRequest<Boolean> {
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
@@ -56,11 +55,6 @@ record RemoteWheelSummarizer(DistributionFile file, Path sparseCopy, long tailBy
             ? Math.max(0, file.size().getAsLong() - tailBytes) + "-"
             : "-" + tailBytes;
     return Map.of("Accept-Encoding", "identity", "Range", "bytes=" + range);
-  }
-
-  @Override
-  public ResponseBodyStream.TimeLimit timeLimit() {
-    return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
   @Override

@@ -18,7 +18,6 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
-import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -31,7 +30,7 @@ import org.asaman.formats.requirements.Hash;
 
 /// Downloads one file to disk and verifies its hashes. A retry resumes the transfer if the server
 /// supports range requests. Closing deletes the file unless it was verified.
-public final class ResumableDownload implements IndexHttpClient.Request<Void>, AutoCloseable {
+public final class ResumableDownload implements IndexHttpClient.FileRequest<Void>, AutoCloseable {
   /// The maximum download size, which protects against a server that never stops sending. It is far
   /// above the upload limit of any index.
   static final long MAX_FILE_BYTES = 8L << 30;
@@ -86,11 +85,6 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
       headers.put("If-Range", strongEtag.get());
     }
     return headers;
-  }
-
-  @Override
-  public ResponseBodyStream.TimeLimit timeLimit() {
-    return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
   /// Only saves the HTTP status code. Always returns false, so that the HTTP client handles error

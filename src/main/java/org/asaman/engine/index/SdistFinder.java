@@ -179,32 +179,27 @@ public record SdistFinder(PackageIndexClient index) {
           .filter(ArchiveFileExtensions::isWheel)
           .toList();
     }
-    Predicate<DistributionFile> isAllowed =
-        file ->
-            file.version(requirement.name()).filter(line.target()::allows).isPresent()
-                && file.mayHaveAnyHash(line.hashes());
-    List<DistributionFile> findLinksFiles = index.listFindLinksFiles(requirement.name());
-    List<DistributionFile> files =
-        findLinksFiles.stream().filter(DistributionFile::isWheel).anyMatch(isAllowed)
-            ? findLinksFiles
-            : index.listFiles(
-                requirement.name(), line.hashes(), isAllowed.and(DistributionFile::isWheel));
-    return files.stream()
-        .filter(DistributionFile::isWheel)
-        .filter(isAllowed)
-        .map(DistributionFile::filename)
-        .toList();
+    ProjectName name = requirement.name();
+    Predicate<DistributionFile> isAllowed = file -> file.isWheel() && maySatisfy(file, name, line);
+    List<DistributionFile> wheels =
+        index.listFindLinksFiles(name).stream().filter(isAllowed).toList();
+    if (wheels.isEmpty()) {
+      wheels = index.listFiles(name, line.hashes(), isAllowed);
+    }
+    return wheels.stream().map(DistributionFile::filename).toList();
   }
 
   /// Returns true if the index or `--find-links` lists an sdist that may satisfy the requirement.
   public boolean hasSdistCandidate(ProjectName name, RequirementLine line) {
     Predicate<DistributionFile> isCandidate =
-        file ->
-            !file.isWheel()
-                && file.version(name).filter(line.target()::allows).isPresent()
-                && file.mayHaveAnyHash(line.hashes());
+        file -> !file.isWheel() && maySatisfy(file, name, line);
     return index.listFindLinksFiles(name).stream().anyMatch(isCandidate)
         || !index.listFiles(name, line.hashes(), isCandidate).isEmpty();
+  }
+
+  private static boolean maySatisfy(DistributionFile file, ProjectName name, RequirementLine line) {
+    return file.version(name).filter(line.target()::allows).isPresent()
+        && file.mayHaveAnyHash(line.hashes());
   }
 
   /// Returns a hint that suggests `--only-binary` for a package that cannot be built.

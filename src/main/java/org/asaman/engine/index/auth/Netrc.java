@@ -45,7 +45,7 @@ public final class Netrc {
     return paths
         .filter(Files::isRegularFile)
         .findFirst()
-        .flatMap(Netrc::read)
+        .flatMap(file -> ExceptionTranslator.tryRead(() -> Files.readString(file)))
         .map(text -> new Netrc(parseEntries(tokenize(text))))
         .orElse(new Netrc(Map.of()));
   }
@@ -70,10 +70,6 @@ public final class Netrc {
             .map(credentials -> Urls.withUserInfo(url, credentials))
             .orElse(url)
         : url;
-  }
-
-  private static Optional<String> read(Path file) {
-    return ExceptionTranslator.tryRead(() -> Files.readString(file));
   }
 
   private static List<String> tokenize(String text) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
@@ -27,14 +26,7 @@ public final class UvCredentialStore {
   public UvCredentialStore(Map<String, String> environment) {
     PackageManagerConfigReader configReader =
         new PackageManagerConfigReader(Path.of(""), environment, Map.of());
-    Optional<Path> dataHome =
-        configReader
-            .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
-            .map(Path::of)
-            .or(() ->
-                configReader
-                    .environmentVariable("HOME")
-                    .map(home -> Path.of(home, ".local/share")));
+    Optional<Path> dataHome = configReader.xdgFolder("XDG_DATA_HOME", ".local/share");
     credentials =
         configReader
             .environmentVariable("UV_CREDENTIALS_DIR")

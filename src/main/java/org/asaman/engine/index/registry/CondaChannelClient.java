@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.io.input.BoundedInputStream;
 import org.asaman.engine.event.ProgressListener;
@@ -24,7 +23,6 @@ import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.ResumableDownload;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
-import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -40,8 +38,6 @@ import org.asaman.formats.requirements.Hash;
 public final class CondaChannelClient {
   private static final long MAX_FILE_BYTES = 1L << 30;
   private static final String PROXIED_SHARDS_PATH = "relayed-shards/";
-  private static final Map<String, String> CONDITIONAL_HEADER_NAMES =
-      Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since");
 
   private final URI channelUrl;
   private final IndexHttpClient httpClient;
@@ -152,15 +148,10 @@ public final class CondaChannelClient {
             .getOrDefault(
                 path.substring(0, nameStart), channelUrl.resolve(path.substring(0, nameStart)))
             .resolve(path.substring(nameStart)),
-        new IndexHttpClient.Request<>() {
+        new IndexHttpClient.FileRequest<>() {
           @Override
           public Map<String, String> requestHeaders() {
             return cachedEntry.map(CacheEntry::validators).orElse(Map.of());
-          }
-
-          @Override
-          public ResponseBodyStream.TimeLimit timeLimit() {
-            return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
           }
 
           // Status 304 means that the cached copy is current. For optional files such as
@@ -198,12 +189,7 @@ public final class CondaChannelClient {
       }
       Digest digest = Digest.ofFile(file);
       store.moveIn(file, digest);
-      Map<String, String> validators = new TreeMap<>();
-      CONDITIONAL_HEADER_NAMES.forEach((responseHeader, requestHeader) ->
-          response
-              .header(responseHeader)
-              .filter(text -> text.matches("[ -~]+"))
-              .ifPresent(text -> validators.put(requestHeader, text)));
+      Map<String, String> validators = response.revalidationHeaders(Integer.MAX_VALUE);
       return new CacheEntry(digest.hash(), digest.size(), validators);
     }
   }

@@ -116,10 +116,14 @@ public record PackageManagerConfigReader(
   }
 
   public Optional<Path> configHome() {
-    return environmentVariable(
-            OperatingSystem.current() == OperatingSystem.WINDOWS ? "APPDATA" : "XDG_CONFIG_HOME")
+    return xdgFolder("XDG_CONFIG_HOME", ".config");
+  }
+
+  /// Returns the folder in `variable` (`APPDATA` on Windows), or else `homeSubfolder` in `HOME`.
+  public Optional<Path> xdgFolder(String variable, String homeSubfolder) {
+    return environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : variable)
         .map(Path::of)
-        .or(() -> environmentVariable("HOME").map(home -> Path.of(home, ".config")));
+        .or(() -> environmentVariable("HOME").map(home -> Path.of(home, homeSubfolder)));
   }
 
   /// Returns the folder that holds the user-level settings of Poetry or PDM.
