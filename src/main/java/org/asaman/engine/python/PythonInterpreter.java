@@ -65,9 +65,7 @@ public record PythonInterpreter(
       ProgramRunner programRunner,
       FileDependentResultCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new PythonInterpreterInspector(
-            program, environment, programRunner, PythonLdLibraryPath.NONE)
-        .run(fileCache);
+    return new PythonInterpreterInspector(program, environment, programRunner).run(fileCache);
   }
 
   /// Returns a copy whose markers and wheel tags describe another platform. Its paths and
@@ -152,9 +150,8 @@ public record PythonInterpreter(
 
   /// Returns one line per installed package, sorted, with its name, version and `RECORD` digest.
   public String listInstalledPackages(Map<String, String> environment) {
-    return new PythonInterpreterInspector(
-            executable.toString(), environment, programRunner, libraryPath())
-        .listInstalledPackages();
+    return new PythonInterpreterInspector(executable.toString(), environment, programRunner)
+        .listInstalledPackages(libraryPath());
   }
 
   /// Returns the wheel tags that this interpreter supports, most preferred first.

@@ -35,10 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Locates a Python interpreter and runs it in isolated mode (`-I`) to collect its properties.
 record PythonInterpreterInspector(
-    String pathOrName,
-    Map<String, String> environment,
-    ProgramRunner programRunner,
-    PythonLdLibraryPath libraryPath) {
+    String pathOrName, Map<String, String> environment, ProgramRunner programRunner) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Hint HINT = Hint.of("select a working Python 3.8 or newer with `--python`");
   private static final String INVALID_INFO_MESSAGE =
@@ -108,7 +105,7 @@ record PythonInterpreterInspector(
   /// same `LD_LIBRARY_PATH`.
   private JsonNode describe(Path program) {
     LibpythonFinder libraryFinder = new LibpythonFinder(programRunner);
-    ChildProcess.ProcessResult result = runScript(program, "describe.py");
+    ChildProcess.ProcessResult result = runScript(program, "describe.py", PythonLdLibraryPath.NONE);
     if (result.exitCode() != 0) {
       // Python may have failed to find libpython. To locate libpython, asaman needs the path of the
       // real Python binary, but `program` may be a wrapper. So start Python with the user's
@@ -117,7 +114,7 @@ record PythonInterpreterInspector(
       ChildProcess.ProcessResult retryResult =
           callerLibraryPath.folders().isEmpty()
               ? result
-              : runDescribeScript(program, callerLibraryPath);
+              : runScript(program, "describe.py", callerLibraryPath);
       return describe(
           program,
           libraryFinder.findLibraryPath(
@@ -135,7 +132,7 @@ record PythonInterpreterInspector(
   }
 
   private JsonNode describe(Path program, PythonLdLibraryPath ownLibraryPath) {
-    ObjectNode info = (ObjectNode) parseOutput(runDescribeScript(program, ownLibraryPath));
+    ObjectNode info = (ObjectNode) parseOutput(runScript(program, "describe.py", ownLibraryPath));
     ownLibraryPath.folders().stream()
         .map(Path::toString)
         .forEach(info.putArray("library_path")::add);
@@ -196,8 +193,8 @@ record PythonInterpreterInspector(
     return ExceptionTranslator.tryRead(() -> Files.isSameFile(first, second)).orElse(false);
   }
 
-  String listInstalledPackages() {
-    ChildProcess.ProcessResult result = runScript(locate(), "installed.py");
+  String listInstalledPackages(PythonLdLibraryPath libraryPath) {
+    ChildProcess.ProcessResult result = runScript(locate(), "installed.py", libraryPath);
     if (result.exitCode() != 0) {
       throw interpreterError("failed to list the installed packages", lastLine(result.stderr()));
     }
@@ -234,14 +231,8 @@ record PythonInterpreterInspector(
     return ExecutableSearchPath.isExecutableFile(programRunner.toHostPath(path));
   }
 
-  private ChildProcess.ProcessResult runDescribeScript(
-      Path program, PythonLdLibraryPath candidateLibraryPath) {
-    return new PythonInterpreterInspector(
-            pathOrName, environment, programRunner, candidateLibraryPath)
-        .runScript(program, "describe.py");
-  }
-
-  private ChildProcess.ProcessResult runScript(Path program, String script) {
+  private ChildProcess.ProcessResult runScript(
+      Path program, String script, PythonLdLibraryPath libraryPath) {
     // -S keeps the .pth files of installed packages from running.
     String flags = script.equals("describe.py") ? "-IS" : "-I";
     // Pass the script on stdin. On Windows, `program` may be a batch file, which cannot take a
@@ -251,7 +242,7 @@ record PythonInterpreterInspector(
       return programRunner.run(
           new ChildProcess(
               command,
-              minimalEnvironment(),
+              libraryPath.addTo(minimalEnvironment()),
               Path.of(""),
               ClasspathResources.text("engine/python/" + script),
               TIMEOUT),
@@ -273,7 +264,7 @@ record PythonInterpreterInspector(
             .matching(
                 "PATH|HOME|USERPROFILE|(LOCAL)?APPDATA|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*");
     variables.put("LC_ALL", "C.UTF-8");
-    return libraryPath.addTo(variables);
+    return variables;
   }
 
   /// Parses the last line of stdout as JSON. A wrapper such as a pyenv shim may print other lines

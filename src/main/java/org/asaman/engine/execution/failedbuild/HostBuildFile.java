@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.io.IOUtils;
 import org.asaman.engine.host.files.FilePermissions;
 
 /// A build's file on the host's disk. Every process of the build must have ended, so that none can
 /// replace a directory with a symlink while asaman reads it.
 record HostBuildFile(Path path, Kind kind, long size) implements BuildFile {
-  private static final int BUFFER_BYTES = 1 << 16;
 
   /// Opens the directory `path`, which is inside `root`. Throws if the build has deleted any
   /// directory from `root` down to `path`, or has replaced one with a symlink.
@@ -81,15 +81,7 @@ record HostBuildFile(Path path, Kind kind, long size) implements BuildFile {
       return false;
     }
     try (content) {
-      long remainingBytes = size;
-      while (remainingBytes > 0) {
-        byte[] chunk = content.readNBytes((int) Math.min(remainingBytes, BUFFER_BYTES));
-        if (chunk.length == 0) {
-          break;
-        }
-        out.write(chunk);
-        remainingBytes -= chunk.length;
-      }
+      long _ = IOUtils.copyLarge(content, out, 0, size);
     }
     return true;
   }

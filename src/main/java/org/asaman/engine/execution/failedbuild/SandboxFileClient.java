@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.apache.commons.io.function.IOConsumer;
-import org.asaman.formats.python.PythonAstNode.Kind;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files in a running sandbox, by sending requests to `file_server.py`. A malicious build
@@ -33,12 +33,6 @@ final class SandboxFileClient {
   /// A directory entry consists of the file's mode, size and name, in that order.
   private static final int NAME_OFFSET = Integer.BYTES + Long.BYTES;
 
-  // These are the bits of `st_mode` in stat(2).
-  private static final int TYPE_MASK = 0xf000;
-  private static final int DIRECTORY_TYPE = 0x4000;
-  private static final int REGULAR_FILE_TYPE = 0x8000;
-  private static final int OWNER_EXECUTE = 0x40;
-
   private final OutputStream requests;
   private final DataInputStream answers;
 
@@ -48,7 +42,7 @@ final class SandboxFileClient {
   }
 
   BuildFile workingDirectory() {
-    return new SandboxFile(null, ".".getBytes(US_ASCII), BuildFile.Kind.DIRECTORY, 0);
+    return new SandboxFile(this, null, ".".getBytes(US_ASCII), BuildFile.Kind.DIRECTORY, 0);
   }
 
   /// Sends a request, and passes each chunk of the response to `consumer`. Returns false if the
@@ -79,35 +73,14 @@ final class SandboxFileClient {
     }
   }
 
-  private final class SandboxFile implements BuildFile {
-    private final @Nullable SandboxFile parent;
-
-    /// The name as bytes, because it need not be valid UTF-8.
-    private final byte[] rawName;
-
-    private final Kind kind;
-    private final long size;
-
-    SandboxFile(@Nullable SandboxFile parent, byte[] rawName, Kind kind, long size) {
-      this.parent = parent;
-      this.rawName = rawName;
-      this.kind = kind;
-      this.size = size;
-    }
-
+  /// @param rawName the name as bytes, because it need not be valid UTF-8
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+  private record SandboxFile(
+      SandboxFileClient client, @Nullable SandboxFile parent, byte[] rawName, Kind kind, long size)
+      implements BuildFile {
     @Override
     public String name() {
       return new String(rawName, UTF_8);
-    }
-
-    @Override
-    public Kind kind() {
-      return kind;
-    }
-
-    @Override
-    public long size() {
-      return size;
     }
 
     private String hexPath() {
@@ -124,7 +97,7 @@ final class SandboxFileClient {
             requireValid(entries.size() < maxEntries);
             entries.add(parseEntry(chunk));
           };
-      return request("list", hexPath(), maxEntries, collector)
+      return client.request("list", hexPath(), maxEntries, collector)
           ? Optional.of(entries)
           : Optional.empty();
     }
@@ -136,22 +109,20 @@ final class SandboxFileClient {
       long entrySize = fields.getLong();
       requireValid(entrySize >= 0);
       byte[] entryName = Arrays.copyOfRange(chunk, NAME_OFFSET, chunk.length);
-      return switch (mode & TYPE_MASK) {
-        case REGULAR_FILE_TYPE ->
-            new SandboxFile(
-                this,
-                entryName,
-                (mode & OWNER_EXECUTE) == 0 ? Kind.FILE : Kind.EXECUTABLE,
-                entrySize);
-        case DIRECTORY_TYPE -> new SandboxFile(this, entryName, Kind.DIRECTORY, 0);
-        default -> new SandboxFile(this, entryName, Kind.SPECIAL, 0);
-      };
+      UnixFileStat stat =
+          new UnixFileStat(mode, /* inode= */ 0, entrySize, /* mtime= */ 0, /* ctime= */ 0);
+      if (!stat.isRegularFile()) {
+        return new SandboxFile(
+            client, this, entryName, stat.isDirectory() ? Kind.DIRECTORY : Kind.SPECIAL, 0);
+      }
+      return new SandboxFile(
+          client, this, entryName, stat.isExecutable() ? Kind.EXECUTABLE : Kind.FILE, entrySize);
     }
 
     @Override
     public boolean copyTo(OutputStream out) throws IOException {
       long[] remainingBytes = {size};
-      return request(
+      return client.request(
           "read",
           hexPath(),
           size,

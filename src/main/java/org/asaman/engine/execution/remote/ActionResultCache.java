@@ -49,12 +49,8 @@ public record ActionResultCache(DiskCacheStore store, Optional<RemoteActionCache
   private Optional<BuildActionResult> readCached(Digest key) {
     return store
         .findValue(key)
-        .flatMap(ActionResultCache::parse)
+        .flatMap(bytes -> ExceptionTranslator.tryRead(() -> BuildActionResult.parse(bytes)))
         .filter(result -> store.has(result.log()))
         .filter(result -> result.outputs().stream().allMatch(file -> store.has(file.digest())));
-  }
-
-  private static Optional<BuildActionResult> parse(byte[] bytes) {
-    return ExceptionTranslator.tryRead(() -> BuildActionResult.parse(bytes));
   }
 }

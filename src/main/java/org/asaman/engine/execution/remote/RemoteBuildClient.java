@@ -116,9 +116,9 @@ public final class RemoteBuildClient implements AutoCloseable {
           Optional<RootfsManifest> rootfs =
               requirements.rootfs().map(folder -> RootfsManifest.read(folder, server.store));
           try {
+            BuildActionExecutor probeExecutor = createExecutor(rootfs, CachePolicy.REFRESH);
             SystemToolchain toolchain =
-                new RemoteWorkerProbe(server, createExecutor(rootfs, CachePolicy.REFRESH), warnings)
-                    .probe(requirements, rootfs);
+                new RemoteWorkerProbe(server, probeExecutor, requirements, warnings).probe(rootfs);
             return new ProbedWorkers(createExecutor(rootfs, usage.cachePolicy()), toolchain);
           } catch (InterruptedException _) {
             throw ParallelTasks.cancelled("interrupted while checking the remote workers");

@@ -32,7 +32,10 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// @param executor must bypass the server's cache, so that the script runs every time
 record RemoteWorkerProbe(
-    RemoteServerSession server, BuildActionExecutor executor, Consumer<Message> warnings) {
+    RemoteServerSession server,
+    BuildActionExecutor executor,
+    WorkerRequirements requirements,
+    Consumer<Message> warnings) {
   private static final String WORK_FOLDER = "tmp/asaman-workers";
   private static final String OUTPUT_FOLDER = "out";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -52,14 +55,11 @@ record RemoteWorkerProbe(
   /// files.
   ///
   /// @return the versions of the worker's compilers and other system tools
-  SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs)
-      throws InterruptedException {
-    SortedMap<String, String> hashesByPath = expectedHashes(requirements, rootfs);
-    BuildActionResult result =
-        executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
+  SystemToolchain probe(Optional<RootfsManifest> rootfs) throws InterruptedException {
+    SortedMap<String, String> hashesByPath = expectedHashes(rootfs);
+    BuildActionResult result = executor.execute(createProbeAction(hashesByPath), _ -> {});
     if (result.exitCode() != 0) {
       throw unsuitableWorkersError(
-          requirements,
           Message.of("the server's workers cannot start " + requirements.interpreter())
               .withOutput(lastLogLine(result)));
     }
@@ -77,7 +77,6 @@ record RemoteWorkerProbe(
     for (var file : hashesByPath.entrySet()) {
       if (!report.path("files").path(file.getKey()).asString("").equals(file.getValue())) {
         throw unsuitableWorkersError(
-            requirements,
             Message.of("the server's workers do not match the local build environment")
                 .withCause("they have a different " + file.getKey()));
       }
@@ -101,8 +100,7 @@ record RemoteWorkerProbe(
 
   /// Returns the files to check on the worker, as a map from path to expected SHA-256. Includes
   /// `requirements.files()` and a sample of the root file system.
-  private static SortedMap<String, String> expectedHashes(
-      WorkerRequirements requirements, Optional<RootfsManifest> rootfs) {
+  private SortedMap<String, String> expectedHashes(Optional<RootfsManifest> rootfs) {
     SortedMap<String, String> hashesByPath = new TreeMap<>();
     requirements.files().forEach(file -> hashesByPath.put(file.toString(), sha256(file)));
     SortedMap<String, Digest> rootfsFiles =
@@ -117,8 +115,7 @@ record RemoteWorkerProbe(
     return hashesByPath;
   }
 
-  private BuildAction createProbeAction(
-      WorkerRequirements requirements, SortedMap<String, String> hashesByPath) {
+  private BuildAction createProbeAction(SortedMap<String, String> hashesByPath) {
     Map<String, Object> request = new TreeMap<>();
     request.put("files", hashesByPath.keySet());
     request.put(
@@ -182,7 +179,7 @@ record RemoteWorkerProbe(
     return lastLine.isEmpty() ? List.of() : List.of(server.retrier.sanitize(lastLine));
   }
 
-  private AsamanException unsuitableWorkersError(WorkerRequirements requirements, Message message) {
+  private AsamanException unsuitableWorkersError(Message message) {
     return server.retrier.serverError(
         requirements.rootfs().isPresent()
             ? message.withHints(

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.commons.io.function.IOFunction;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -89,18 +90,15 @@ public record RootfsCache(DiskCacheStore store) {
         });
   }
 
-  /// Creates a rootfs, using an empty scratch folder that is deleted afterwards.
-  private interface RootfsFactory {
-    RootfsDirectory create(Path scratchFolder) throws IOException;
-  }
-
-  private RootfsDirectory getOrCreate(Digest key, RootfsFactory factory) throws IOException {
+  /// @param factory creates the rootfs, using an empty scratch folder that is deleted afterwards
+  private RootfsDirectory getOrCreate(Digest key, IOFunction<Path, RootfsDirectory> factory)
+      throws IOException {
     Optional<RootfsDirectory> cachedRootfs = findByKey(key);
     if (cachedRootfs.isPresent()) {
       return cachedRootfs.get();
     }
     try (ScratchFolder folder = store.createScratchFolder("image")) {
-      RootfsDirectory rootfs = factory.create(folder.path());
+      RootfsDirectory rootfs = factory.apply(folder.path());
       store.putValue(key, rootfs.digest());
       return rootfs;
     }
@@ -154,8 +152,8 @@ public record RootfsCache(DiskCacheStore store) {
   /// Copies a folder or extracts a tar into the cache. If the tar holds a container image, unpacks
   /// that image.
   private RootfsDirectory copyIntoCache(Path path) throws IOException {
-    Path stagingFolder = store.createTempFolder("root");
-    try {
+    try (ScratchFolder scratch = store.createScratchFolder("root")) {
+      Path stagingFolder = scratch.path();
       RootfsMerkleTreeBuilder tree = new RootfsMerkleTreeBuilder(Optional.of(stagingFolder));
       if (Files.isDirectory(path)) {
         RootfsDirectoryReader.read(path, tree);
@@ -170,8 +168,6 @@ public record RootfsCache(DiskCacheStore store) {
       return new RootfsDirectory(
           directoryCache(digest).put(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)),
           digest);
-    } finally {
-      store.deleteTempFolder(stagingFolder);
     }
   }
 

@@ -197,66 +197,19 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       rustSysroot.ifPresent(sysroot ->
           environment.merge("PATH", sysroot + "/bin", (path, rustBin) -> path + ":" + rustBin));
       String workingDirectory = command.getWorkingDirectory();
-      String outputDirectory = command.getOutputPaths(0);
-      Digest inputDirectory = findInputDirectory(action, workingDirectory);
-      if (launcher.filter(sandboxLauncher -> sandboxLauncher.sandbox().hasMounts()).isEmpty()) {
-        ParsedAction parsedAction =
-            new ParsedAction(
-                action,
-                command.getArgumentsList(),
-                environment,
-                stdin,
-                inputDirectory,
-                outputDirectory,
-                observer,
-                capture);
-        return executeInHostDirectory(parsedAction, "/" + workingDirectory, scratch);
-      }
-      SandboxInputMounts inputs =
-          new SandboxInputMounts(
-              store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
-      inputs.add(inputDirectory, workingDirectory);
-      // With bubblewrap or `unshare`, a failed build's files exist only inside the sandbox, so a
-      // script there must send them to asaman. Landlock emulates mounts in a directory on the host,
-      // from which asaman copies the files directly.
-      Optional<Path> emulatedRoot = launcher.orElseThrow().emulatedRoot(scratch);
-      Optional<FailedBuildCapture> sandboxCapture = capture.filter(_ -> emulatedRoot.isEmpty());
-      SandboxSpec spec =
-          new SandboxSpec(
-              "/" + workingDirectory,
-              inputs.archives,
-              inputs.binds,
-              environment,
-              command.getArgumentsList(),
-              outputDirectory,
-              action.executionProperties(),
-              sandboxCapture.isPresent()
-                  ? FailedBuildCapture.fileServerCommand(command.getArgumentsList())
-                  : List.of());
-      Process process = sandboxedProcessBuilder(spec, scratch).start();
-      SandboxOutputReader outputReader =
-          new SandboxOutputReader(
-              process,
-              process.getErrorStream(),
-              process.getInputStream(),
-              outputDirectory,
-              limits,
-              store,
-              sandboxCapture);
-      BuildActionResult result =
-          awaitResult(
-              process,
-              outputReader,
-              stdin,
+      ParsedAction parsedAction =
+          new ParsedAction(
               action,
+              command.getArgumentsList(),
+              environment,
+              stdin,
+              command.getOutputPaths(0),
+              findInputDirectory(action, workingDirectory),
               observer,
-              () -> Optional.of(outputReader.awaitOutputs()));
-      if (result.exitCode() != 0 && capture.isPresent() && emulatedRoot.isPresent()) {
-        capture
-            .get()
-            .copyFromHost(emulatedRoot.get(), emulatedRoot.get().resolve(workingDirectory));
-      }
-      return result;
+              capture);
+      return launcher.filter(sandboxLauncher -> sandboxLauncher.sandbox().hasMounts()).isPresent()
+          ? executeWithMounts(parsedAction, workingDirectory, scratch)
+          : executeInHostDirectory(parsedAction, "/" + workingDirectory, scratch);
     } catch (IOException e) {
       throw AsamanException.badFile(
           scratch,
@@ -275,10 +228,56 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       List<String> arguments,
       SortedMap<String, String> environment,
       String stdin,
-      Digest inputDirectory,
       String outputDirectory,
+      Digest inputDirectory,
       Observer observer,
       Optional<FailedBuildCapture> capture) {}
+
+  private BuildActionResult executeWithMounts(
+      ParsedAction parsedAction, String workingDirectory, Path scratch)
+      throws IOException, InterruptedException {
+    SandboxInputMounts inputs =
+        new SandboxInputMounts(
+            store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
+    inputs.add(parsedAction.inputDirectory, workingDirectory);
+    // With bubblewrap or `unshare`, a failed build's files exist only inside the sandbox, so a
+    // script there must send them to asaman. Landlock emulates mounts in a directory on the host,
+    // from which asaman copies the files directly.
+    Optional<Path> emulatedRoot = launcher.orElseThrow().emulatedRoot(scratch);
+    Optional<FailedBuildCapture> sandboxCapture =
+        parsedAction.capture.filter(_ -> emulatedRoot.isEmpty());
+    SandboxSpec spec =
+        new SandboxSpec(
+            "/" + workingDirectory,
+            inputs.archives,
+            inputs.binds,
+            parsedAction.environment,
+            parsedAction.arguments,
+            parsedAction.outputDirectory,
+            parsedAction.action.executionProperties(),
+            sandboxCapture.isPresent()
+                ? FailedBuildCapture.fileServerCommand(parsedAction.arguments)
+                : List.of());
+    Process process = sandboxedProcessBuilder(spec, scratch).start();
+    SandboxOutputReader outputReader =
+        new SandboxOutputReader(
+            process,
+            process.getErrorStream(),
+            process.getInputStream(),
+            parsedAction.outputDirectory,
+            limits,
+            store,
+            sandboxCapture);
+    BuildActionResult result =
+        awaitResult(
+            parsedAction, process, outputReader, () -> Optional.of(outputReader.awaitOutputs()));
+    if (result.exitCode() != 0 && emulatedRoot.isPresent()) {
+      Path root = emulatedRoot.get();
+      parsedAction.capture.ifPresent(
+          capture -> capture.copyFromHost(root, root.resolve(workingDirectory)));
+    }
+    return result;
+  }
 
   /// Runs a build step in a directory on the host, under Landlock or without a sandbox.
   ///
@@ -346,11 +345,9 @@ public final class LocalActionExecutor implements BuildActionExecutor {
             Optional.empty());
     BuildActionResult result =
         awaitResult(
+            parsedAction,
             process,
             outputReader,
-            parsedAction.stdin,
-            parsedAction.action,
-            parsedAction.observer,
             () ->
                 buildDirectory.collectOutputs(
                     parsedAction.outputDirectory, limits.outputBytes(), store));
@@ -397,18 +394,17 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   private BuildActionResult awaitResult(
+      ParsedAction parsedAction,
       Process process,
       SandboxOutputReader outputReader,
-      String stdin,
-      BuildAction action,
-      Observer observer,
       OutputCollector outputCollector)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     if (!outputReader.hasFileServer()) {
-      ChildProcess.writeStdin(process, stdin);
+      ChildProcess.writeStdin(process, parsedAction.stdin);
     }
-    int exitCode = awaitExitCode(process, outputReader, action.timeouts(), observer);
+    int exitCode =
+        awaitExitCode(process, outputReader, parsedAction.action.timeouts(), parsedAction.observer);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
     if (exitCode != 0 && outputReader.hasFileServer()) {
       outputReader.awaitCopy();

@@ -89,27 +89,18 @@ record SandboxSelector(
     }
 
     if (candidates.isEmpty()) {
-      throw new AsamanException(
-          kind == SandboxKind.LANDLOCK
-              ? new Problem.SandboxUnavailable(
-                  START_FAILURE
-                      .withCause("python3 is not on PATH")
-                      .withHints(Hint.of("install Python 3, which the Landlock sandbox needs")),
-                  isSystemTrusted)
-              : new Problem.SandboxUnavailable(
-                  START_FAILURE
-                      .withCause("bubblewrap (bwrap) is not on PATH")
-                      .withHints(INSTALL_HINT),
-                  isSystemTrusted));
+      throw kind == SandboxKind.LANDLOCK
+          ? startFailure(
+              "python3 is not on PATH",
+              isSystemTrusted,
+              Hint.of("install Python 3, which the Landlock sandbox needs"))
+          : startFailure("bubblewrap (bwrap) is not on PATH", isSystemTrusted, INSTALL_HINT);
     }
     if (allLackCapKill) {
-      throw new AsamanException(
-          new Problem.SandboxUnavailable(
-              START_FAILURE
-                  .withCause(MISSING_CAP_KILL_MESSAGE)
-                  .withHints(
-                      Hint.of("grant that Linux capability, or run asaman as a non-root user")),
-              /* optional= */ false));
+      throw startFailure(
+          MISSING_CAP_KILL_MESSAGE,
+          /* optional= */ false,
+          Hint.of("grant that Linux capability, or run asaman as a non-root user"));
     }
     Optional<String> outdatedVersion =
         candidates.getLast() instanceof BubblewrapSandbox bubblewrap
@@ -134,6 +125,11 @@ record SandboxSelector(
                 .withOutput(List.copyOf(failures))
                 .withHints(new SandboxSetupAdvisor(Path.of("/"), environment).suggestFixes()),
             isSystemTrusted));
+  }
+
+  private static AsamanException startFailure(String cause, boolean optional, Hint hint) {
+    return new AsamanException(
+        new Problem.SandboxUnavailable(START_FAILURE.withCause(cause).withHints(hint), optional));
   }
 
   private static Optional<String> findOutdatedVersion(BubblewrapSandbox bubblewrap) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.asaman.engine.host.cache.CacheUsageTracker.EntryAttributes;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
@@ -184,18 +185,13 @@ public final class CacheCleaner {
     return entries;
   }
 
-  /// Decides whether to remove an entry, given the number of bytes freed so far.
-  private interface RemovalCondition {
-    boolean shouldRemove(CacheEntry entry, long freedBytes);
-  }
-
   /// Removes entries in list order until `condition` is false, and returns the removed entries.
-  /// Skips entries that a running process uses.
+  /// Skips entries that a running process uses. `condition` also receives the bytes freed so far.
   ///
   /// Deleting is slow, and must not block other processes. Entries are therefore first moved to a
   /// trash folder, which is deleted after the cache is unlocked.
-  private List<CacheEntry> removeWhile(List<CacheEntry> entries, RemovalCondition condition)
-      throws IOException {
+  private List<CacheEntry> removeWhile(
+      List<CacheEntry> entries, BiPredicate<CacheEntry, Long> condition) throws IOException {
     List<CacheEntry> removedEntries = new ArrayList<>();
     Path trashFolder = tempDirectory.createFolder("removed");
     Iterator<CacheEntry> iterator = entries.iterator();
@@ -206,7 +202,7 @@ public final class CacheCleaner {
           Instant inUseCutoff = inUseCutoff();
           for (int i = 0; i < REMOVAL_BATCH_SIZE && iterator.hasNext(); i++) {
             CacheEntry entry = iterator.next();
-            if (!condition.shouldRemove(entry, freedBytes[0])) {
+            if (!condition.test(entry, freedBytes[0])) {
               iterator.forEachRemaining(_ -> {});
             } else if (tryMoveToTrash(entry.path(), inUseCutoff, trashFolder)) {
               removedEntries.add(entry);

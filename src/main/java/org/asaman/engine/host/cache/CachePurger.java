@@ -86,7 +86,8 @@ public final class CachePurger {
   }
 
   /// Lists the cached blobs that were downloaded rather than built. `findBySha256` tells them
-  /// apart: asaman registers every download for that lookup, but not the wheels that it builds.
+  /// apart: asaman registers every download for that lookup, while it normally finds a built wheel
+  /// through the cached result of its build.
   private List<Path> listDownloads() throws IOException {
     return store.cleaner().listBlobs().stream()
         .filter(blob -> store.findBySha256(String.valueOf(blob.getFileName())).isPresent())

@@ -15,8 +15,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import org.apache.commons.io.function.IORunnable;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.files.PollingFileLocker;
 
 /// Tracks when each cache entry was last used, for LRU eviction.
@@ -94,8 +94,7 @@ record CacheUsageTracker(Path lockFile) {
     try {
       return PollingFileLocker.acquire(channel);
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while another process cleans the cache");
+      throw ParallelTasks.cancelled("interrupted while another process cleans the cache");
     }
   }
 }

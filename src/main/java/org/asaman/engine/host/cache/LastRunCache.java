@@ -11,6 +11,8 @@ import java.util.function.Function;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.MessageCodec;
 import org.asaman.formats.problem.StringListCodec;
 import org.asaman.formats.snapshot.FileChangeProbe;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
@@ -90,7 +92,7 @@ public final class LastRunCache implements ProgressListener {
 
   @Override
   public void onEvent(ProgressEvent event) {
-    MessageEventCodec.encode(event).ifPresent(messages::add);
+    encodeEvent(event).ifPresent(messages::add);
     if (event instanceof ProgressEvent.UncacheableRun) {
       inputs.markUncacheable();
     }
@@ -104,7 +106,7 @@ public final class LastRunCache implements ProgressListener {
     Optional<T> result = entry.map(Entry::result).flatMap(parser);
     if (result.isPresent()) {
       entry.orElseThrow().messages().stream()
-          .flatMap(text -> MessageEventCodec.decode(text).stream())
+          .flatMap(text -> decodeEvent(text).stream())
           .forEach(listener::onEvent);
     }
     return result;
@@ -153,5 +155,31 @@ public final class LastRunCache implements ProgressListener {
       Collection<SortedMap<Path, String>> results,
       Digest variables) {
     return Digest.ofUtf8(List.of(trees, results, variables).toString()).hash();
+  }
+
+  /// Prefixes the text from [MessageCodec] with the kind of event, so that the next run can replay
+  /// notes and warnings. Returns empty for any other event.
+  private static Optional<String> encodeEvent(ProgressEvent event) {
+    return switch (event) {
+      case ProgressEvent.Note(Message message) ->
+          Optional.of("note " + MessageCodec.encode(message));
+      case ProgressEvent.Warning(Message message) ->
+          Optional.of("warning " + MessageCodec.encode(message));
+      case ProgressEvent.VerboseMessage(ProgressEvent message) ->
+          encodeEvent(message).map("verbose "::concat);
+      default -> Optional.empty();
+    };
+  }
+
+  /// Returns empty if the text has an unknown tag.
+  private static Optional<ProgressEvent> decodeEvent(String text) {
+    int bodyStart = text.indexOf(' ') + 1;
+    String body = text.substring(bodyStart);
+    return switch (text.substring(0, bodyStart)) {
+      case "note " -> MessageCodec.decode(body).map(ProgressEvent.Note::new);
+      case "warning " -> MessageCodec.decode(body).map(ProgressEvent.Warning::new);
+      case "verbose " -> decodeEvent(body).map(ProgressEvent.VerboseMessage::new);
+      default -> Optional.empty();
+    };
   }
 }

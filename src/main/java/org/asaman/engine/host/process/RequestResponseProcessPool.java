@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A pool of worker processes that reply to each line on stdin with one line on stdout. A worker
 /// stops after a minute of inactivity, or when its stdin is closed.
@@ -108,13 +109,9 @@ public final class RequestResponseProcessPool {
           String response = process.inputReader(UTF_8).readLine();
           if (response == null) {
             ChildProcess.awaitInterruptIfSigint(process.waitFor());
+            Stream<String> errorLines = worker.stderr().get().strip().lines();
             throw new IOException(
-                worker
-                    .stderr()
-                    .get()
-                    .strip()
-                    .lines()
-                    .reduce("exit code " + process.exitValue(), (_, lastLine) -> lastLine));
+                errorLines.reduce("exit code " + process.exitValue(), (_, lastLine) -> lastLine));
           }
           return response;
         });
@@ -124,13 +121,10 @@ public final class RequestResponseProcessPool {
         waitedMillis += POLL_INTERVAL_MILLIS) {
       try {
         String response = responseTask.get(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-        worker
-            .spec()
-            .serviceFailure()
-            .get()
-            .ifPresent(failure -> {
-              throw failure;
-            });
+        Optional<RuntimeException> failure = worker.spec().serviceFailure().get();
+        if (failure.isPresent()) {
+          throw failure.get();
+        }
         return response;
       } catch (TimeoutException _) {
         abortCheck.run();

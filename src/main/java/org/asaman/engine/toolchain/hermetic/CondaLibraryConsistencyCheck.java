@@ -66,6 +66,10 @@ record CondaLibraryConsistencyCheck(SequencedMap<CondaPackage, CondaPackageConte
         .collect(Collectors.toSet());
   }
 
+  static boolean hasBaseNameIn(CondaRequirement requirement, Set<String> baseNames) {
+    return requirement.names().anyMatch(name -> baseNames.contains(baseName(name)));
+  }
+
   Optional<Conflict> findConflict() {
     Map<String, Map.Entry<CondaPackage, String>> owners = new HashMap<>();
     for (var entry : packages.entrySet()) {

@@ -120,10 +120,7 @@ record CondaRequirementCollector(
             .flatMap(CondaRequirementCollector::applyLibraryMapping)
             .filter(requirement ->
                 includeAllScanned
-                    || requirement
-                        .names()
-                        .map(CondaLibraryConsistencyCheck::baseName)
-                        .noneMatch(declaredBaseNames::contains));
+                    || !CondaLibraryConsistencyCheck.hasBaseNameIn(requirement, declaredBaseNames));
     return removeOverridden(
         Stream.of(declaredLibraries.stream(), impliedLibraries(), scannedLibraries)
             .flatMap(Function.identity()));
@@ -231,11 +228,8 @@ record CondaRequirementCollector(
   }
 
   private static Stream<CondaRequirement> applyLibraryMapping(CondaRequirement requirement) {
-    String name = PackageBuildConfig.libraryName(requirement.requirement());
     String constraint =
-        requirement.kind() == CondaRequirement.Kind.FOUND
-            ? requirement.requirement().substring(name.length())
-            : "";
+        requirement.kind() == CondaRequirement.Kind.FOUND ? requirement.versionConstraint() : "";
     return KnownNativeDependencies.LIBRARY
         .findPackages(library -> requirement.names().anyMatch(library::equals))
         .map(replacements ->

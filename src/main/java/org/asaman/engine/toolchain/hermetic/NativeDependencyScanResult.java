@@ -3,6 +3,7 @@ package org.asaman.engine.toolchain.hermetic;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
@@ -99,27 +100,19 @@ record NativeDependencyScanResult(
     // Skip libraries that the source tree already contains. For example, a `zlib.h` file or a
     // `vendor/zlib` folder shows that it contains zlib.
     findHeaderProviders(sourceFileNames.stream()).forEach(scriptRequirements::remove);
-    Set<String> vendoredProjects =
+    Set<String> providedNames =
         paths.stream()
             .flatMap(path -> OPTIONAL_FOLDER_PATTERN.matcher(path).results())
             .map(match ->
                 CondaLibraryConsistencyCheck.baseName(match.group(1).toLowerCase(Locale.ROOT)))
-            .collect(Collectors.toSet());
-    scriptRequirements.removeIf(requirement ->
-        requirement
-            .names()
-            .map(CondaLibraryConsistencyCheck::baseName)
-            .anyMatch(vendoredProjects::contains));
+            .collect(Collectors.toCollection(HashSet::new));
     // A library such as numpy or pybind11 needs no conda package if `build-system.requires` already
     // installs it.
-    source.buildSystem().requires().stream()
-        .map(text -> Requirement.parse(text).name().value())
-        .forEach(tool ->
-            scriptRequirements.removeIf(requirement ->
-                requirement
-                    .names()
-                    .map(CondaLibraryConsistencyCheck::baseName)
-                    .anyMatch(tool::equals)));
+    for (String text : source.buildSystem().requires()) {
+      providedNames.add(Requirement.parse(text).name().value());
+    }
+    scriptRequirements.removeIf(
+        requirement -> CondaLibraryConsistencyCheck.hasBaseNameIn(requirement, providedNames));
     return new NativeDependencyScanResult(
         paths.stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate()),
         paths.stream().anyMatch(FORTRAN_SOURCE_PATTERN.asMatchPredicate()),
