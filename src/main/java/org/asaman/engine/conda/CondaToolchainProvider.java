@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -93,33 +92,22 @@ public final class CondaToolchainProvider {
             .map(candidate -> candidate.packageName)
             .toList();
     String prefix = component.packageName + " ";
-    return query(
-        RattlerCondaClient.Task.VERSIONS,
-        names,
-        today(),
-        CachePolicy.USE,
-        lines ->
-            lines.stream()
-                .filter(line -> line.startsWith(prefix))
-                .map(line -> line.substring(prefix.length()))
-                .filter(ToolchainSpec::isVersion)
-                .map(Version::parse)
-                .sorted()
-                .toList());
+    return query(RattlerCondaClient.Task.VERSIONS, names, today(), CachePolicy.USE).stream()
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()))
+        .filter(ToolchainSpec::isVersion)
+        .map(Version::parse)
+        .sorted()
+        .toList();
   }
 
   /// Returns the versions of a conda package, oldest first. Respects `--exclude-newer`.
   public List<Version> listVersions(String name, LinuxTargetPlatform platform) {
-    return query(
-        RattlerCondaClient.Task.VERSIONS,
-        withPlatform(platform, withCutoff(List.of(name), List.of())),
-        today(),
-        CachePolicy.USE,
-        lines ->
-            lines.stream()
-                .flatMap(line -> Version.tryParse(line.substring(line.indexOf(' ') + 1)).stream())
-                .sorted()
-                .toList());
+    List<String> arguments = withPlatform(platform, withCutoff(List.of(name), List.of()));
+    return query(RattlerCondaClient.Task.VERSIONS, arguments, today(), CachePolicy.USE).stream()
+        .flatMap(line -> Version.tryParse(line.substring(line.indexOf(' ') + 1)).stream())
+        .sorted()
+        .toList();
   }
 
   /// Resolves a spec such as `gcc=14.2` to exact conda packages, without downloading them. Ignores
@@ -176,8 +164,7 @@ public final class CondaToolchainProvider {
               RattlerCondaClient.Task.SOLVE,
               withPlatform(platform, applyCutoff.apply(arguments)),
               spec.isHermetic() ? today() : "",
-              cachePolicy,
-              validateWith(CondaPackage::parseAll)));
+              cachePolicy));
     }
     return parseOrThrow(() -> new PinnedToolchain(spec, CondaPackage.parseAll(outputLines)));
   }
@@ -214,8 +201,7 @@ public final class CondaToolchainProvider {
               RattlerCondaClient.Task.CHOOSE,
               withPlatform(platform, withCutoff(arguments, sharedToolchain.packagesFor(platform))),
               today(),
-              cachePolicy,
-              validateWith(CondaSolverResult::parse)));
+              cachePolicy));
     }
     CondaSolverResult solution = CondaSolverResult.parse(outputLines);
     PinnedToolchain _ =
@@ -272,8 +258,7 @@ public final class CondaToolchainProvider {
                 RattlerCondaClient.Task.UPGRADE,
                 withPlatform(platform, withCutoff(arguments, toolchain.packagesFor(platform))),
                 today(),
-                CachePolicy.REFRESH,
-                validateWith(CondaSolverResult::parse)));
+                CachePolicy.REFRESH));
       }
     }
     CondaSolverResult solution = CondaSolverResult.parse(outputLines);
@@ -290,13 +275,6 @@ public final class CondaToolchainProvider {
             ToolchainSpec.Component.RUST)
         .flatMap(compiler ->
             spec.buildStrategy().translateToolRequirement(platform, spec.requirement(compiler)));
-  }
-
-  private static UnaryOperator<List<String>> validateWith(Consumer<List<String>> parser) {
-    return lines -> {
-      parser.accept(lines);
-      return lines;
-    };
   }
 
   /// Adds an argument such as `@platform linux-aarch64`, which tells the conda solver the target
@@ -354,19 +332,13 @@ public final class CondaToolchainProvider {
         RattlerCondaClient.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
         today(),
-        CachePolicy.USE,
-        lines -> lines);
+        CachePolicy.USE);
   }
 
   /// Returns the native libraries that any version of a Python package depends on, according to
   /// conda-forge. The result is cached and does not expire.
   public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
-    return query(
-        RattlerCondaClient.Task.LIBRARIES,
-        List.of(project.value()),
-        "",
-        cachePolicy,
-        lines -> lines);
+    return query(RattlerCondaClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy);
   }
 
   /// Returns the pinned conda packages that nothing requires, directly or transitively.
@@ -403,7 +375,7 @@ public final class CondaToolchainProvider {
         List<String> arguments =
             Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
         unsatisfiedRequirements.addAll(
-            query(RattlerCondaClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
+            query(RattlerCondaClient.Task.UNMET, arguments, "", CachePolicy.USE));
       }
     }
     return unsatisfiedRequirements;
@@ -413,15 +385,11 @@ public final class CondaToolchainProvider {
   public List<CondaPackage> findPublishedAfter(Instant cutoffDate, PinnedToolchain toolchain) {
     Set<CondaPackage> recentPackages = new LinkedHashSet<>();
     for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+      List<CondaPackage> pins = toolchain.packagesFor(platform);
+      List<String> arguments = withPlatform(platform, cutoffArguments(cutoffDate, pins).toList());
       List<String> recentBuilds =
-          query(
-              RattlerCondaClient.Task.TOO_RECENT,
-              withPlatform(
-                  platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
-              today(),
-              CachePolicy.USE,
-              lines -> lines);
-      toolchain.packagesFor(platform).stream()
+          query(RattlerCondaClient.Task.TOO_RECENT, arguments, today(), CachePolicy.USE);
+      pins.stream()
           .filter(pin -> recentBuilds.contains(pin.exactRequirement()))
           .forEach(recentPackages::add);
     }
@@ -460,12 +428,8 @@ public final class CondaToolchainProvider {
   }
 
   private boolean satisfies(CondaPackage pin, String requirement) {
-    return query(
-        RattlerCondaClient.Task.UNMET,
-        List.of("bound " + requirement, "pin " + pin.exactRequirement()),
-        "",
-        CachePolicy.USE,
-        List::isEmpty);
+    List<String> arguments = List.of("bound " + requirement, "pin " + pin.exactRequirement());
+    return query(RattlerCondaClient.Task.UNMET, arguments, "", CachePolicy.USE).isEmpty();
   }
 
   private static Stream<String> pinArguments(
@@ -497,21 +461,14 @@ public final class CondaToolchainProvider {
       List<String> sharedRequirements,
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
-    Map<String, List<String>> dependencies =
+    List<String> names = toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList();
+    Map<String, List<String>> dependencies = new HashMap<>();
+    for (String line :
         query(
-            RattlerCondaClient.Task.DEPENDENCIES,
-            withPlatform(
-                platform,
-                toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
-            "",
-            cachePolicy,
-            lines ->
-                lines.stream()
-                    .map(line -> line.split(" ", 2))
-                    .collect(
-                        Collectors.groupingBy(
-                            pair -> pair[0],
-                            Collectors.mapping(pair -> pair[1], Collectors.toList()))));
+            RattlerCondaClient.Task.DEPENDENCIES, withPlatform(platform, names), "", cachePolicy)) {
+      String[] pair = line.split(" ", 2);
+      dependencies.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
+    }
     Stream<String> ownRequirements =
         requirements.stream()
             .flatMap(
@@ -611,16 +568,16 @@ public final class CondaToolchainProvider {
     return offlineSource.isPresent() ? "a bundle" : client.redactedLocation();
   }
 
-  /// Runs a query with the conda client, and parses the output. Caches the output if it is valid.
+  /// Runs a query with the conda client, and returns the lines of its output. Caches the output if
+  /// it is valid.
   ///
   /// @param cacheDate part of the cache key. Pass today's date to make the cached output expire
   ///   tomorrow, or `""` to keep it valid forever
-  private <T> T query(
+  private List<String> query(
       RattlerCondaClient.Task task,
       List<String> arguments,
       String cacheDate,
-      CachePolicy cachePolicy,
-      Function<List<String>, T> parser) {
+      CachePolicy cachePolicy) {
     Digest key =
         Digest.ofLines(
             cacheDate.isEmpty() ? "conda 1" : "conda of a day 1",
@@ -635,24 +592,27 @@ public final class CondaToolchainProvider {
             store
                 .findText(key)
                 .filter(_ -> cachePolicy == CachePolicy.USE)
-                .map(text -> parser.apply(text.lines().toList()))
-                .orElseGet(() -> queryAndCache(key, task, arguments, parser)));
+                .map(text -> text.lines().toList())
+                .orElseGet(() -> queryAndCache(key, task, arguments)));
   }
 
-  private <T> T queryAndCache(
-      Digest key,
-      RattlerCondaClient.Task task,
-      List<String> arguments,
-      Function<List<String>, T> parser) {
+  private List<String> queryAndCache(
+      Digest key, RattlerCondaClient.Task task, List<String> arguments) {
     if (isOffline() && task == RattlerCondaClient.Task.UNMET) {
-      return parser.apply(client.queryOffline(task, arguments));
+      return client.queryOffline(task, arguments);
     }
     downloader.requireNetwork("the compiler toolchain");
     try {
       List<String> lines = client.query(task, arguments);
-      T result = parseOrThrow(() -> parser.apply(lines));
+      // Parse the solver's output now, so that a malformed package list is never cached.
+      var _ =
+          switch (task) {
+            case SOLVE -> parseOrThrow(() -> CondaPackage.parseAll(lines));
+            case CHOOSE, UPGRADE -> parseOrThrow(() -> CondaSolverResult.parse(lines));
+            default -> lines;
+          };
       store.putValue(key, String.join("\n", lines));
-      return result;
+      return lines;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.NotFound missing
           && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {

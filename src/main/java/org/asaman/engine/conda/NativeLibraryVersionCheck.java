@@ -95,19 +95,15 @@ final class NativeLibraryVersionCheck {
     for (CondaPackage otherPackage : trees.keySet()) {
       if (!versions.contains(otherPackage.version())) {
         List<PackageFile> files = listFiles(otherPackage, requirement);
-        files.stream()
-            .filter(file ->
-                overwritesOrShadows(
-                    otherPackage,
-                    files,
-                    file,
-                    constrainedFiles.getOrDefault(file.searchName(), List.of())))
-            .findFirst()
-            .ifPresent(file ->
-                violations.add(
-                    "%s contains its own %s, which must come from %s"
-                        .formatted(
-                            otherPackage.displayName(), file.path(), requirement.requirement())));
+        for (PackageFile file : files) {
+          List<PackageFile> originals = constrainedFiles.getOrDefault(file.searchName(), List.of());
+          if (overwritesOrShadows(otherPackage, files, file, originals)) {
+            violations.add(
+                "%s contains its own %s, which must come from %s"
+                    .formatted(otherPackage.displayName(), file.path(), requirement.requirement()));
+            break;
+          }
+        }
       }
     }
     return violations.stream();

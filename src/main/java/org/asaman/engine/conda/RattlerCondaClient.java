@@ -147,8 +147,7 @@ public final class RattlerCondaClient {
       return WHEEL_DIGEST;
     }
     DistributionFile file =
-        index.findProject(ProjectName.of("py-rattler")).stream()
-            .flatMap(project -> project.files().stream())
+        index.listFiles(ProjectName.of("py-rattler")).stream()
             .filter(candidate -> candidate.filename().equals(WHEEL_FILE_NAME))
             .findFirst()
             .orElseThrow(() ->

@@ -103,16 +103,14 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
   private Digest hideLibraries(Digest buildHostTree) {
     SortedMap<String, Node> topLevelEntries = treeStore.readEntries(buildHostTree);
     topLevelEntries.remove("include");
-    topLevelEntries.put(
-        "lib",
-        new Node.Folder(
-            treeStore.putDirectory(
-                listEntries(
-                    buildHostTree,
-                    "lib",
-                    name ->
-                        name.matches(RUST_LIBRARY_REGEX)
-                            || !name.matches(SHARED_LIBRARY_REGEX + "|.*\\.a|pkgconfig|cmake")))));
+    SortedMap<String, Node> keptEntries =
+        listEntries(
+            buildHostTree,
+            "lib",
+            name ->
+                name.matches(RUST_LIBRARY_REGEX)
+                    || !name.matches(SHARED_LIBRARY_REGEX + "|.*\\.a|pkgconfig|cmake"));
+    topLevelEntries.put("lib", new Node.Folder(treeStore.putDirectory(keptEntries)));
     SortedMap<String, Node> libraries =
         listEntries(
             buildHostTree,
