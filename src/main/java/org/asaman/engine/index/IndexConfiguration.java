@@ -204,21 +204,19 @@ public record IndexConfiguration(
   }
 
   public CredentialProvider createCredentialProvider(Map<String, String> environment) {
-    Stream<URI> indexUrls =
-        Stream.concat(indexes.stream(), indexSelector.indexesMatching(_ -> true).stream())
-            .map(IndexUrl::url);
-    return new CredentialProvider(
-        Stream.concat(indexUrls, findLinks.stream()).toList(), indexSelector, keyring, environment);
+    List<URI> urls =
+        Stream.concat(streamAllIndexes().map(IndexUrl::url), findLinks.stream()).toList();
+    return new CredentialProvider(urls, indexSelector, keyring, environment);
+  }
+
+  private Stream<IndexUrl> streamAllIndexes() {
+    return Stream.concat(indexes.stream(), indexSelector.indexesMatching(_ -> true).stream());
   }
 
   /// Returns every index: first the general ones, and then those that are configured only for
   /// specific packages, as in `[tool.uv.sources]`. Returns an empty list with `--no-index`.
   public List<IndexUrl> listAllIndexes() {
-    return noIndex
-        ? List.of()
-        : Stream.concat(indexes.stream(), indexSelector.indexesMatching(_ -> true).stream())
-            .distinct()
-            .toList();
+    return noIndex ? List.of() : streamAllIndexes().distinct().toList();
   }
 
   /// Returns a copy that queries only `onlyIndexes`. A package's files are collected from all of

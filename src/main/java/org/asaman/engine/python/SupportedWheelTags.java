@@ -64,13 +64,12 @@ public record SupportedWheelTags(
   /// Returns the tags of the same Python on a system with the C library of `platform`.
   public SupportedWheelTags withLibcOf(LinuxPlatformTag platform) {
     String name = platform.family() == LinuxPlatformTag.Family.MANYLINUX ? "glibc " : "musl ";
+    return withSystem(name + platform.libcVersion(), markers);
+  }
+
+  private SupportedWheelTags withSystem(String newLibc, Map<String, String> newMarkers) {
     return new SupportedWheelTags(
-        implementation,
-        minorVersion,
-        sysconfigPlatform,
-        name + platform.libcVersion(),
-        configVars,
-        markers);
+        implementation, minorVersion, sysconfigPlatform, newLibc, configVars, newMarkers);
   }
 
   /// Returns a copy of this object for each glibc or macOS version, newest first. Each copy has the
@@ -78,12 +77,8 @@ public record SupportedWheelTags(
   public Stream<SupportedWheelTags> acrossOsReleases() {
     return descendingRange(NEWEST_OS_RELEASE, OLDEST_OS_RELEASE)
         .mapToObj(release ->
-            new SupportedWheelTags(
-                implementation,
-                minorVersion,
-                sysconfigPlatform,
+            withSystem(
                 GLIBC_PATTERN.matcher(libc).matches() ? "glibc 2." + release : libc,
-                configVars,
                 PackageBuildConfig.mergeMaps(
                     markers, Map.of("platform_release", Integer.toString(release)))));
   }

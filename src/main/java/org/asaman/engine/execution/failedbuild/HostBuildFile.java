@@ -19,7 +19,6 @@ import org.asaman.engine.host.files.FilePermissions;
 /// A build's file on the host's disk. Every process of the build must have ended, so that none can
 /// replace a directory with a symlink while asaman reads it.
 record HostBuildFile(Path path, Kind kind, long size) implements BuildFile {
-
   /// Opens the directory `path`, which is inside `root`. Throws if the build has deleted any
   /// directory from `root` down to `path`, or has replaced one with a symlink.
   static HostBuildFile openDirectory(Path root, Path path) throws IOException {

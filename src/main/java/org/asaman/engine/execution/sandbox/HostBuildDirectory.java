@@ -30,7 +30,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -226,14 +225,12 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     SortedMap<String, String> variables = new TreeMap<>();
     environment.forEach((name, value) -> variables.put(name, rewritePaths(value)));
     // The build may not write to the host's /tmp, so move HOME and TMPDIR into the build directory.
-    Stream.of("HOME", "TMPDIR")
-        .forEach(name ->
-            variables.computeIfPresent(
-                name,
-                (_, value) ->
-                    value.startsWith("/tmp/") && !value.startsWith(folder.toString())
-                        ? folder + value
-                        : value));
+    for (String name : List.of("HOME", "TMPDIR")) {
+      String value = variables.getOrDefault(name, "");
+      if (value.startsWith("/tmp/") && !value.startsWith(folder.toString())) {
+        variables.put(name, folder + value);
+      }
+    }
     if (OperatingSystem.isWindows()) {
       // Also set the Windows equivalents of HOME, TMPDIR and USER.
       Map.of("USERPROFILE", "HOME", "TEMP", "TMPDIR", "TMP", "TMPDIR", "USERNAME", "USER")

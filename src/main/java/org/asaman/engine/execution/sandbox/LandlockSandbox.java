@@ -115,15 +115,10 @@ record LandlockSandbox(
         .forEach(bind -> readablePaths.add(bind.target()));
     readablePaths.addAll(spec.settings().hasNetwork() ? NAME_RESOLUTION_FILES : List.of());
     Map<String, String> variables = new TreeMap<>(spec.environment());
-    spec.settings()
-        .clock()
-        .ifPresent(clock ->
-            variables.putAll(
-                Map.of(
-                    "LD_PRELOAD",
-                    LibfaketimeLocator.findOnHost().orElseThrow().toString(),
-                    "FAKETIME",
-                    clock)));
+    if (spec.settings().clock().isPresent()) {
+      variables.put("LD_PRELOAD", LibfaketimeLocator.findOnHost().orElseThrow().toString());
+      variables.put("FAKETIME", spec.settings().clock().get());
+    }
     try {
       Path workingDirectory = Path.of(spec.workingDirectory());
       installPythonShims(workingDirectory);

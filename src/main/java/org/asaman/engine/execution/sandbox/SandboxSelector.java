@@ -107,16 +107,14 @@ record SandboxSelector(
             ? findOutdatedVersion(bubblewrap)
             : Optional.empty();
     if (outdatedVersion.isPresent()) {
-      throw new AsamanException(
-          new Problem.SandboxUnavailable(
-              START_FAILURE
-                  .withCause(
-                      outdatedVersion.get()
-                          + " is too old"
-                          + (isSystemTrusted ? "" : " for `--root`"))
-                  .withHints(INSTALL_HINT)
-                  .withHints(Hint.onlyIf(isSystemTrusted, "or remove the `--sandbox` option")),
-              /* optional= */ false));
+      String cause = outdatedVersion.get() + " is too old";
+      throw isSystemTrusted
+          ? startFailure(
+              cause,
+              /* optional= */ false,
+              INSTALL_HINT,
+              Hint.of("or remove the `--sandbox` option"))
+          : startFailure(cause + " for `--root`", /* optional= */ false, INSTALL_HINT);
     }
     throw new AsamanException(
         new Problem.SandboxUnavailable(
@@ -127,9 +125,9 @@ record SandboxSelector(
             isSystemTrusted));
   }
 
-  private static AsamanException startFailure(String cause, boolean optional, Hint hint) {
+  private static AsamanException startFailure(String cause, boolean optional, Hint... hints) {
     return new AsamanException(
-        new Problem.SandboxUnavailable(START_FAILURE.withCause(cause).withHints(hint), optional));
+        new Problem.SandboxUnavailable(START_FAILURE.withCause(cause).withHints(hints), optional));
   }
 
   private static Optional<String> findOutdatedVersion(BubblewrapSandbox bubblewrap) {

@@ -113,20 +113,12 @@ public final class LastRunCache implements ProgressListener {
   }
 
   private boolean isUpToDate(Entry entry) {
-    return entry
-        .inputsHash()
-        .equals(
-            hashInputs(
-                entry.files().stream()
-                    .map(Path::of)
-                    .map(TreeSnapshot::take)
-                    .flatMap(Optional::stream)
-                    .toList(),
-                entry.queries().stream()
-                    .map(FileChangeProbe::parse)
-                    .map(FileChangeProbe::execute)
-                    .toList(),
-                environment.digest(entry.variablePattern())));
+    List<TreeSnapshot> trees =
+        entry.files().stream().flatMap(file -> TreeSnapshot.take(Path.of(file)).stream()).toList();
+    List<SortedMap<Path, String>> results =
+        entry.queries().stream().map(query -> FileChangeProbe.parse(query).execute()).toList();
+    Digest variables = environment.digest(entry.variablePattern());
+    return entry.inputsHash().equals(hashInputs(trees, results, variables));
   }
 
   /// Caches the command's result for the next run. Does nothing if the result is not safe to reuse,

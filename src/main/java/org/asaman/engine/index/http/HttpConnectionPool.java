@@ -15,6 +15,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.hc.client5.http.HttpRoute;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
@@ -56,18 +57,11 @@ public final class HttpConnectionPool {
   public HttpConnectionPool(HttpConnectionSettings settings, Map<String, String> environment) {
     proxySelector = new HttpProxySelector(settings.proxy(), environment);
     timeout = settings.timeout();
-    TlsSocketStrategy verifyingTls =
-        createTlsStrategy(
-            ServerCertificateVerifier.createSslContext(
-                settings,
-                Optional.of(
-                    settings
-                        .caCertificates()
-                        .createTrustManager(environment, FileSystems.getDefault()))));
+    X509ExtendedTrustManager trustManager =
+        settings.caCertificates().createTrustManager(environment, FileSystems.getDefault());
+    TlsSocketStrategy verifyingTls = createTlsStrategy(settings, Optional.of(trustManager));
     Lazy<TlsSocketStrategy> insecureTls =
-        new Lazy<>(() ->
-            createTlsStrategy(
-                ServerCertificateVerifier.createSslContext(settings, Optional.empty())));
+        new Lazy<>(() -> createTlsStrategy(settings, Optional.empty()));
     TlsSocketStrategy tls =
         (socket, host, port, attachment, context) ->
             (ServerCertificateVerifier.isTrustedHost(settings.trustedHosts(), host, port)
@@ -118,7 +112,9 @@ public final class HttpConnectionPool {
 
   /// Creates a TLS strategy without HttpClient's host name verifier, because the JDK already
   /// verifies the host name.
-  private static TlsSocketStrategy createTlsStrategy(SSLContext context) {
+  private static TlsSocketStrategy createTlsStrategy(
+      HttpConnectionSettings settings, Optional<X509ExtendedTrustManager> trustManager) {
+    SSLContext context = ServerCertificateVerifier.createSslContext(settings, trustManager);
     return new DefaultClientTlsStrategy(
         context, HostnameVerificationPolicy.BUILTIN, NoopHostnameVerifier.INSTANCE);
   }

@@ -52,23 +52,19 @@ public record OciRegistryClient(
           + " application/vnd.docker.distribution.manifest.v2+json";
 
   private static final int MAX_JSON_BYTES = 4 << 20;
+  private static final Hint FORMAT_HINT = Hint.of("use the form " + SCHEME + "HOST/NAME@sha256:…");
 
   /// Creates a client for an image reference such as `oci://registry.example/name@sha256:0123...`.
   /// The digest is required, because a tag could later point to another image.
   public static OciRegistryClient of(String reference, Map<String, String> environment) {
     Matcher matcher = IMAGE_REFERENCE_PATTERN.matcher(reference);
     if (!matcher.matches()) {
-      throw AsamanException.badFile(
-          reference,
-          "invalid container image reference",
-          Hint.of("use the form " + SCHEME + "HOST/NAME@sha256:…"));
+      throw AsamanException.badFile(reference, "invalid container image reference", FORMAT_HINT);
     }
     String host = matcher.group("host");
     if (!Urls.isValidHttpUrl(Urls.parse("http://" + host))) {
       throw AsamanException.badFile(
-          reference,
-          "the image reference has no valid registry host",
-          Hint.of("use the form " + SCHEME + "HOST/NAME@sha256:…"));
+          reference, "the image reference has no valid registry host", FORMAT_HINT);
     }
     boolean isLocal = Urls.isLocalhost(URI.create("http://" + host));
     OciRegistryClient client =

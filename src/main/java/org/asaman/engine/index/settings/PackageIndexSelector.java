@@ -77,20 +77,17 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
   public List<String> describeRules() {
     List<String> rules = new ArrayList<>();
     for (ConfiguredPackageIndex configuredIndex : configuredIndexes) {
-      if (!configuredIndex.pinnedPackages().isEmpty()) {
-        rules.add(
-            configuredIndex.index().orElseThrow()
-                + " for "
-                + describePackages(configuredIndex.pinnedPackages()));
-      }
-      if (!configuredIndex.excludedPackages().isEmpty()) {
-        rules.add(
-            configuredIndex.index().orElseThrow()
-                + " not for "
-                + describePackages(configuredIndex.excludedPackages()));
-      }
+      addRule(rules, configuredIndex, " for ", configuredIndex.pinnedPackages());
+      addRule(rules, configuredIndex, " not for ", configuredIndex.excludedPackages());
     }
     return rules;
+  }
+
+  private static void addRule(
+      List<String> rules, ConfiguredPackageIndex index, String relation, Set<String> packages) {
+    if (!packages.isEmpty()) {
+      rules.add(index.index().orElseThrow() + relation + describePackages(packages));
+    }
   }
 
   private static String describePackages(Set<String> packages) {

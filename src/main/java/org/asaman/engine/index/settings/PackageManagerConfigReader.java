@@ -74,18 +74,14 @@ public record PackageManagerConfigReader(
       String key,
       String indexName,
       Predicate<TomlTableReader> filter) {
+    Predicate<TomlTableReader> isPinned =
+        filter
+            .and(entry -> entry.optionalString(key).filter(indexName::equalsIgnoreCase).isPresent())
+            .and(this::matchesMarkers);
     return groups.stream()
         .flatMap(group ->
             group.keys().stream()
-                .filter(name ->
-                    dependencyTables(group, name).stream()
-                        .filter(filter)
-                        .anyMatch(entry ->
-                            entry
-                                    .optionalString(key)
-                                    .filter(indexName::equalsIgnoreCase)
-                                    .isPresent()
-                                && matchesMarkers(entry))))
+                .filter(name -> dependencyTables(group, name).stream().anyMatch(isPinned)))
         .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-"))
         .toList();
   }

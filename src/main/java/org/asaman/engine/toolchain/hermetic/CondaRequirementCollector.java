@@ -110,13 +110,12 @@ record CondaRequirementCollector(
             .flatMap(CondaRequirementCollector::applyLibraryMapping)
             .toList();
     Set<String> declaredBaseNames = CondaLibraryConsistencyCheck.baseNames(declaredLibraries);
+    List<CondaRequirement> scanResults = new ArrayList<>(scanner.scan().byHeaders());
+    if (externalRequirements.isEmpty() && (includeAllScanned || declaredLibraries.isEmpty())) {
+      scanResults.addAll(scanner.scan().byScripts());
+    }
     Stream<CondaRequirement> scannedLibraries =
-        Stream.concat(
-                scanner.scan().byHeaders().stream(),
-                scanner.scan().byScripts().stream()
-                    .filter(_ ->
-                        externalRequirements.isEmpty()
-                            && (includeAllScanned || declaredLibraries.isEmpty())))
+        scanResults.stream()
             .flatMap(CondaRequirementCollector::applyLibraryMapping)
             .filter(requirement ->
                 includeAllScanned
