@@ -89,7 +89,7 @@ public record BuildEnvironmentVariables(
   }
 
   /// Returns all environment variables of a build, without needing the package's source code. This
-  /// lets asaman check the variables recorded in a wheel's `.build.json` file.
+  /// lets asaman check the variables listed in a wheel's `.build.json` file.
   ///
   /// @param isCommit true if the source is a git commit rather than an sdist
   /// @param extensionVariables names such as `WITH_CYTHON`. Each is set to 1 to enable an optional

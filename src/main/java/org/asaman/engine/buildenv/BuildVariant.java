@@ -91,7 +91,8 @@ public record BuildVariant(
     return runnerOptions.containsKey(FRESH_PROCESSES_OPTION);
   }
 
-  /// Returns a copy that sets the source files' modification times, counting back from `epoch`.
+  /// Returns a copy that sets the modification times of the source files. The files keep their
+  /// order from the sdist, and none is newer than `epoch`.
   public BuildVariant withFileTimes(SourceFileTimes times, long epoch) {
     return withRunnerOption(
         "file_times", Map.of("newest", times.newestSecond(epoch), "ages", times.ages()));

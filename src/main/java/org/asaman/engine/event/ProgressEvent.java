@@ -14,7 +14,7 @@ import org.asaman.formats.wheel.WheelName;
 
 /// An event that a running command reports to the progress display.
 ///
-/// The `subject` of an event identifies one row of the display, usually a package such as `six
+/// The `subject` of an event identifies one line of the display, usually a package such as `six
 /// 1.16.0`.
 public sealed interface ProgressEvent {
 

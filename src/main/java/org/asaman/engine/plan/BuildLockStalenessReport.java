@@ -80,7 +80,7 @@ public record BuildLockStalenessReport(
     PUBLISHED_WHEELS,
     SETTINGS,
     INSTALLER_SETTINGS,
-    /// The build tools do not fit asaman's own `--exclude-newer` date.
+    /// The locked build tools conflict with the date of asaman's `--exclude-newer` option.
     CUTOFF_DATE,
     /// A build tool now comes from another location than when it was locked, or must now be built
     /// from source.
@@ -91,7 +91,8 @@ public record BuildLockStalenessReport(
   ///
   /// @param release the package whose entry is outdated; empty if the reason is not specific to one
   ///   package
-  /// @param changedRequirement the package for which the requirements select another file
+  /// @param changedRequirement the package whose requirement was added, removed or changed, if that
+  ///   is the reason
   public record Difference(
       Reason reason,
       Optional<Release> release,
@@ -371,7 +372,8 @@ public record BuildLockStalenessReport(
                 describeUnselected(wheel, input)));
   }
 
-  /// Finds another version of this requirement's package among the locked published wheels.
+  /// Returns the locked published wheel's release, if it is for the same package as `line` but has
+  /// a version that `line` does not allow.
   private Optional<Release> findOtherPublished(RequirementLine line) {
     return lock.publishedWheels().stream()
         .flatMap(wheel -> WheelName.tryParse(wheel.filename()).map(WheelName::release).stream())
@@ -406,7 +408,7 @@ public record BuildLockStalenessReport(
   /// Keeps a pinned published wheel unless the current `--plat` may choose another.
   ///
   /// A wheel that was chosen without that option is still the best one wherever it fits. So a lock
-  /// that records no tag stays up to date until one of its wheels is too new.
+  /// that has no tag stays up to date until one of its wheels is too new.
   private void comparePlatform(
       RequirementLine line, DistributionFile wheel, Optional<LinuxPlatformTag> platform) {
     if (platform.isPresent() && !platform.get().canInstall(WheelName.parse(wheel.filename()))) {
@@ -521,9 +523,10 @@ public record BuildLockStalenessReport(
     }
   }
 
-  /// Returns a copy that also has the entries of `builder` whose conda packages are newer than a
-  /// changed `exclude-newer` allows. Only their channel knows their dates, so this uses the
-  /// network, but only if the limit is earlier than the one that an entry was pinned with.
+  /// Returns a copy of this report that also marks an entry of `builder` as outdated if its conda
+  /// packages are newer than `exclude-newer` allows. The lock has no dates for conda packages, so
+  /// they are fetched from the channel. This happens only if `exclude-newer` has moved to an
+  /// earlier date since the entry was pinned.
   ///
   /// @param system supplies the system that the packages of `builder` are built on
   BuildLockStalenessReport withCondaDates(

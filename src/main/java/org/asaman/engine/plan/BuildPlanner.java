@@ -268,7 +268,8 @@ public record BuildPlanner(
     return plan.withPackages(packages, publishedWheels, List.of());
   }
 
-  /// Adds to a report the entries whose conda packages a changed `exclude-newer` excludes.
+  /// Returns a copy of `report` that also marks a lock entry as outdated if `exclude-newer` has
+  /// changed and excludes one of the entry's conda packages.
   public BuildLockStalenessReport checkCondaDates(
       BuildLockStalenessReport report,
       InterpreterFilteredRequirements input,

@@ -16,8 +16,8 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Reads the Python version from the files that a project keeps for other tools, such as a
-/// `Dockerfile`. These files are optional for asaman, so a file is skipped if it is invalid or
-/// names no single version.
+/// `Dockerfile`. These files are optional for asaman, so a file is skipped if it is invalid or does
+/// not specify exactly one version.
 final class DeclaredPythonReader {
   private static final int MAX_FILE_BYTES = 256 << 10;
   private static final List<String> MISE_FILES =

@@ -12,7 +12,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
 /// Selects the project's Python version for `asaman build`, `lock` or `bundle`, if the user did not
-/// specify one. An existing build lock keeps its Python, so that its wheels stay byte-identical.
+/// specify one. If a build lock exists, its Python version is not changed, so that the wheels stay
+/// byte-identical.
 record DefaultPythonSelector(BuildPlanner planner, BuildRequest request) {
   /// Returns the request with its Python selected: a downloadable one for a hermetic build, and
   /// otherwise an installed one.

@@ -16,17 +16,16 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// A lock entry that was pinned with another `exclude-newer` than the one that applies now. A
-/// synced project keeps such an entry, with its old dates, as long as its pins fit the current
-/// limit.
+/// A build lock entry that was pinned with a different `exclude-newer` value than this run uses.
+/// `asaman sync` reuses the entry unchanged, unless the new value excludes one of its pins.
 ///
-/// The lock's upload times decide only what is pinned again. `asaman verify wheels` does not trust
-/// them, and asks the index.
+/// The upload times in the lock could be forged, so they only decide what to pin again. `asaman
+/// verify wheels` gets the times from the index.
 ///
-/// @param installerLimits the current limits of uv or pip
-/// @param ownLimit asaman's own `exclude-newer`, which overrides them
-/// @param isStrict false if only a pin that verification would reject is excluded. A limit such as
-///   `7 days` then excludes nothing, and a tool without an upload time fits every limit
+/// @param installerLimits this run's `exclude-newer` settings of uv or pip
+/// @param ownLimit the date of asaman's `--exclude-newer`, which overrides `installerLimits`
+/// @param isStrict false to exclude only the pins that `asaman verify` would reject. Relative
+///   limits such as `7 days` are then ignored, and so are tools without an upload time
 record ExcludeNewerChange(
     BuildLock lock,
     LockedPackage entry,
@@ -34,7 +33,8 @@ record ExcludeNewerChange(
     Optional<ExcludeNewerCutoff> ownLimit,
     boolean isStrict) {
 
-  /// Returns empty if the entry was pinned with the current limits.
+  /// Compares the `exclude-newer` values of the entry and of this run. Returns empty if they are
+  /// the same.
   static Optional<ExcludeNewerChange> of(
       BuildLock lock,
       LockedPackage entry,
@@ -48,9 +48,9 @@ record ExcludeNewerChange(
       return Optional.of(
           new ExcludeNewerChange(lock, entry, limits, ownLimit, /* isStrict= */ true));
     }
-    // A pin from an unsaved `--exclude-newer`, or from a removed setting, may be newer than uv's
-    // limits. Keep it unless it violates one of the project's fixed dates, which verification
-    // enforces.
+    // The entry may have been pinned with an asaman `exclude-newer` that this run lacks, because it
+    // was a one-time option or the setting was removed. Its tools may then be newer than uv's
+    // limits allow. Check them only against the project's fixed dates, as `asaman verify` does.
     boolean lostOwnLimit =
         entry.explicitCutoff().isPresent()
             && ownLimit.isEmpty()
@@ -61,7 +61,7 @@ record ExcludeNewerChange(
             new ExcludeNewerChange(lock, entry, project, ownLimit, /* isStrict= */ false));
   }
 
-  /// Returns the pinned build tools that the current limit excludes by their upload times.
+  /// Returns the pinned build tools that were uploaded after this run's `exclude-newer` date.
   List<Release> findExcludedTools() {
     return entry.buildRequirements().stream()
         .filter(tool ->
@@ -72,8 +72,9 @@ record ExcludeNewerChange(
         .toList();
   }
 
-  /// Returns the pinned build tools that have no upload time, and whose limit is now earlier than
-  /// the date that they were chosen for. Only pinning can estimate their dates.
+  /// Returns the pinned build tools that have no upload time, if `exclude-newer` has moved to an
+  /// earlier date since they were pinned. They must be resolved again, because only the resolver
+  /// can estimate their release dates.
   List<Release> findUndatedToolsToPinAgain() {
     return entry.buildRequirements().stream()
         .filter(tool ->
@@ -85,8 +86,8 @@ record ExcludeNewerChange(
         .toList();
   }
 
-  /// Returns the latest cutoff date that may have applied when the tool was pinned. The tool's own
-  /// date can be later than the entry's.
+  /// Returns the latest cutoff date that may have applied when the tool was pinned. A per-package
+  /// date (`exclude-newer-package`) can be later than the entry's date.
   private Instant lockedCutoff(ProjectName tool) {
     boolean hasOwnLimit = entry.installer().excludeNewerByTool().containsKey(tool);
     return entry
@@ -96,8 +97,8 @@ record ExcludeNewerChange(
         .orElseGet(() -> cutoffToday(entry.installer().excludeNewer(tool)));
   }
 
-  /// Returns the upload time of the newest file that the build may use. As in pinning, the first
-  /// file of the release counts instead for a tool that `build-deps = "source"` builds.
+  /// Returns the upload time of the tool's newest file that the build may install. For a tool that
+  /// `build-deps = "source"` builds, returns the time of its oldest file, as the resolver does.
   private Optional<Instant> findUploadTime(Release tool) {
     return lock.fromSource() && lock.requirement(tool).prebuiltWheelReason().isEmpty()
         ? lock.requirement(tool).files().stream()
@@ -109,7 +110,8 @@ record ExcludeNewerChange(
             .max(Comparator.naturalOrder());
   }
 
-  /// Returns the entry's own conda packages that the current limit excludes.
+  /// Returns the conda packages that are pinned for this entry alone, and were published after this
+  /// run's `exclude-newer` date.
   List<CondaPackage> findExcludedCondaPackages(Supplier<TargetSystem> system) {
     List<CondaPackage> pins = entry.pins().packages();
     return findEarlierCutoff().filter(_ -> !pins.isEmpty()).stream()
@@ -118,8 +120,9 @@ record ExcludeNewerChange(
         .toList();
   }
 
-  /// Returns the current limit, if it is earlier than the one that the entry was pinned with. Only
-  /// then can it exclude a conda package or a Rust crate, for which the lock has no date.
+  /// Returns this run's `exclude-newer` date if it is earlier than the date that the entry was
+  /// pinned with. Otherwise the entry's conda packages and Rust crates, for which the lock has no
+  /// dates, cannot be too new.
   Optional<Instant> findEarlierCutoff() {
     Instant lockedCutoff =
         entry

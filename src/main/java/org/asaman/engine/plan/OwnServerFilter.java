@@ -11,8 +11,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
-/// Keeps `asaman serve` from using itself as its upstream index, which would make each request wait
-/// for itself. This could happen if the machine's pip or uv is configured to use the server.
+/// Prevents `asaman serve` from using itself as its upstream index, which would make each request
+/// wait for itself. This could happen if the machine's pip or uv is configured to use the server.
 ///
 /// @param port the port that this process listens on; empty for all other commands
 record OwnServerFilter(OptionalInt port) {

@@ -41,8 +41,8 @@ public record PackageIndexClients(
       ProgressListener listener) {
     Function<PackageIndexOptions, PackageIndexClients> clientFactory =
         options -> {
-          // `asaman serve` must not be its own upstream index. It may still be a separate index for
-          // build dependencies, because that causes no loop.
+          // `asaman serve` must not be its own upstream index. Its URL is allowed as the separate
+          // index for build dependencies, because that causes no loop.
           OwnServerFilter ownServer =
               new OwnServerFilter(
                   options.equals(plan.indexOptions())

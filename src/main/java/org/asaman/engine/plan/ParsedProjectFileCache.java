@@ -175,9 +175,9 @@ public final class ParsedProjectFileCache {
         .or(() -> new ProjectPythonFinder(List.of(input), environment).findStatedPython(input));
   }
 
-  /// Returns the Python version to suggest for compiling `input` again. This is the version in the
-  /// file's header if the project also requests it, and otherwise the version in `markers`. The
-  /// header wins because this run may be using a fallback for a Python that is not installed.
+  /// Returns the Python version for the `pip compile` command that a hint suggests. Prefers the
+  /// version in the header of `input` if the project also requests it, because this run may be
+  /// using another Python as a fallback. Otherwise returns the version in `markers`.
   private Optional<String> findPythonToResolveFor(Path input, Map<String, String> markers) {
     return new PipCompileCommand(input)
         .resolvedPython()

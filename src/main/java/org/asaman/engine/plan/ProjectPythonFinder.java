@@ -112,10 +112,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
 
   /// Returns the Python versions that the project asks for, highest priority first.
   ///
-  /// The version of `.venv` comes first, then the version in the given dependency file (such as
-  /// `Pipfile.lock`), then `.python-version`. For a `uv.lock` the order is reversed, because uv
-  /// lets `.python-version` override an existing `.venv`, unless it has a range that allows that
-  /// environment.
+  /// The order is `.venv`, the dependency file (such as `Pipfile.lock`), and `.python-version`. For
+  /// a `uv.lock` it is reversed, because uv lets `.python-version` override an existing `.venv`.
+  /// The exception is a `.python-version` with a range that includes the version of `.venv`.
   public List<RequestedPythonVersion> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<RequestedPythonVersion> requests = new ArrayList<>();
@@ -159,8 +158,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return findPreference(input, readRequests(input, listener));
   }
 
-  /// Like [#findPreference(Path, ProgressListener)], with the given requests. A range restricts the
-  /// requests that come after it. If none of those fits, the range itself is returned.
+  /// Returns the first exact version that `requests` or the files of other tools ask for. A range
+  /// such as `>=3.11` filters the requests after it. If no exact version remains, returns the
+  /// range.
   public static Optional<PythonPreference> findPreference(
       Path input, List<RequestedPythonVersion> requests) {
     Optional<PythonPreference> range = findRange(input);
@@ -181,7 +181,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return range;
   }
 
-  /// Returns the version that the project's files ask for, even if this run has to use another.
+  /// Returns the Python version that the project's files request, such as `3.12`, whether or not it
+  /// is installed. Returns empty for a range.
   public Optional<String> findStatedPython(Path input) {
     return findPreference(input, _ -> {})
         .filter(PythonPreference::isExact)
@@ -193,9 +194,10 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return findPreference(input, List.of());
   }
 
-  /// Like [#findDeclaredPreference], but if the input's `[tool.asaman.sync]` table names other
-  /// versions, the table wins. Otherwise a new `Dockerfile` could change the Python that markers
-  /// are evaluated for, and verification would skip a package that gets installed.
+  /// Like [#findDeclaredPreference], but if the Python versions in the input's `[tool.asaman.sync]`
+  /// table conflict with the result, returns those. Otherwise adding a `Dockerfile` could change
+  /// the Python for which markers are evaluated, and verification would skip a package that gets
+  /// installed.
   static Optional<PythonPreference> findVerificationPreference(Path input) {
     return findDeclaredPreference(input)
         .map(declared ->

@@ -15,7 +15,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// The Python versions that a project file asks for. A command uses one of them if it can.
 /// Otherwise it warns and continues with another Python.
 ///
-/// @param displayName the request in messages, such as `Python 3.12` or `Python >=3.12`
+/// @param displayName the text for messages, such as `Python 3.12` or `Python >=3.12`
 /// @param minors the acceptable minor versions, oldest first
 public record PythonPreference(
     Path file, String displayName, String implementation, List<String> minors) {
@@ -90,7 +90,7 @@ public record PythonPreference(
     return python.orElse(fallback);
   }
 
-  /// Returns a note that names the file that selected this run's Python version.
+  /// Returns a note that says which file selected this run's Python version.
   public Message usedNote(String minor) {
     return Message.of(
         "using Python %s, because %s requests %s"

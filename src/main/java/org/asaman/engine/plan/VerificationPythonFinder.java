@@ -60,8 +60,8 @@ public record VerificationPythonFinder(
     }
   }
 
-  /// Returns the project's Python. If it is not installed, returns any Python, to detect the
-  /// platform.
+  /// Returns the project's Python. If that is not installed, returns the default Python, which is
+  /// enough to detect the platform.
   PythonInterpreter findTargetOrDefault(ProgressListener listener) {
     try {
       return findTarget(listener);
@@ -73,8 +73,8 @@ public record VerificationPythonFinder(
           new VerificationPythonFinder(
                   request.withOnlyInputs(List.of(), List.of()), environment, fileCache, rootfs)
               .findTarget(listener);
-      // Do not warn twice: if this Python misses the project's preference, that has a better
-      // warning.
+      // Skip the note if this Python conflicts with a file such as the project's `Dockerfile`. The
+      // caller prints a more specific warning about that.
       if (new ProjectPythonFinder(request.requirements(), environment).hasRequest()
           || request.requirements().stream()
               .flatMap(input -> ProjectPythonFinder.findVerificationPreference(input).stream())

@@ -419,7 +419,10 @@ final class BuildComponentFactory {
     return newWheelWriter(checks, settings.output(), reusableWheels, /* isAllOrNothing= */ false);
   }
 
-  /// @param isAllOrNothing true for `asaman sync` and `asaman lock`, which always have a build lock
+  /// Creates the writer that checks each built wheel and writes it to `folder`.
+  ///
+  /// @param isAllOrNothing true if one failed package discards all wheels, as in `asaman sync` and
+  ///   `asaman lock`. These commands always have a build lock
   private ValidatingWheelWriter newWheelWriter(
       List<WheelCheckStage.Entry<?, ?>> checks,
       Path folder,

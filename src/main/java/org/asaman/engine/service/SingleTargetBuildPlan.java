@@ -43,11 +43,12 @@ public record SingleTargetBuildPlan(
   ///   test
   public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
 
-  /// Passes each wheel to a check that compares it with builds of a changed source. The wheels
-  /// themselves are usually cached.
+  /// A destination that passes each wheel to `task`, which compares it with builds of a modified
+  /// source. The original wheels usually come from the cache.
   public record ToComparison(ComparisonTask<?> task) implements Destination {}
 
-  /// A check of `wheel`. It may use `builder` only until it returns.
+  /// A check of a built wheel that may run further builds. It must not keep `builder` after it
+  /// returns.
   public interface ComparisonTask<T> {
     T run(WheelBuilder builder, BuiltWheel wheel) throws InterruptedException;
   }

@@ -89,7 +89,7 @@ public final class WheelBuildService implements AutoCloseable {
 
   /// Opens the service, and creates the cache folder if it does not exist.
   ///
-  /// @param wheelChecks all checks of a wheel, in the order in which they run
+  /// @param wheelChecks the checks to run on each wheel, in order
   public WheelBuildService(
       Path cacheFolder,
       String program,
@@ -264,7 +264,7 @@ public final class WheelBuildService implements AutoCloseable {
                   draftPlans.getFirst().python(), cachedOutcomes.get())),
           inputs);
     }
-    // Record all further notes and warnings. A later run that reuses this run's result prints them
+    // Store all further notes and warnings. A later run that reuses this run's result prints them
     // again.
     ProgressListener listener =
         lastBuildCache
@@ -414,7 +414,7 @@ public final class WheelBuildService implements AutoCloseable {
     return results;
   }
 
-  /// Rebuilds existing wheels from the inputs recorded in their `*.build.json` files. All wheels in
+  /// Rebuilds existing wheels from the inputs listed in their `*.build.json` files. All wheels in
   /// the batch must have the same build options and toolchain.
   ///
   /// The returned list starts with one result per wheel, in order. After those comes one result for

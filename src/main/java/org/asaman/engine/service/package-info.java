@@ -10,8 +10,8 @@
 ///   returns their pins and wheels. `asaman build`, `asaman lock`, `asaman sync` and `asaman verify
 ///   wheels` all build through it.
 /// - `rebuild` serves `asaman stress`, and `openRebuildSession` serves `asaman verify`.
-/// - `openImportSession` lets `asaman sync` run the import test on the wheels that it keeps or
-///   shares.
+/// - `openImportSession` lets `asaman sync` run the import test on the wheels that it reuses from
+///   an earlier sync or another target.
 ///
 /// [BuildComponentFactory] constructs the objects that carry out a plan.
 package org.asaman.engine.service;

@@ -38,9 +38,9 @@ public final class BundledSystemLibraryCheck implements WheelCheck<NewWheel> {
   /// The advice for one package, with the hint that shows its settings.
   record Finding(String name, SystemLibraryAdvice advice, Hint settingsHint) {}
 
-  /// Collects advice about the wheel for [#finish]. Skips a package with `system-libraries = []`,
-  /// because the user has chosen to bundle everything. Also skips the user's own project, whose
-  /// wheel must run on other people's systems.
+  /// If the wheel bundles a library such as OpenSSL, collects advice that [#finish] prints. Skips a
+  /// package with `system-libraries = []`, where the user chose to bundle everything. Also skips
+  /// the user's own project, whose wheel must run on other people's systems.
   @Override
   public Optional<Problem> check(NewWheel newWheel) {
     BuiltWheel wheel = newWheel.built();

@@ -17,8 +17,9 @@ public final class ImportCheck implements WheelCheck<NewWheel> {
     this.loadChecker = context.loadChecker();
   }
 
-  /// Runs the import test early if possible, and saves the verdict for [#check]. Only an actual
-  /// import shows whether the wheel needs an undeclared package, which may still be building.
+  /// Tries the import test while other builds still run, and saves the verdict for [#check].
+  /// Returns false if the import may need a package that is still being built. The metadata cannot
+  /// answer that, because a wheel may import packages that it does not declare.
   @Override
   public boolean isReady(NewWheel wheel) throws InterruptedException {
     if (!needsTest(wheel)) {

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
-/// Shared libraries that the published wheel bundles, and that the built wheel lacks for the same
-/// reason.
+/// The shared libraries that a published wheel bundles and the built wheel lacks. `diagnosis` says
+/// why these libraries are missing.
 record MissingLibraries(String subject, String names, Message diagnosis) {
-  /// Returns one message for each reason.
+  /// Groups the entries by their diagnosis, and returns one message per group.
   static Stream<Message> groupByCause(List<MissingLibraries> omissions) {
     return omissions.stream()
         .distinct()

@@ -88,7 +88,8 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
   /// @param likelyPrograms the programs that usually create such files, such as `msgfmt`
   private Optional<Message> diagnoseMissingProgram(
       BuiltWheel wheel, List<String> missingFiles, List<String> likelyPrograms) {
-    // Guess only for a hermetic build, because only there does asaman know the installed programs.
+    // Programs that the log does not mention are only guesses. Use them only for a hermetic build,
+    // where asaman can check which programs were installed.
     Stream<String> guesses =
         system.bundlesLibraries()
             ? Stream.concat(
@@ -138,7 +139,8 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
     return system.buildStrategy().onlyBinaryHint(wheel.release().name());
   }
 
-  /// Quotes the error after which the build went on without an extension module.
+  /// If the build skipped an extension module that failed to compile, returns a message with the
+  /// compiler's error from the log.
   Optional<Message> diagnoseFailedExtension(BuiltWheel wheel) {
     return WheelContents.read(store.verifiedPath(wheel.digest()))
         .map(contents -> logs.findSkippedExtensionError(wheel.attempt().result(), contents))
@@ -156,8 +158,9 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
         });
   }
 
-  /// Looks for optional extensions that an environment variable enables. Only a hermetic build sets
-  /// such a variable automatically.
+  /// Returns a diagnosis if the package compiles its optional extensions only when a variable such
+  /// as `USE_CYTHON` is set, and this build did not set it. Only hermetic builds set these
+  /// variables automatically.
   private Optional<Message> diagnoseUnsetSwitch(SourcePackage source) {
     return new NativeDependencyScanner(source, store)
         .findSpeedupFlags().stream()

@@ -61,13 +61,15 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
               Optional.empty(),
               /* sourceIncomplete= */ true));
     }
-    // The warning about missing extension modules quotes the error itself. And a hermetic build
-    // gets no compiler, on purpose, if all published wheels are pure.
+    // Warn if an optional extension failed to compile, except in two cases. If an extension module
+    // of the published wheel is missing, another warning already quotes the error. If a hermetic
+    // build has no compiler, that is intended: all published wheels are pure.
     if (missingFiles.stream().noneMatch(MachineCode::isExtensionModule)
         && (!system.bundlesLibraries() || wheel.source().pins().hasCompiler())) {
       warnOfFailedExtension(wheel).ifPresent(warnings::add);
     }
-    // A library from the system brings its own dependencies, so any of them may be left out.
+    // With `system-libraries`, report no missing libraries. A system library loads its dependencies
+    // from the system too, so the wheel need not bundle them.
     boolean usesSystemLibraries =
         system.rules().bundlesExtraFiles()
             && !wheel
@@ -106,8 +108,7 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
                 .withCause(diagnosis));
   }
 
-  /// Warns of skipped extension modules and programs, and notes missing libraries once for each
-  /// cause.
+  /// Prints the collected warnings, and one note per cause of missing shared libraries.
   @Override
   public void finish(ProgressListener listener) {
     warnings.stream()

@@ -15,7 +15,8 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelContentsComparison;
 
-/// A wheel that was just built, with the facts that several checks share.
+/// A wheel that was just built, with data that several checks need, such as the comparison with the
+/// published wheel.
 public final class NewWheel {
   private final BuiltWheel built;
   private final NewWheelChecker.Context context;
@@ -65,7 +66,7 @@ public final class NewWheel {
         .diagnoseMissingFiles(built, paths);
   }
 
-  /// Asks for an import test, because this code is not the same as in the published wheel.
+  /// Stores which code files differ from the published wheel, so that the import test covers them.
   ///
   /// @param paths the changed, added and missing files, relative to `site-packages`
   public void setChangedCode(List<String> paths) {

@@ -21,13 +21,15 @@ import org.asaman.formats.wheel.WheelContents;
 
 /// Runs the checks of the wheels that one run has built or downloaded.
 public final class NewWheelChecker {
-  /// The stage right after a build. A problem here counts as a failure of that build.
+  /// The checks that run right after a build. If one finds a problem, the build fails.
   public static final WheelCheckStage<Context, NewWheel> BUILT = new WheelCheckStage<>();
 
-  /// The stage once a built wheel's dependencies are available, or else after the last build.
+  /// The checks that need a built wheel's dependencies, such as the import test. They run as soon
+  /// as those are available, and at the latest after the last build.
   public static final WheelCheckStage<Context, NewWheel> INSTALLABLE = new WheelCheckStage<>();
 
-  /// The stage after the last build, for each wheel that `only-binary` takes from the index.
+  /// The checks of wheels that are downloaded because of `only-binary`. They run after the last
+  /// build.
   public static final WheelCheckStage<Context, PackageBuildOutcome.Published> DOWNLOADED =
       new WheelCheckStage<>();
 
@@ -40,7 +42,7 @@ public final class NewWheelChecker {
   ///
   /// @param index the index that has the sdists and the published wheels
   /// @param hasBuildLock true if a build lock pins the build dependencies
-  /// @param request has the requirements files, and the directory in which the wheels end up
+  /// @param request the user's request, which lists the requirements files and the output directory
   public record Context(
       DiskCacheStore store,
       TargetSystem system,
@@ -68,7 +70,7 @@ public final class NewWheelChecker {
     return context.loadChecker().wheels();
   }
 
-  /// Fetches the published wheel, so that no check waits for it after the build.
+  /// Downloads the published wheel during the build, so that the checks need not wait for it later.
   public void prefetch(SourcePackage source) {
     WheelContents _ = context.publishedWheels().list(source);
   }

@@ -45,8 +45,8 @@ final class OptionalProgramFinder {
           .map(regex -> Pattern.compile(regex, Pattern.CASE_INSENSITIVE))
           .toList();
 
-  /// These programs either add no files to a wheel, or are compilers. Every native build has a
-  /// compiler, even if it first looks for another one.
+  /// Programs that are never reported as missing. Tools such as git add no files to a wheel. A
+  /// missing compiler is harmless too: the build probes several names until it finds one.
   private static final Set<String> IGNORED_PROGRAMS =
       Set.of(
           "git",
@@ -71,7 +71,8 @@ final class OptionalProgramFinder {
 
   private OptionalProgramFinder() {}
 
-  /// Returns false if `program` is a documentation tool and none of `paths` is a document.
+  /// Returns true if `program` could have created one of `paths`. A documentation tool such as
+  /// pandoc can create only documents. Any other program can create any file.
   static boolean mayCreate(String program, List<String> paths) {
     return !DOCUMENTATION_PROGRAMS.contains(program)
         || paths.stream().anyMatch(DOCUMENTATION_PATTERN.asPredicate());

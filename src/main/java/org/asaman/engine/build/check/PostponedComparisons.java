@@ -11,7 +11,8 @@ public record PostponedComparisons(DiskCacheStore store) {
   /// sync.
   private static final int MAX_RETRIES = 3;
 
-  /// Saves the result of an attempt. Only the first failure sets the retry count.
+  /// Stores whether the wheel still has to be compared. The first postponement allows
+  /// [#MAX_RETRIES] retries, and later ones do not reset that count.
   void update(Digest wheel, boolean isPostponed) {
     if (isPostponed ? store.findValue(key(wheel)).isEmpty() : isPending(wheel)) {
       JsonCache.put(store, key(wheel), isPostponed ? MAX_RETRIES : 0);

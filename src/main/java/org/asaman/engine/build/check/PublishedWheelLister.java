@@ -57,8 +57,8 @@ public final class PublishedWheelLister {
   private final List<RequirementLine> requirements;
   private final ProgressListener listener;
 
-  /// @param requirements the application's requirements, whose hashes say which wheels it has
-  ///   locked
+  /// @param requirements the application's requirements. Their hashes identify the published wheels
+  ///   that its lock file pins
   public PublishedWheelLister(
       DiskCacheStore store,
       PackageIndexClient sdistIndex,
@@ -73,7 +73,8 @@ public final class PublishedWheelLister {
     this.wheelSelector = new BestWheelSelector(system.python()::tags);
   }
 
-  /// Returns a listing without files if there is no published wheel, or it cannot be read.
+  /// Lists the files of the package's published wheel. The listing is empty if there is no such
+  /// wheel, or it cannot be read.
   WheelContents list(SourcePackage source) {
     return source.kind() == SourcePackage.Kind.ARCHIVE
         ? listingsBySdist.get(source.sdist().digest(), () -> load(source))
@@ -184,7 +185,8 @@ public final class PublishedWheelLister {
   }
 
   /// Returns the published wheel of this release that best matches the current Python and platform.
-  /// A locked wheel comes first, so that a later upload cannot take its place.
+  /// Prefers wheels whose hash is in the application's lock file, so that a later upload is not
+  /// used instead.
   ///
   /// Normally skips `--find-links` folders, because they may contain the user's own builds. With
   /// `--no-index`, those folders are the only source, so they are searched.
@@ -201,7 +203,8 @@ public final class PublishedWheelLister {
         : Optional.empty();
   }
 
-  /// Returns true if the lock names a wheel for this system, and the index offers only another one.
+  /// Returns true if the application's lock file pins a wheel for this platform, but `file` from
+  /// the index is a different wheel.
   private boolean replacesLockedWheel(SourcePackage source, DistributionFile file) {
     return findRequirement(source).filter(line -> !file.isLockedBy(line)).stream()
         .flatMap(line -> line.files().stream())
@@ -209,7 +212,8 @@ public final class PublishedWheelLister {
         .anyMatch(name -> wheelSelector.select(List.of(name), Function.identity()).isPresent());
   }
 
-  /// Prefers the lock's hashes for this file name, because an index need not list any.
+  /// Returns the hashes to verify the download of `file` against. Prefers those in the
+  /// application's lock file, because an index may provide none.
   private List<Hash> expectedHashes(SourcePackage source, DistributionFile file) {
     return findRequirement(source)
         .filter(line -> !line.files().isEmpty())

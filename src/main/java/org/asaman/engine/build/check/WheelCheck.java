@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.Problem;
 
-/// One check of a wheel. An instance gets all wheels of a run, so it can print one message about
-/// several of them. The checks of [NewWheelChecker] are called from several threads.
+/// A check that runs on each wheel. One instance checks all wheels of a run, so it can print a
+/// single message about several of them. [NewWheelChecker] calls it from several threads.
 ///
-/// @param <W> the wheel, with what is known about it at the check's [WheelCheckStage]
+/// @param <W> the type that describes the wheel at this check's [WheelCheckStage], such as
+///   [NewWheel]
 public interface WheelCheck<W> {
   /// Returns the problem that rejects the wheel, or empty if the wheel passes. Warnings and notes
   /// go to the listener.

@@ -3,12 +3,12 @@ package org.asaman.engine.build.check;
 import java.util.List;
 import java.util.function.Function;
 
-/// A point in a build or a sync at which some of the checks run.
+/// A point in a build or a sync at which wheel checks run, such as "right after the build".
 ///
-/// @param <C> the argument of the checks' constructors
-/// @param <W> the wheel that the checks get
+/// @param <C> the context that is passed to the constructor of each check
+/// @param <W> the type of wheel that the checks receive
 public final class WheelCheckStage<C, W> {
-  /// Registers a check: its stage and its constructor.
+  /// A check's constructor, and the stage at which the check runs.
   public record Entry<C, W>(WheelCheckStage<C, W> stage, Function<C, WheelCheck<W>> constructor) {}
 
   /// Returns the entry for a check that runs at this stage.

@@ -105,7 +105,8 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
         .collect(Collectors.joining(", "));
   }
 
-  /// Prints one note for all large wheels, with the hint for the first as an example.
+  /// Prints one note that lists all oversized wheels. Its `only-binary` hint uses the first package
+  /// as an example.
   @Override
   public void finish(ProgressListener listener) {
     if (findings.isEmpty()) {

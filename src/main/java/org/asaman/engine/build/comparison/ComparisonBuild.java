@@ -19,15 +19,15 @@ import org.asaman.formats.problem.Message;
 /// Builds a package from a changed source tree, with the tools of its original build, and compares
 /// the two wheels.
 ///
-/// A build can fail or give other bytes by chance. So a failure or a difference counts only after
-/// another build has ruled that out.
+/// A flaky build can fail or produce different bytes regardless of the change. So a build is
+/// repeated before a failure or a difference is attributed to the change.
 public final class ComparisonBuild {
   /// Builds source trees with the tools and settings of the original build.
   public interface Builder {
     /// Whether the builds run in a sandbox without a network.
     boolean isConfined();
 
-    /// Whether `tree` has another `[build-system]` table than the original source.
+    /// Whether the `[build-system]` table of `tree` differs from that of the original source.
     boolean needsOtherTools(SourceTree tree);
 
     Optional<WheelDigests> findCached(SourceTree tree) throws InterruptedException;
@@ -36,11 +36,11 @@ public final class ComparisonBuild {
     Optional<WheelDigests> build(SourceTree tree) throws InterruptedException;
   }
 
-  /// What a change of the source does to the build.
+  /// The outcome of building the changed source.
   public sealed interface Result {}
 
-  /// The changed source gives `wheel`. Each path at which it differs from the original wheel is in
-  /// exactly one of the three sets.
+  /// The changed source was built into `wheel`. The three sets partition the paths at which `wheel`
+  /// differs from the original wheel.
   ///
   /// @param copies the verbatim copies of the changed source files
   /// @param outputs the other files that differ because of the change
@@ -56,7 +56,8 @@ public final class ComparisonBuild {
   /// The changed source fails to build each time, while the original source still builds.
   public record Failed() implements Result {}
 
-  /// The changed source was not built, because it has another `[build-system]` table.
+  /// The changed source was not built, because its `[build-system]` table differs from the
+  /// original's.
   public record NeedsOtherTools() implements Result {}
 
   private final Builder builder;
@@ -89,8 +90,8 @@ public final class ComparisonBuild {
 
   /// Builds `tree`, whose files must be in the cache, and compares its wheel with the original.
   ///
-  /// @throws AsamanException if the builds show nothing, because one was stopped or a source that
-  ///   built before now fails
+  /// @throws AsamanException if the comparison is inconclusive: a build was killed, or a source
+  ///   that built successfully before fails when it is built again
   public Result compare(SourceTree tree) throws InterruptedException {
     Result result = results.get(tree);
     if (result == null) {
@@ -115,8 +116,8 @@ public final class ComparisonBuild {
     outputs.removeAll(copies);
     SortedSet<String> unstableFiles = new TreeSet<>(outputs);
     if (!outputs.isEmpty()) {
-      // Find the files that change in every build. Repeat the build that ran earlier, so that a
-      // file with the build date in it differs too.
+      // Build one source twice, to find the files that differ regardless of the change. Repeat the
+      // older of the two builds, so that a file containing the build date is detected too.
       unstableFiles.retainAll(
           cachedWheel.isPresent()
               ? changedWheel.changesFrom(repeat(tree))
@@ -126,8 +127,9 @@ public final class ComparisonBuild {
     return new Built(changedWheel, copies, outputs, unstableFiles);
   }
 
-  /// Returns empty if `tree` still fails after the original source has been built again. With a
-  /// network, it gets two more tries, because a server may drop every other request.
+  /// Builds `tree`, and returns empty if every attempt fails. After a failure, checks that the
+  /// original source still builds, and then retries once. A build with network access is retried
+  /// twice, because downloads can be flaky.
   private Optional<WheelDigests> buildWithRetries(SourceTree tree) throws InterruptedException {
     Optional<WheelDigests> result = builder.build(tree);
     if (result.isEmpty()) {
@@ -148,8 +150,9 @@ public final class ComparisonBuild {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Builds the original source again. Without a network, one repetition is reused for all
-  /// comparisons. With a network it is not, because a download can change at any time.
+  /// Builds the original source a second time. An offline build is repeated only once for all
+  /// comparisons. A build with network access is repeated for each, because its downloads can
+  /// change at any time.
   private WheelDigests repeatOriginal() throws InterruptedException {
     if (repeatedWheel.isEmpty() || !isConfined()) {
       repeatedWheel = Optional.of(repeat(source()));

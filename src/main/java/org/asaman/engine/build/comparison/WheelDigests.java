@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// The digests by which two builds of a wheel are compared.
 ///
 /// @param files the digest of each file except `RECORD`, by its path in the wheel
-/// @param machineCode the digest of what each binary loads into memory. It leaves out debug
-///   information, which changes whenever lines move
+/// @param machineCode for each binary, the digest of the sections that are loaded into memory. This
+///   excludes debug information, which changes whenever source lines move
 /// @param requirements the `Requires-` lines of `METADATA`
 public record WheelDigests(
     SortedMap<String, Digest> files,

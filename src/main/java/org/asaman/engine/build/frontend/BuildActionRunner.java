@@ -130,7 +130,8 @@ public final class BuildActionRunner {
     if (result.exitCode() == 0) {
       return result;
     }
-    // A sandbox that exceeds a limit is killed at once, so its in-memory files cannot be kept.
+    // Suggest `--keep-failed` only if it would work. A sandbox that exceeds a limit is killed at
+    // once, and its in-memory build directory is lost.
     boolean canKeep =
         isLocal
             && result.exitCode() != BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED

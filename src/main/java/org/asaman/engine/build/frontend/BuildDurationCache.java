@@ -7,7 +7,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Remembers how long each package took to build, in order to estimate future build times. Builds
-/// under 30 seconds are not recorded.
+/// under 30 seconds are not stored.
 public record BuildDurationCache(DiskCacheStore store) {
   private static final Duration MIN_RECORDED_DURATION = Duration.ofSeconds(30);
 

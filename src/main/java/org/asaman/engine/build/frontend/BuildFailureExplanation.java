@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 public record BuildFailureExplanation(
     List<String> lines, BuildFailureHint hint, boolean sourceIncomplete) {
 
-  /// Only the tail of a log and the error that stopped the build are scanned, so that huge build
-  /// output cannot keep the regular expressions running for hours.
+  /// Only this many characters at the end of a log are scanned, plus the line of the error that
+  /// stopped the build. Huge build output could otherwise keep the regular expressions running for
+  /// hours.
   private static final int MAX_SCANNED_CHARS = 1 << 20;
 
   /// Searches a build log for a known error, such as a missing header. Returns a suggested fix and

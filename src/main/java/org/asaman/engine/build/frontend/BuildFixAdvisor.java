@@ -78,8 +78,9 @@ record BuildFixAdvisor(
     return config.file().packageHint(purpose, projectName(), key, value);
   }
 
-  /// Returns a hint to check `settings` in the user's table for this package. If there is no such
-  /// table, the setting is built in or on trial by `--fix`, so the hint suggests other fixes.
+  /// Returns a hint for a build that failed although it had the usual fix. If the user has a
+  /// settings table for the package, the hint says to check `settings` there. Otherwise the fix
+  /// came from asaman's defaults or from `--fix`, and the hint suggests another version or a patch.
   Hint checkSettingsHint(String settings) {
     return config.file().hasTable()
         ? Hint.of("check " + settings + " for " + projectName() + " in " + config.file().path())

@@ -18,8 +18,8 @@ import org.asaman.formats.wheel.WheelContents;
 /// The lines of a build's log, without terminal escape sequences, and the first real error among
 /// them.
 ///
-/// A real error is one that stopped the build. Errors in probes (small programs that test the
-/// compiler) do not count, nor do errors after which the build started its next step.
+/// A real error is one that stopped the build. This excludes errors in probes (small programs that
+/// test the compiler), and errors after which the build went on to its next step.
 ///
 /// @param firstError the index of the first real error of a compiler or another tool
 /// @param stepStart the index at which the step with that error begins; 0 without an error
@@ -46,7 +46,7 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
       Pattern.compile(
           "[^\\s:]++:\\d++:(?:\\d++:)? (?:fatal )?error: |\\S{1,300}\\.(?:pyx|pxd|pxi):\\d++:\\d++: (?!warning|note)|error\\[E\\d++\\]: ");
 
-  /// Matches the line with which setuptools starts on a module, and captures its last name part.
+  /// Matches setuptools' line `building 'pkg.mod' extension`, and captures `mod`.
   private static final Pattern EXTENSION_PATTERN =
       Pattern.compile("building '(?:\\w++\\.)*+(\\w++)' extension");
 
@@ -155,9 +155,11 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
         .findFirst();
   }
 
-  /// Returns the error after which a successful build went on without an extension module, or no
-  /// lines. Many builds also compile code only to see whether that fails. So an error counts only
-  /// if the wheel lacks a module that the build has started on, or has no machine code at all.
+  /// If a successful build skipped an extension module, returns the log lines of the error.
+  /// Otherwise returns an empty list.
+  ///
+  /// Many builds compile test programs that are expected to fail. So an error is returned only if
+  /// the wheel lacks a module that the build started to compile, or has no machine code at all.
   List<String> findSkippedExtensionError(WheelContents wheel) {
     Set<String> modules =
         wheel.files().keySet().stream()
@@ -192,7 +194,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
         .toList();
   }
 
-  /// Finds the first matching line from `start` on that is not about a probe.
+  /// Returns the index of the first line from `start` on that matches `filter`. Skips lines about
+  /// probes (test programs for the compiler).
   private OptionalInt findLine(int start, Predicate<String> filter) {
     return IntStream.range(start, lines.size())
         .filter(i -> filter.test(lines.get(i)) && !PROBE_PATTERN.matcher(lines.get(i)).find())
@@ -203,8 +206,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
     return TOOL_ERROR_PATTERN.matcher(line).lookingAt();
   }
 
-  /// Whether this line ends the traceback of a Python program that the build ran. An exception does
-  /// not count if another one is chained to it, because the program caught it.
+  /// Whether this line ends the traceback of a Python program that the build ran. Returns false if
+  /// a chained exception follows, because the program then caught this one.
   private static boolean endsToolTraceback(List<String> lines, int index) {
     return index > 0
         && index + CLOSING_LINES < lines.size()
@@ -218,9 +221,9 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
     return firstError.isPresent() && index < stepStart;
   }
 
-  /// Whether a line is a tool's error that did not stop the build. If the real error is a compile
-  /// error, earlier lines about git count too: many builds ask git for a version and continue
-  /// without it.
+  /// Whether a line is an error that came before the real error, and so did not stop the build. If
+  /// the real error is a compile error, this includes any earlier line that mentions git: many
+  /// builds ask git for a version, and continue if that fails.
   boolean isIgnorableError(int index) {
     if (firstError.isEmpty() || index >= firstError.getAsInt()) {
       return false;
@@ -230,9 +233,9 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
             && CODE_ERROR_PATTERN.matcher(lines.get(firstError.getAsInt())).find());
   }
 
-  /// Returns the lines to show to the user: the first real error with its details, and the end of
-  /// the log. Without a real error, returns the last lines, or the lines from `cause` on if it is
-  /// earlier.
+  /// Returns the log lines to show to the user: the first real error with its details, and the last
+  /// line. If there is no real error, returns the end of the log, or the lines starting at `cause`
+  /// if those come earlier.
   ///
   /// @param cause the index of the line that the diagnosis is based on
   List<String> excerpt(OptionalInt cause) {

@@ -39,7 +39,8 @@ import org.asaman.formats.wheel.WheelContents;
 /// @param isolation false if the user passed `--no-isolation`
 /// @param applicationPackages the application's dependencies and their allowed versions. If a build
 ///   lacks one of these packages, the hint suggests those versions
-/// @param replaceablePython the Python of the builds, if `build-python` can replace it
+/// @param replaceablePython the Python that runs the builds; empty if this run does not support the
+///   `build-python` setting
 public record BuildLogReporter(
     DiskCacheStore store,
     Supplier<DistroPackageLookup> distro,
@@ -53,7 +54,8 @@ public record BuildLogReporter(
     return store.readText(result.log());
   }
 
-  /// Returns the error after which a successful build left an extension module out of `wheel`.
+  /// If a successful build skipped an extension module of `wheel`, returns the log lines of the
+  /// error.
   public List<String> findSkippedExtensionError(BuildActionResult result, WheelContents wheel) {
     return BuildLog.parse(read(result)).findSkippedExtensionError(wheel);
   }

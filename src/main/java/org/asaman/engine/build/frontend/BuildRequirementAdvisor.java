@@ -62,8 +62,9 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
                 Map.of()));
   }
 
-  /// Returns the setting that adds `tool` to the build. A locked version becomes `match-runtime`,
-  /// because a copy of the version number would go stale with the next update.
+  /// Returns the setting that adds `tool` to the build. If the application pins one version of the
+  /// tool, the setting is `match-runtime`, because a copied version number would go stale with the
+  /// next update.
   private Map<SuggestedBuildSettings.Setting, List<String>> toSetting(ProjectName tool) {
     VersionSpecifierSet versions =
         build.applicationPackages().getOrDefault(tool, VersionSpecifierSet.ANY);

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.formats.config.ConfigReader;
 
-/// The conda-forge packages and files that a hermetic build had. Hints consult this, so that they
-/// do not report an installed package as missing.
+/// The conda-forge packages and files that were installed for a hermetic build. They are looked up
+/// so that a hint does not suggest installing something that is already there.
 ///
 /// @param names the packages that are pinned for this build alone
 /// @param rootfs the build's root file system

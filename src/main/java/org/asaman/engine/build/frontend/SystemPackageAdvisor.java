@@ -59,8 +59,8 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
               message + ", which conda-forge's " + provider + " provides",
               build.checkSettingsHint("`libraries`"));
     }
-    // The package may be installed only as a dependency of another one. Listing it in `libraries`
-    // then adds its headers and pkg-config modules.
+    // Suggest `libraries` even if the package is installed. If it came in only as a dependency of
+    // another package, the build lacks its headers and pkg-config modules until it is listed.
     return build.toHint(
         message,
         new SuggestedBuildSettings(

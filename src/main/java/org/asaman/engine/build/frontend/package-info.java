@@ -4,10 +4,10 @@
 ///
 /// Start at [BuildFrontend].
 ///
-/// [BuildActionFactory] decides what counts as an input of a build. The source, the build
-/// environment, `runner.py` and its request are files of the action. Where the interpreter and the
-/// compilers stay on the host, their fingerprints are part of the action's digest. A pure wheel is
-/// cached without the compilers' fingerprint, so a new compiler does not rebuild it.
+/// [BuildActionFactory] defines the inputs of a build. The source, the build environment,
+/// `runner.py` and its request are files of the action. Where the interpreter and the compilers
+/// stay on the host, their fingerprints are part of the action's digest. A pure wheel is cached
+/// without the compilers' fingerprint, so a new compiler does not rebuild it.
 ///
 /// Unless the result is cached, [BuildActionRunner] gives the action to `LocalActionExecutor` or to
 /// `RemoteExecutor`. There, `runner.py` calls the backend. All scripts are in `engine/frontend`.

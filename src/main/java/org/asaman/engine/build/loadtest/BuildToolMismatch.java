@@ -15,7 +15,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// A package, such as numpy, that has one version in a wheel's build and another at run time.
+/// A package, such as numpy, whose version at run time differs from the one that a wheel was built
+/// with.
 ///
 /// @param built the version that the wheel was built with
 /// @param locked the version that the wheel is imported with
@@ -56,7 +57,8 @@ record BuildToolMismatch(
             .filter(tools -> !tools.isEmpty())
             .map(tools -> suggestMatch(release.name(), tools));
     if (suggestion.isPresent()) {
-      // A sync replaces the hint with its `--fix` command, so also name the setting in a detail.
+      // Mention the setting in a detail too, because `asaman sync` replaces the hint with "run
+      // `asaman sync --fix`".
       message =
           message
               .withDetail(

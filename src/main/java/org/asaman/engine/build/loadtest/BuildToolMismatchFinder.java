@@ -31,7 +31,7 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
 
   /// Imports the wheel with other dependencies, and returns the failures.
   interface ImportTest {
-    /// Returns empty if the test was skipped.
+    /// Returns the import failures, or empty if the test was skipped.
     Optional<List<WheelLoadFailure>> run(DependencyWheelFinder.Dependencies dependencies)
         throws InterruptedException;
   }
@@ -97,7 +97,8 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
     return test.run(new DependencyWheelFinder.Dependencies(wheels, dependencies.missing()));
   }
 
-  /// Whether the import succeeded. Ignores plug-ins for other programs, which never load alone.
+  /// Whether the import succeeded. Ignores failures of binaries that are plug-ins for another
+  /// program, because those cannot load on their own.
   private static boolean loads(List<WheelLoadFailure> failures) {
     return failures.stream()
         .allMatch(failure -> failure.kind() == WheelLoadFailure.Kind.NEEDS_HOST);

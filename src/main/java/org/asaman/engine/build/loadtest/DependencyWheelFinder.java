@@ -68,7 +68,7 @@ public final class DependencyWheelFinder {
     files.forEach((release, file) -> add(release, cache(file)));
   }
 
-  /// Copies a wheel into the cache, from where a test can install it.
+  /// Copies a wheel into the cache, so that an import test can install it.
   Digest cache(Path wheel) {
     return FileDependentResultCache.put(PathCanonicalizer.of(wheel), store);
   }

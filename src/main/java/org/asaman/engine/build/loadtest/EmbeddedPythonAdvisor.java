@@ -15,12 +15,14 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Advises on a package whose program embeds Python. Such a program works only with the Python that
-/// built it, so the load test refuses its hermetic build.
+/// Provides the error and hints for a package, such as uWSGI, whose executable embeds Python. The
+/// executable works only with the Python that built it, so a hermetic build of it fails the import
+/// test.
 ///
 /// @param python the version to build for, such as `3.14`
 public record EmbeddedPythonAdvisor(SourcePackage source, String python) {
-  /// The known packages, each with the command that runs it on the application's environment.
+  /// The packages that are known to embed Python, each with the command that starts it in the
+  /// application's virtual environment.
   private static final Map<ProjectName, String> KNOWN =
       Map.of(ProjectName.of("uwsgi"), "uwsgi --virtualenv .venv");
 
@@ -28,8 +30,9 @@ public record EmbeddedPythonAdvisor(SourcePackage source, String python) {
     return KNOWN.containsKey(name);
   }
 
-  /// Returns the error that a hermetic build is bound to end in. There is none if a setting turns
-  /// the load test off, or may change what the package builds.
+  /// For a package that is known to embed Python, returns the error before the build is even
+  /// started. Returns empty if the user's settings disable the import test, or could change what is
+  /// built.
   public Optional<Problem> predictFailure() {
     if (!isKnown(source.name())
         || source.config().get(PackageSettings.IMPORTS).filter(List::isEmpty).isPresent()
@@ -45,7 +48,7 @@ public record EmbeddedPythonAdvisor(SourcePackage source, String python) {
                 .withHints(hints())));
   }
 
-  /// Starts with the remedy that keeps the builds of all other packages hermetic.
+  /// Returns the possible fixes. The first is to build only this package non-hermetically.
   List<Hint> hints() {
     String name = source.name().value();
     PackageSettingsFile settings = source.config().file();

@@ -65,9 +65,9 @@ public record ImportTestRunner(
         .findFirst();
   }
 
-  /// Runs the test with the wheel's declared dependencies, and with the wheels that share a
-  /// namespace in which its code has changed. If it misses a module that another package of the run
-  /// provides, runs it again with that package.
+  /// Runs the import test. Installs the wheel's declared dependencies, and any wheel that shares a
+  /// namespace package (such as `azure`) with the wheel's changed code. If an import fails for lack
+  /// of a module that another wheel of this run provides, adds that wheel and retries.
   ///
   /// Installing all packages at once would be slow, and any update would invalidate every cached
   /// result.

@@ -7,12 +7,12 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A wheel reused from an earlier sync or from another target. It must now run with a different
-/// version of a package that it was built with, such as numpy.
+/// A wheel that is reused from an earlier sync or from another target, although the application
+/// locks a different version of a package that the wheel was built with, such as numpy.
 ///
 /// @param entry the build lock entry with the pins that the wheel was built with
-/// @param updatedTools the wheel's build tools that are now locked at a different version
-/// @param workingWheels the dependency wheels that it ran with before, if they still exist
+/// @param updatedTools the wheel's build tools that the application locks at a different version
+/// @param workingWheels the wheels of its dependencies from before the update, if they still exist
 public record KeptWheel(
     Path file,
     LockedPackage entry,

@@ -3,9 +3,9 @@ package org.asaman.engine.build.loadtest;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Recognizes build backends and their own dependencies. Nearly every build uses them, and many
-/// applications lock different versions. They put no version-dependent code into a wheel, so such a
-/// mismatch does not call for an import test of a pure wheel.
+/// Recognizes build backends and their dependencies, such as setuptools and packaging. An
+/// application often locks other versions of these than a build uses. That needs no import test of
+/// a pure wheel, because these tools put no version-dependent code into it.
 public final class PackagingTools {
   private static final Pattern NAME_PATTERN =
       Pattern.compile(

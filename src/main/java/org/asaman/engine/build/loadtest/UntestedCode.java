@@ -5,12 +5,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// The code of a built wheel that users of the published wheel have never run.
+/// The code in which a built wheel differs from the published wheel. Nobody has run this code yet,
+/// so the import test imports it.
 ///
 /// @param generatedModules the Python files of a pure wheel that match neither the published wheel
 ///   nor the sdist, as paths in the wheel
-/// @param changedFiles the code that the built wheel changes, adds or lacks, as paths in
-///   `site-packages`. A directory such as `demo/` asks only for the import of top-level packages
+/// @param changedFiles the code files that were changed, added or removed, as paths in
+///   `site-packages`. For a directory entry such as `demo/`, only the top-level packages are
+///   imported
 public record UntestedCode(List<String> generatedModules, List<String> changedFiles) {
   static final UntestedCode NONE = new UntestedCode(List.of(), List.of());
 
@@ -18,8 +20,8 @@ public record UntestedCode(List<String> generatedModules, List<String> changedFi
     return generatedModules.isEmpty() && changedFiles.isEmpty();
   }
 
-  /// Returns the top-level packages of the changed files. Other wheels may install files there too,
-  /// as in the namespace `azure`.
+  /// Returns the top-level packages of the changed files. Such a package may be a namespace that
+  /// other wheels share, such as `azure`.
   SortedSet<String> changedPackages() {
     return changedFiles.stream()
         .filter(path -> path.contains("/"))

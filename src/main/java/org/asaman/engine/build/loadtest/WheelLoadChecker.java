@@ -241,8 +241,8 @@ public record WheelLoadChecker(
             : severity(failures.getFirst(), hasAllDependencies));
   }
 
-  /// Whether the missing module has the name of a compiled program in the wheel. Such a module,
-  /// like `uwsgi`, exists only while that program runs.
+  /// Whether the module that the import could not find has the name of an executable in the wheel.
+  /// An example is `uwsgi`: that module exists only inside the running executable.
   private boolean lacksModuleOfOwnProgram(WheelLoadFailure failure, BuiltWheel wheel) {
     if (failure.kind() != WheelLoadFailure.Kind.DEPENDENCY) {
       return false;
@@ -379,13 +379,14 @@ public record WheelLoadChecker(
     return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 
-  /// Returns the warning for an import test that should have given a result.
+  /// Returns the warning for an import test that was unexpectedly inconclusive.
   public static Message untestedWarning(String subject) {
     return Message.of(
         "could not confirm that " + subject + " can be imported", BuildHints.TEST_MANUALLY);
   }
 
-  /// Returns the line for an import test that could not be expected to give a result.
+  /// Returns the note for an import test that was inconclusive for an expected reason, such as a
+  /// missing GPU driver.
   public static String untestedNote(String subject, String reason) {
     return untestedWarning(subject).summary() + ": " + reason;
   }

@@ -44,7 +44,7 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     NEEDS_HOST("%s does not find %s when loaded on its own"),
     /// A module that the build has generated does not compile.
     SYNTAX("%s is not valid Python: %s"),
-    /// A module of another wheel imports only as long as this wheel is not installed.
+    /// Installing this wheel makes the import of another wheel's module fail.
     BREAKS_OTHER("it breaks the import of %s, which is in the same namespace: %s"),
     TIMEOUT("import %s timed out after %s s"),
     IMPORT_ERROR("import %s fails: %s"),

@@ -146,8 +146,8 @@ public record ValidatingWheelWriter(
         });
   }
 
-  /// Returns true only in a sync, which can still discard wheels after they are written. A sync
-  /// checks the patches of new and reused wheels in a later step.
+  /// Returns true for `asaman sync`, which checks the patches of all wheels in a later step, and
+  /// discards the wheels if that check fails.
   @Override
   public boolean acceptsUncheckedPatches() {
     return isAllOrNothing;

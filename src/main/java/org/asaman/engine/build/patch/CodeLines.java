@@ -15,7 +15,8 @@ import org.asaman.formats.python.PythonTokenizer;
 
 /// Reduces a file to its code, so that comments and formatting do not affect a comparison.
 final class CodeLines {
-  /// Matches a comment as in C or JavaScript, or captures a string as group 1 so that it is kept.
+  /// Matches a C-style comment or a string literal. A literal is captured as group 1, so replacing
+  /// each match with `$1` removes only the comments.
   private static final String COMMENT_REGEX =
       "(?m)(\"(?:[^\"\\\\\\n]++|\\\\.)*+\"?|'(?:[^'\\\\\\n]++|\\\\.)*+'?)|(?<![^\\s;{}])(?://.*+|/\\*(?s:.*?)(?:\\*/|\\z))";
 
@@ -68,7 +69,8 @@ final class CodeLines {
     return TOKEN_PATTERN.matcher(code).results().map(MatchResult::group);
   }
 
-  /// Pairs each item with the next. An empty string stands for the start and the end.
+  /// Returns all pairs of adjacent items. The list is padded with an empty string at both ends, so
+  /// `[a, b]` gives `["", a]`, `[a, b]` and `[b, ""]`.
   static Set<List<String>> adjacentPairs(List<String> items) {
     Set<List<String>> pairs = new HashSet<>();
     String previous = "";

@@ -17,8 +17,9 @@ import java.util.TreeMap;
 final class ConditionalChanges {
   private ConditionalChanges() {}
 
-  /// Returns the patched text without the changes in one block, by the line number of that block's
-  /// `#if`. Leaves out blocks that have all of the file's changes to code, or none.
+  /// For each `#if` block that the patch changes, returns the patched text with only that block
+  /// reverted. The key is the line number of the `#if`. Omits a block that contains all of the
+  /// file's code changes, or none of them.
   static SortedMap<Integer, String> revertEachBlock(PatchedFile file) {
     List<String> lines = List.of(file.after().split("\n", -1));
     Map<Integer, Patch<String>> changesByBlock = new HashMap<>();
@@ -39,7 +40,7 @@ final class ConditionalChanges {
     return texts;
   }
 
-  /// Returns the line number of the last `#if` that has no `#endif`.
+  /// Returns the line number of the innermost `#if` that is still open at the end of `lines`.
   private static Optional<Integer> findOpenBlock(List<String> lines) {
     int depth = 0;
     for (int number = lines.size(); number > 0; number--) {

@@ -12,7 +12,8 @@ import org.asaman.engine.source.patch.AuxiliaryFiles;
 
 /// Recognizes the code of a patched file inside another file, such as a bundle or a vendored copy.
 final class CopyMatcher {
-  /// Shorter code occurs in unrelated files too, unless it defines a function.
+  /// The minimum length at which code is assumed to be unique to its file. Shorter code is
+  /// distinctive only if it defines a function.
   private static final int MIN_DISTINCTIVE_LENGTH = 300;
 
   private static final int MIN_MINIFIED_LINE_LENGTH = 200;
@@ -28,7 +29,7 @@ final class CopyMatcher {
   /// Matches what a JavaScript minifier cannot rename: a property, or the first word of a string.
   private static final Pattern STABLE_NAME_PATTERN = Pattern.compile("(?<=[.\"'])[A-Za-z_]\\w{2,}");
 
-  /// Which version of the patched file another file holds, from best to worst.
+  /// The version of the code that a copy contains, ordered from best to worst.
   enum Version {
     PATCHED,
     UNKNOWN,
@@ -37,8 +38,9 @@ final class CopyMatcher {
 
   /// A file's text, prepared for matching.
   ///
-  /// @param code the tokens, each between spaces. Imports are left out, as vendoring rewrites them
-  /// @param namePairs the adjacent names that survive minification
+  /// @param code the file's tokens, separated by spaces. Python imports are left out, because
+  ///   vendoring rewrites them
+  /// @param namePairs the pairs of consecutive names that a minifier cannot rename
   record Content(
       String text, String code, boolean isMinified, Supplier<Set<List<String>>> namePairs) {
     static Content of(String path, String text) {
@@ -70,11 +72,13 @@ final class CopyMatcher {
     definesFunction = FUNCTION_PATTERN.matcher(file.before()).find();
   }
 
-  /// Returns empty if `other` does not seem to be made from the patched file.
+  /// Returns which version of the patched file `other` contains, or empty if `other` seems
+  /// unrelated to that file.
   Optional<Version> match(Content other) {
     if (BOILERPLATE_PATTERN.matcher(oldContent.code()).matches()) {
-      // In a module that has only imports, the imports are the code. A relative one means something
-      // else in another directory.
+      // The file has no distinctive code besides its imports. Treat an identical file as a copy
+      // only if it has an absolute import, because a relative import refers to other modules in
+      // another directory.
       return Optional.of(Version.OLD)
           .filter(_ ->
               other.text().equals(oldContent.text())
@@ -83,7 +87,8 @@ final class CopyMatcher {
                       .lines()
                       .anyMatch(line -> line.matches("(import|from) +\\w.*")));
     }
-    // The old code can be a part of the new code, as when a patch only appends lines.
+    // A patched copy can contain the old code too, as when the patch only appends lines. Such a
+    // copy is not reported as old.
     boolean hasPatchedCode = contains(other, finalContent);
     if (other.text().equals(oldContent.text())
         || (contains(other, oldContent)
@@ -110,7 +115,8 @@ final class CopyMatcher {
             : whole.code().equals(part.code()));
   }
 
-  /// Two thirds of the pairs suffice, because a minifier also reorders and drops code.
+  /// Whether `other` looks like a minified form of the unpatched file. Only two thirds of the name
+  /// pairs must match, because a minifier also reorders and drops code.
   private boolean isMinifiedInto(Content other) {
     Set<List<String>> pairs = oldContent.namePairs().get();
     return definesFunction

@@ -11,15 +11,17 @@ import org.asaman.engine.build.patch.CopyMatcher.Version;
 import org.asaman.engine.source.fetch.PatchedSource;
 import org.asaman.engine.source.sdist.SourceTree;
 
-/// Finds the files of a wheel that may run in place of a patched file, and may lack its change.
+/// Finds files in a wheel that may still contain the unpatched code of a patched file, such as a
+/// minified or vendored copy.
 ///
 /// @param tree the source after all patches
 record DerivedFileFinder(
     PatchedSource.Step step, SourceTree tree, WheelFiles wheel, WheelTextReader texts) {
-  /// A file of the wheel that was made from `sourcePath`, or that hides it.
+  /// A file in the wheel that was generated or copied from `sourcePath`, or that Python would
+  /// import instead of it.
   ///
-  /// @param isOutdated false if the build generated the file. Only a rebuild then shows whether it
-  ///   has the change
+  /// @param isOutdated true if the file certainly lacks the patch. False if the build generated the
+  ///   file, so that only a comparison build can decide
   record DerivedFile(String sourcePath, String wheelPath, boolean isOutdated) {}
 
   List<DerivedFile> find(List<PatchedFile> files) {
@@ -40,7 +42,10 @@ record DerivedFileFinder(
         .toList();
   }
 
-  /// @param matches the wheel's files that have the code of `path`
+  /// Returns the files in the wheel that derive from the source file `path` and may lack its patch.
+  ///
+  /// @param matches the files in the wheel that contain code of `path`, with the version they
+  ///   contain
   private List<DerivedFile> findFor(String path, Map<String, Version> matches) {
     Map<String, Version> versions = new TreeMap<>(matches);
     new OutputNames(wheel, tree)
@@ -67,8 +72,9 @@ record DerivedFileFinder(
     return files;
   }
 
-  /// Whether this patch or a later one also supplies a new version of the wheel's file. A file that
-  /// still has the old code counts only if this patch has moved that code there.
+  /// Whether the patches deliberately provide the content of `wheelPath`, so that it is no stale
+  /// copy. If the file contains the old code, this patch must have created it, as when it moves
+  /// code to a new file.
   private boolean isUpdatedByPatch(String wheelPath, Version version) {
     return version == Version.OLD
         ? wheel.isCopyOfAny(

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 
-/// Compares the parts of a file that can affect a wheel, in C, C++, Rust and project settings.
+/// Compares two versions of a C, C++, Rust or project settings file, ignoring the parts that cannot
+/// affect a wheel.
 ///
 /// Many fixes also change a comment, declare a function in a header, or set up a test. Such changes
 /// do not affect the wheel, so they must not be reported as missing from it.

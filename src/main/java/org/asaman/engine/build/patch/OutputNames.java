@@ -8,14 +8,15 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.WheelPath;
 
-/// Finds the files of a wheel whose names say that they were made from a source file, such as
-/// `app.min.js` from `app.js`.
+/// Finds the files of a wheel whose names suggest that they were generated from a source file, such
+/// as `app.min.js` from `app.js`.
 record OutputNames(WheelFiles wheel, SourceTree source) {
   private static final Set<String> TEMPLATE_EXTENSIONS =
       Set.of(".in", ".j2", ".jinja", ".jinja2", ".tpl", ".tmpl", ".template");
   private static final String COMPRESSED_REGEX = "(\\.(gz|br|bz2|xz|lzma|zst|zip))";
 
-  /// What minifiers and bundlers put before the extension, including a hash of the content.
+  /// Matches the infix that a minifier or bundler adds to a file name, such as `.min` in
+  /// `app.min.js`, or a content hash.
   private static final String VARIANT_REGEX =
       "([.-](min|minified|bundle|pack|prod|umd|esm|[0-9a-f]{6,}))";
 
@@ -28,8 +29,9 @@ record OutputNames(WheelFiles wheel, SourceTree source) {
             .filter(file -> pattern.matcher(ArchiveMemberPaths.fileName(file)).matches())
             .toList();
     Optional<String> copy = wheel.findCopy(path, source);
-    // An output may be in another directory, such as `dist`, if neither name is ambiguous. But an
-    // installed template such as `models.py.j2` is usually for the package's users.
+    // Accept outputs in any directory, such as `dist`, if the source's name is unique and all
+    // outputs are in one directory. Do not do this for a template that the wheel installs, such as
+    // `models.py.j2`: it is usually rendered by the package's users, not by the build.
     boolean isInstalledTemplate =
         copy.isPresent() && TEMPLATE_EXTENSIONS.stream().anyMatch(name::endsWith);
     boolean hasUniqueName =

@@ -18,7 +18,7 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Checks that every change in a package's patches has reached its wheel.
 ///
-/// @param crates the Rust crates that the build had
+/// @param crates the Rust crates that were vendored for the build
 public record PatchCheck(
     SourceFetcher fetcher,
     SourcePackage source,

@@ -27,7 +27,7 @@ import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Reports the patch changes that are missing from a wheel, as errors or warnings with hints.
 ///
-/// @param config the package's settings, with its patches in the form that the build lock has
+/// @param config the package's settings. Its patches are parsed as the build lock entry specifies
 /// @param tools the build tools of the wheel
 /// @param isSynced whether `asaman sync` manages the project
 public record PatchCheckReporter(
@@ -41,12 +41,14 @@ public record PatchCheckReporter(
 
   /// Why the wheel is checked. This decides whether a missing change is an error or a warning.
   public enum Purpose {
-    /// A missing change is an error if its patch has `fixes`. Lock entries that predate the current
-    /// check are exempt, because an old lock must keep producing its wheel.
+    /// A missing change is an error if the patch lists advisories in `fixes`. It is only a warning
+    /// for a lock entry written before this check existed, so that an old lock still produces its
+    /// wheel.
     BUILD,
     /// Like [#BUILD], but also an error if a setting can fix it, so that `--fix` tries the setting.
     FIX,
-    /// A missing change is an error if its patch has `fixes`, even with an old lock entry.
+    /// A missing change is an error if the patch lists advisories in `fixes`, however old the lock
+    /// entry is.
     VERIFY,
     /// A missing change is never an error.
     DESCRIBE
@@ -177,8 +179,9 @@ public record PatchCheckReporter(
         };
   }
 
-  /// Suggests adding Cython to a build that lacks it, so that outdated C files are regenerated. It
-  /// pins the version that generated them, so the build can confirm that it uses the same options.
+  /// Suggests adding Cython to a build that lacks it, so that outdated C files are regenerated. The
+  /// suggestion pins the Cython version that generated those files. The build can then regenerate
+  /// the unpatched files, to confirm that it uses the same options as the publisher.
   private Optional<SuggestedBuildSettings> suggestCython(List<Finding> findings) {
     return outdatedFiles(findings)
         .filter(_ -> tools.stream().noneMatch(tool -> tool.name().equals(CYTHON)))

@@ -26,10 +26,10 @@ public record PatchCheckResult(List<Finding> findings) {
     UNUSED,
     /// The build is not reproducible, so a comparison cannot show whether it uses the change.
     NOT_REPRODUCIBLE,
-    /// The wheel has a file without the change that may run in place of the patched one.
+    /// The wheel contains an unpatched copy of the code, which may run instead of the patched file.
     OLD_COPY,
-    /// Like [#OLD_COPY], but `allow-unused` names the patched file. The wheel passes, but no VEX
-    /// statement reports the advisories as fixed.
+    /// Like [#OLD_COPY], but the patch's `allow-unused` setting lists the file. The wheel passes,
+    /// but asaman's VEX (vulnerability status) report does not mark the advisories as fixed.
     ALLOWED_OLD_COPY,
     /// A later patch has undone some of the change.
     REVERTED,
@@ -43,10 +43,11 @@ public record PatchCheckResult(List<Finding> findings) {
     UNSAFE,
     /// An old lock entry selects the lenient patch parser, which applies this patch incorrectly.
     MISREAD,
-    /// The patch has `fixes`, but none of the files that it changes affects the wheel.
+    /// The patch lists advisories in `fixes`, but none of the files that it changes affects the
+    /// wheel.
     NO_CODE,
-    /// Like [#NO_CODE], but `allow-unused` permits it. The wheel passes, but no VEX statement
-    /// reports the advisories as fixed.
+    /// Like [#NO_CODE], but the patch's `allow-unused` setting permits it. The wheel passes, but
+    /// asaman's VEX (vulnerability status) report does not mark the advisories as fixed.
     ALLOWED_TO_BE_UNUSED
   }
 

@@ -19,7 +19,7 @@ import org.asaman.formats.wheel.WheelPath;
 /// Inspects a wheel to decide, without another build, whether one patch's changes have reached it.
 ///
 /// @param tree the source after all patches
-/// @param crates the Rust crates that the build had
+/// @param crates the Rust crates that were vendored for the build
 record PatchEvidence(
     PatchedSource.Step step,
     SourceTree tree,
@@ -51,7 +51,7 @@ record PatchEvidence(
     REVERTED,
     /// Like [#REVERTED], but for a file such as test data, which matters only if the build uses it.
     REVERTED_IF_USED,
-    /// Only a build without the change can tell.
+    /// Undecided: the package must be built without the change, and the two wheels compared.
     NEEDS_BUILD
   }
 
@@ -80,8 +80,9 @@ record PatchEvidence(
     if (copy.isPresent() && !wheel.isShadowed(copy.get()) && !mayBeCompiledIn(path)) {
       return Kind.REACHED;
     }
-    // Only deleted code can be judged by its absence from the wheel. A deleted data file may have
-    // been merged into another file, which the sdist then contains too.
+    // If the patch deletes a code file and the wheel lacks it, no comparison build is needed. A
+    // deleted data file does need one, because the sdist may also contain a file that was generated
+    // from it.
     if (isAbsent
         && isDeleted
         && (AuxiliaryFiles.isPython(path)
@@ -99,15 +100,17 @@ record PatchEvidence(
         path, readText(step.before(), path), readText(step.after(), path), readText(tree, path));
   }
 
-  /// Whether this is a test, a document or the like. Machine code does not show which files it came
-  /// from, so a compiler's input must be a test by its content too.
+  /// Whether this is a test, a document or another file that wheels do not ship. A C or Rust file
+  /// must also contain test code, because its path alone does not rule out that it is compiled into
+  /// an extension module.
   private boolean isForDevelopers(PatchedFile file) {
     return AuxiliaryFiles.isOutsideWheels(file.path())
         && (!mayBeCompiledIn(file.path()) || TEST_CODE_PATTERN.matcher(file.finalText()).find());
   }
 
-  /// Whether the wheel has machine code, and this is a compiler's input. A copy in the wheel then
-  /// shows nothing: many wheels ship headers and `.pyx` files beside their extension modules.
+  /// Whether this file may have been compiled into the wheel's machine code. Finding a patched copy
+  /// of it in the wheel then proves nothing, because many wheels ship headers and `.pyx` files
+  /// beside their extension modules.
   private boolean mayBeCompiledIn(String path) {
     return !wheel.machineCode().isEmpty()
         && (isCompilerInput(path)
@@ -120,7 +123,8 @@ record PatchEvidence(
     return AuxiliaryFiles.isCompiled(path) || GENERATOR_INPUT_PATTERN.matcher(path).matches();
   }
 
-  /// Whether a change to the source file `path` can take effect through `wheelPath`.
+  /// Whether the file `wheelPath` in the wheel can execute the code of the source file `path`. A
+  /// shipped copy of a `.pyx` file cannot, for example.
   boolean mayRunAs(String path, String wheelPath) {
     if (wheel.machineCode().containsKey(wheelPath)) {
       return true;
@@ -131,8 +135,8 @@ record PatchEvidence(
             || !(isCompilerInput(wheelPath) || WheelPath.isInDistInfo(wheelPath)));
   }
 
-  /// Whether `path` is a `Cargo.lock` that the build used, and the build had none of the crates
-  /// that the patch removes from it. A build has no network, so it cannot download other crates.
+  /// Whether `path` is a `Cargo.lock` that the build used, and none of the crates that the patch
+  /// removes from it was vendored. Builds are offline, so only vendored crates can be in the wheel.
   private boolean hasOnlyPatchedCrates(String path) {
     if (crates.isEmpty() || !cargo.locks().contains(path)) {
       return false;
@@ -153,7 +157,8 @@ record PatchEvidence(
             .anyMatch(sibling -> wheel.findCopy(sibling, tree).isPresent());
   }
 
-  /// Returns the Cython sources of a generated file that this patch changes along with that file.
+  /// Returns the Cython sources from which `generatedPath` is generated, limited to those that this
+  /// patch changes.
   List<String> findPatchedSources(String generatedPath) {
     return OutdatedCythonFiles.describe(generatedPath, step.changedPaths(), tree, store)
         .map(OutdatedCythonFiles.Output::changedSources)
@@ -167,9 +172,9 @@ record PatchEvidence(
         OutdatedCythonFiles.describe(generatedPath, step.changedPaths(), tree, store)
             .orElseThrow()
             .source();
-    // Cython copies source lines into comments in the C file, which show which version it compiled.
-    // It never copies plain declarations, so for a file such as a `.pxd`, check the lines of the
-    // module's main source instead.
+    // Cython quotes source lines in comments of the C file, so the quotes reveal which version it
+    // compiled. It does not quote declarations, so a `.pxd` file may have no quotes. In that case,
+    // check the quotes of the module's `.pyx` file.
     boolean isCurrent =
         matchesQuotes(generatedPath, sourcePath)
             .or(() ->

@@ -16,8 +16,8 @@ record PatchedFile(String path, String before, String after, String finalText) {
     return !CodeLines.of(path, before).equals(CodeLines.of(path, after));
   }
 
-  /// Whether later patches take back any code of this change. They may edit a line that it adds,
-  /// and they may delete the file that it corrects.
+  /// Whether later patches revert any of this change. Editing an added line, or deleting the whole
+  /// file, is not a revert.
   boolean isUndone() {
     List<String> oldLines = CodeLines.of(path, before);
     List<String> patchedLines = CodeLines.of(path, after);
@@ -30,7 +30,8 @@ record PatchedFile(String path, String before, String after, String finalText) {
             || dropsNewCode(oldLines, patchedLines, finalLines));
   }
 
-  /// Compares pairs of adjacent lines, because a line such as `return` occurs in many places.
+  /// Whether code that the patch removed is back in the final text. Compares pairs of adjacent
+  /// lines, because a single line such as `return` occurs in many places.
   private static boolean restoresOldCode(
       List<String> oldLines, List<String> patchedLines, List<String> finalLines) {
     Set<List<String>> removedPairs = CodeLines.adjacentPairs(oldLines);
@@ -51,7 +52,7 @@ record PatchedFile(String path, String before, String after, String finalText) {
     return 2 * subtract(tokens, CodeLines.tokenize(laterLine).toList()).size() <= tokens.size();
   }
 
-  /// Removes one occurrence from `items` for each occurrence in `others`.
+  /// Returns the multiset difference: `[a, a, b]` minus `[a]` is `[a, b]`.
   private static List<String> subtract(List<String> items, List<String> others) {
     Map<String, Integer> counts = new HashMap<>();
     others.forEach(item -> counts.merge(item, 1, Integer::sum));

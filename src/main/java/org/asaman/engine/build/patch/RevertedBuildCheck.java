@@ -18,7 +18,7 @@ import org.asaman.engine.source.sdist.SourceTree;
 
 /// Finds out whether the build uses a patch's changes, by building the package without them.
 record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
-  /// Returns the problem with each of `paths` whose change does not reach the wheel.
+  /// Returns those of `paths` whose change does not reach the wheel, each with the reason.
   SortedMap<String, Reason> checkEach(List<String> paths) throws InterruptedException {
     // A patch may change both a Cython source and the C file generated from it. Reverting only one
     // could leave the change in the wheel through the other, so revert them together.
@@ -45,9 +45,10 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
       return Optional.of(Reason.UNSAFE);
     }
     if (!(revert(revertedPaths) instanceof ComparisonBuild.Built built)) {
-      // The other changes may need this one, as a C file needs its header. So revert them all
-      // together. That must change the wheel, because a build can compile a library and never link
-      // it.
+      // The build fails without this change, perhaps only because other changes depend on it, as a
+      // C file does on its header. That does not prove that the change reaches the wheel: a build
+      // can compile a library and never link it. So revert all changes together, and compare that
+      // wheel.
       List<String> safePaths = allPaths.stream().filter(this::mayRevert).toList();
       return revertedPaths.equals(safePaths) ? Optional.empty() : check(path, safePaths, allPaths);
     }
@@ -100,8 +101,8 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
         && findChanges(safePaths, built).stream().anyMatch(filter);
   }
 
-  /// A patch may remove harmful code from a build script, so scripts are reverted only in a sandbox
-  /// without a network.
+  /// Whether it is safe to build with the unpatched version of `path`. A patch may remove harmful
+  /// code from a build script, so a script is reverted only in a sandbox without a network.
   private boolean mayRevert(String path) {
     return comparison.isConfined() || !path.matches("(?s).*(\\.py|build\\.rs|\\.sh)");
   }
@@ -110,14 +111,16 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
     return comparison.compare(evidence.tree().revert(paths, evidence.step().before()));
   }
 
-  /// Returns the wheel's files that this patch changes through `paths`, except their known copies.
+  /// Returns the files in the wheel that differ because of this patch's changes to `paths`. Leaves
+  /// out the wheel's verbatim copies of `paths`.
   private Set<String> findChanges(List<String> paths, ComparisonBuild.Built built)
       throws InterruptedException {
     Set<String> changes = new TreeSet<>(built.outputs());
     changes.addAll(built.copies());
     paths.forEach(
         path -> evidence.wheel().findCopy(path, evidence.tree()).ifPresent(changes::remove));
-    // Reverting a file also reverts what later patches do to it. That is no effect of this patch.
+    // Reverting a file also reverts the changes of later patches to it. Exclude their effects, by
+    // comparing with a build that has this patch but not the later ones.
     if (comparison.compare(evidence.tree().revert(paths, evidence.step().after()))
         instanceof ComparisonBuild.Built withThisPatch) {
       changes.retainAll(built.wheel().changesFrom(withThisPatch.wheel()));

@@ -39,7 +39,8 @@ final class SinglePatchCheck {
     return findings;
   }
 
-  /// Collects the findings. Returns false if that needs a build, but `comparison` is empty.
+  /// Collects the findings. Returns false if a comparison build is needed, but `comparison` is
+  /// empty.
   boolean run(Optional<ComparisonBuild> comparison) throws InterruptedException {
     step.misreading()
         .ifPresent(message ->
@@ -56,7 +57,8 @@ final class SinglePatchCheck {
         && checkAnyEffect(builds);
   }
 
-  /// Checks that the wheel needs none of the tests and documents that lack their change.
+  /// Checks that the wheel does not depend on a test or document whose change was skipped or later
+  /// reverted. Returns false if that needs a build, but `comparison` is empty.
   private boolean checkSkippedFiles(Optional<ComparisonBuild> comparison)
       throws InterruptedException {
     List<String> revertedPaths = requiredPaths(Kind.REVERTED_IF_USED);
@@ -152,13 +154,14 @@ final class SinglePatchCheck {
     return true;
   }
 
-  /// Checks that a patch with `fixes` has some effect, even though none of its changes is required
-  /// in the wheel. For example, it may delete a file, or change one that only some platforms
-  /// compile.
+  /// Reports a patch that lists advisories in `fixes`, but does not affect the wheel at all. The
+  /// checks of single files miss this if each change is optional, as when the patch only deletes a
+  /// file, or changes one that only other platforms compile.
   private boolean checkAnyEffect(Optional<RevertedBuildCheck> builds) throws InterruptedException {
     List<String> paths = List.copyOf(kinds.keySet());
     boolean isAllowed = paths.stream().anyMatch(step.patch()::allowsUnused);
-    // With `allow-unused`, a test that the wheel installs does not count as an effect of the patch.
+    // If the patch uses `allow-unused`, ignore its changes to tests, even if the wheel installs
+    // them.
     boolean hasEffect =
         !requiredPaths(Kind.NEEDS_BUILD).isEmpty()
             || paths.stream()
@@ -184,7 +187,8 @@ final class SinglePatchCheck {
         .toList();
   }
 
-  /// Returns the files of this kind that `allow-unused` does not name.
+  /// Returns the changed files of this kind, except those listed in the patch's `allow-unused`
+  /// setting.
   private List<String> requiredPaths(Kind kind) {
     return kinds.keySet().stream()
         .filter(path -> kinds.get(path) == kind && !step.patch().allowsUnused(path))

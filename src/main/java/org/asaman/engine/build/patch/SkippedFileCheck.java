@@ -13,7 +13,8 @@ import org.asaman.formats.wheel.FileKind;
 /// Finds out whether the wheel depends on files whose changes were skipped, by building without
 /// those files.
 record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
-  /// Returns those of `paths` that may affect the wheel. One build suffices if none does.
+  /// Returns those of `paths` that may affect the wheel. First builds without all of them, and
+  /// tests them one by one only if the wheel changes.
   List<String> findUsed(List<String> paths) throws InterruptedException {
     if (isUnused(paths)) {
       return List.of();
@@ -28,8 +29,8 @@ record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
   }
 
   private boolean isUnused(List<String> paths) throws InterruptedException {
-    // Many builds put a changelog into the package's description, and fail if it is missing. So a
-    // document loses only its content.
+    // Delete the files, but replace a document with an empty one. Many builds copy a changelog into
+    // the package's description, and fail if the file is missing.
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(comparison.source().entries());
     paths.forEach(path -> entries.remove(path));
     paths.stream()
@@ -41,8 +42,8 @@ record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
           && comparison.wheel().changesFrom(result.wheel()).stream()
               .allMatch(path -> FileKind.of(path) == FileKind.METADATA);
     }
-    // A build that parses a document fails on an empty one. The document is still unused if every
-    // installed file is a copy of another source file.
+    // The build failed, perhaps because it parses a document that is empty in this tree. Treat the
+    // documents as unused if every file in the wheel is a verbatim copy of some other source file.
     List<String> otherPaths =
         paths.stream().filter(path -> !AuxiliaryFiles.isDocument(path)).toList();
     WheelFiles wheel = new WheelFiles(comparison.wheel().files(), comparison.wheel().machineCode());

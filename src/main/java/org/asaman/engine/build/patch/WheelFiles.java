@@ -89,7 +89,7 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
     return installedFiles().allMatch(name -> contents.contains(files.get(name)));
   }
 
-  /// Returns the paths in the wheel, except those of its metadata.
+  /// Returns the paths in the wheel, except those in `.dist-info`.
   Stream<String> installedFiles() {
     return files.keySet().stream().filter(name -> !WheelPath.isInDistInfo(name));
   }

@@ -25,7 +25,8 @@ record WheelTextReader(Path file, WheelName name) {
   /// The limit for each file of the wheel, both before and after it is unpacked.
   private static final int MAX_BYTES = 16 << 20;
 
-  /// A source map quotes the source for a debugger, and never runs.
+  /// Matches a JavaScript source map. Such a file is skipped, because it only quotes the source for
+  /// a debugger and never runs.
   private static final Pattern SOURCE_MAP_PATTERN =
       Pattern.compile("\\{\\s*\"version\": ?3,(?s:.*?)\"mappings\":");
 

@@ -185,8 +185,8 @@ public final class PackageBuildPipeline {
     }
   }
 
-  /// Estimates the cost of a build, because starting slow builds first shortens the whole run. A
-  /// build that compiles nothing counts as slower if its sdist is large or it uses setuptools.
+  /// Estimates the cost of a build, because starting slow builds first shortens the whole run.
+  /// Among builds that compile nothing, a large sdist or setuptools gives a higher estimate.
   private TaskEstimate estimate(SourcePackage source) {
     boolean isSlowBackend = source.buildSystem().backend().startsWith("setuptools.");
     return new TaskEstimate(

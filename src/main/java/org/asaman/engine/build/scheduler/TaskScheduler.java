@@ -20,9 +20,9 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 /// Runs tasks concurrently in dependency order. Among the runnable tasks, the one with the longest
 /// chain of dependents starts first, and then the slowest. Tasks are numbered from 0.
 ///
-/// The slowest build often has the most tools to download, so it is ready last. So that it can then
-/// start at once, shorter compilations may not take the last free worker. Builds that compile
-/// nothing may take that worker, because they finish quickly.
+/// One worker is reserved for the slowest build, which often becomes ready last because it has the
+/// most tools to download. A shorter compilation may not take that worker. A build that compiles
+/// nothing may, because it finishes quickly.
 ///
 /// If a task throws, the whole run is aborted. If a task catches its own error, its dependents
 /// still run.
@@ -138,7 +138,8 @@ final class TaskScheduler {
     List<TaskEstimate> running = runningTasks.stream().map(this::estimateOf).toList();
     boolean allowsMultiCore =
         running.stream().filter(TaskEstimate::isMultiCore).count() < maxMultiCoreTasks;
-    // Never reserve the only worker: the order then saves no time, and waiting would waste some.
+    // With a single worker, reserve nothing: the order cannot shorten the run, and idling would
+    // lengthen it.
     boolean isLastOfSeveral = jobs > 1 && running.size() + 1 >= jobs;
     Duration minCompileTime = isLastOfSeveral ? reservedTime(running) : Duration.ZERO;
     return readyTasks.stream()
@@ -152,9 +153,9 @@ final class TaskScheduler {
                 .thenComparing(this::estimateOf, TaskEstimate.BY_COST));
   }
 
-  /// Returns the compile time of the slowest unready task, for which the last worker is reserved.
-  /// Returns zero if a running task is at least as slow, because that task decides when the run
-  /// ends.
+  /// Returns the compile time that a task must reach to take the last idle worker. This is the time
+  /// of the slowest task that is not ready yet. Returns zero if a running task is at least that
+  /// slow, because a reservation could then not shorten the run.
   private Duration reservedTime(List<TaskEstimate> running) {
     return unreadyTasks.stream()
         .map(task ->

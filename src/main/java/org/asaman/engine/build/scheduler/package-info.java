@@ -7,7 +7,8 @@
 /// waiting for other packages. With `--build-deps=source`, [ParallelBuildRunner] builds the tools
 /// first, in the order of a [BuildTaskGraph]. A [BuildCompletionCallback] receives each wheel.
 ///
-/// [TaskScheduler] starts the longest build first, by a [TaskEstimate] from `ExpectedBuildTime`.
+/// [TaskScheduler] starts the longest build first. It compares builds by their [TaskEstimate],
+/// which comes from `ExpectedBuildTime`.
 ///
 /// The scheduler never divides the processors among builds, so that the bytes of a wheel cannot
 /// depend on what else is building. Instead, [TaskScheduler] limits how many builds that use all

@@ -32,9 +32,9 @@ public record BuildRecordFactory(
     BuildEnvironmentVariables variables) {
   private static final String PATH = "PATH";
 
-  /// Returns the record of a wheel's build inputs.
+  /// Returns a wheel's build record.
   ///
-  /// @param systemToolchain supplies the system compiler versions to record
+  /// @param systemToolchain supplies the system compiler versions for the build record
   public BuildRecord create(BuiltWheel wheel, Supplier<SystemToolchain> systemToolchain) {
     SourcePackage source = wheel.source();
     SortedMap<String, String> environment = variables.forBuild(source, BuildVariant.NONE);

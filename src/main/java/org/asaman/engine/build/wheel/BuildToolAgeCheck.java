@@ -77,8 +77,9 @@ public record BuildToolAgeCheck(
             .withCause(
                 "%s uses %s, uploaded on %s"
                     .formatted(source.subject(), release.displayName(), uploadTime));
-    // If the tool has its own duration, such as `7 days`, the lock keeps all its wheels. So only
-    // the upload time of its first file counts.
+    // If a per-package duration such as `7 days` applies to the tool, the lock lists all wheels of
+    // the release, including later uploads. In that case, check the date of the release's first
+    // file.
     if (uploadTime.isAfter(lockedCutoff)
         && (!hasOwnDuration(pins.entry(), tool.name())
             || findUploadTime(pins, release, Optional.empty()).isAfter(lockedCutoff))) {
@@ -115,11 +116,13 @@ public record BuildToolAgeCheck(
         && entry.installer().excludeNewer(tool).minAge().isPresent();
   }
 
-  /// Returns the project's fixed date for a tool, or `Instant.MAX` if this build ignores it.
+  /// Returns the fixed `exclude-newer` date that the project's settings give this tool, or
+  /// `Instant.MAX` if this build need not enforce one.
   ///
-  /// A sync keeps an entry that was pinned with another date if the upload times in the lock still
-  /// fit. Those times could be forged, so its builds check the date too. An option or a variable
-  /// may relax the date.
+  /// When the date changes, `asaman sync` reuses a lock entry if the upload times stored in the
+  /// lock satisfy the new date. Those times could be forged, so its builds check the date against
+  /// the index. A later date from a command-line option or an environment variable takes
+  /// precedence.
   private Instant projectCutoff(
       PinnedVersionsOrigin.Locked pins,
       PackageManagerBuildConfig installer,

@@ -30,7 +30,7 @@ import org.asaman.formats.wheel.WheelName;
 /// Builds a changed source tree with the tools and settings that built `original`.
 ///
 /// These builds have the same cache keys as ordinary builds. So if the package was built before the
-/// user added a patch, that result is found.
+/// user added a patch, that cached wheel is reused.
 record ChangedSourceBuilder(
     WheelBuilder builder, BuiltWheel original, Supplier<PatchedSource> originalFiles)
     implements ComparisonBuild.Builder {
@@ -78,7 +78,8 @@ record ChangedSourceBuilder(
     if (source.isEmpty()) {
       return Optional.empty();
     }
-    // The nonce keeps a remote cluster from answering out of its own cache.
+    // Add a random nonce, so that a remote cluster really runs the build instead of returning a
+    // cached result.
     BuildVariant variant =
         BuildVariant.NONE.withExecutionProperty(
             SandboxExecutionSettings.NONCE, UUID.randomUUID().toString());
@@ -91,14 +92,15 @@ record ChangedSourceBuilder(
             original.attempt().environment());
     requireFinished(result);
     Optional<WheelDigests> wheel = read(source.get(), result);
-    // Never replace a cached wheel, because a project may list its hash.
+    // Never replace a cached wheel, because a project's requirements may already pin its hash.
     if (wheel.isPresent() && findCached(tree).isEmpty()) {
       runner.cache().put(withToolchain(createAction(source.get(), BuildVariant.NONE)), result);
     }
     return wheel;
   }
 
-  /// Returns empty if the tree's metadata is invalid.
+  /// Returns the original package with `tree` as its source, or empty if the tree's metadata is
+  /// invalid.
   private Optional<SourcePackage> toPackage(SourceTree tree) {
     PatchedSource files = originalFiles.get();
     try {

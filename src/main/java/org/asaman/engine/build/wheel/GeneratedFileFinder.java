@@ -17,8 +17,8 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.wheel.WheelMember;
 import org.asaman.formats.wheel.WheelPath;
 
-/// Finds the files in a wheel that its build generated or changed. A file counts as generated if
-/// the sdist has no file with the same content.
+/// Finds the files in a wheel that its build generated or changed. These are the files whose
+/// content occurs nowhere in the sdist.
 public final class GeneratedFileFinder {
   private static final int MAX_HEADER_BYTES = 100;
 

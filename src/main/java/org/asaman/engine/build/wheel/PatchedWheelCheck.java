@@ -18,9 +18,9 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 
-/// Tells the user how patches were applied. Rejects a wheel that installs a file whose change was
-/// skipped because it did not apply. For an old lock entry that selects the lenient patch parser,
-/// `PatchCheck` reports that problem instead.
+/// Reports how a package's patches were applied. Rejects the wheel if a change was skipped because
+/// it did not apply, and the wheel installs the affected file. Old lock entries that use the
+/// lenient patch parser are exempt here, and left to `PatchCheck`.
 record PatchedWheelCheck(SourcePackage source, ProgressListener listener) {
   /// Points to the patches if they may be why a wheel is invalid. An upstream commit can also raise
   /// the version.

@@ -117,7 +117,8 @@ public record WheelBuilder(
         .orElseThrow();
   }
 
-  /// Prepares builds from changed versions of a wheel's source.
+  /// Returns an object that builds modified versions of a wheel's source, and compares the results
+  /// with that wheel.
   public ComparisonBuild newComparison(BuiltWheel wheel) {
     return new ChangedSourceBuilder(
             this,
@@ -313,8 +314,8 @@ public record WheelBuilder(
   }
 
   public BuildRecord createRecord(BuiltWheel wheel) {
-    // The last step is to record the inputs that the wheel was built from. Callers skip this step
-    // for a wheel that only serves as a build tool.
+    // The last step is to list the inputs that the wheel was built from. Callers skip this step for
+    // a wheel that only serves as a build tool.
     return recordFactory.create(wheel, frontend.runner()::systemToolchain);
   }
 

@@ -19,7 +19,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Downloads the wheel of each pinned build requirement, and verifies its hash.
 ///
-/// The cache records which wheel was selected for a requirement, so later runs need not query the
+/// The cache stores which wheel was selected for a requirement, so later runs need not query the
 /// index.
 public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final DiskCacheStore store;

@@ -38,8 +38,8 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   private static final Pattern BOUND_WITH_WILDCARD_PATTERN =
       Pattern.compile("([<>]=?\\s*\\d++(?:\\.\\d++){0,8})\\.\\*");
 
-  /// Reads a bound such as `>=3.6.*` as `>=3.6`, as uv 0.13 does. Many old releases have this
-  /// mistake, and uv 0.14 would skip them.
+  /// Rewrites an invalid bound such as `>=3.6.*` to `>=3.6`, as uv 0.13 does. Many old releases
+  /// have this mistake in their metadata, and uv 0.14 would skip those releases.
   static String repairBounds(String specifiers) {
     return BOUND_WITH_WILDCARD_PATTERN.matcher(specifiers).replaceAll("$1");
   }

@@ -151,10 +151,11 @@ public record UvRunner(
     }
   }
 
-  /// Returns true if uv can parse its configuration for the project that contains `file`. One
-  /// invalid value makes uv ignore the whole configuration. So does an unknown key in uv 0.13.10,
-  /// while later versions only warn. That warning also counts as a failure here, because the user's
-  /// uv may be older than asaman's.
+  /// Returns true if uv can parse the uv configuration of the project that contains `file`. A
+  /// single invalid value makes uv ignore the whole configuration.
+  ///
+  /// An unknown key also gives false. asaman's own uv only warns about it, but the user may have uv
+  /// 0.13.10, which ignores the whole configuration in that case too.
   public boolean canParseProjectSettings(Path file) {
     ChildProcess process =
         new ChildProcess(
@@ -201,7 +202,8 @@ public record UvRunner(
     Path guestFolder = programRunner.toGuestPath(wheelFolder);
     for (String fileName : wheelNames) {
       if (BuildToolMetadata.hasInvalidRequirement(wheelFolder.resolve(fileName))) {
-        // uv 0.14 refuses such a wheel by its path, but reads no requirements if given its name.
+        // If a wheel is passed by path, uv 0.14 rejects invalid requirements in its metadata. If it
+        // is passed as `name==version`, uv does not read them.
         WheelName name = WheelName.parse(fileName);
         arguments.addAll(
             List.of("--find-links", guestFolder.toString(), name.name() + "==" + name.version()));

@@ -214,7 +214,8 @@ public final class BuildRecordComparison {
                 && files.stream().noneMatch(file -> supersedes(file.filename(), tool.filename())));
   }
 
-  /// Returns true if every installer prefers the first wheel, because only its build tag is higher.
+  /// Returns true if both wheels have the same compatibility tags, and the first has a higher build
+  /// tag. Every installer then prefers the first.
   private static boolean supersedes(String fileName, String otherFileName) {
     Optional<WheelName> other = WheelName.tryParse(otherFileName);
     return WheelName.tryParse(fileName)

@@ -139,7 +139,8 @@ public record ExpectedBuildInputs(
     return new BuildRecordComparison(this, recorded).findMismatches();
   }
 
-  /// Returns true if a build from the lock could install the tools in a wheel's `.build.json` file.
+  /// Returns true if the build tools listed in a wheel's build record match the pins in the build
+  /// lock.
   public boolean allowsTools(BuildRecord.Inputs recorded) {
     return new BuildRecordComparison(this, recorded).findToolMismatches().isEmpty();
   }

@@ -55,6 +55,9 @@ public record PackageManagerBuildConfig(
   public record NonIndexSource(String declaredIn, Optional<Path> folder) {}
 
   /// Returns a warning for each ignored setting that could have changed the result.
+  ///
+  /// @param isBuilt tests whether this run builds a package. Settings for other packages get no
+  ///   warning
   public List<Message> warnings(Predicate<ProjectName> isBuilt) {
     return ignoredSettings.stream()
         .filter(setting -> setting.matters(isBuilt))

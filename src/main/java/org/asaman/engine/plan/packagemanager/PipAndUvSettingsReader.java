@@ -407,8 +407,8 @@ public final class PipAndUvSettingsReader {
         .toString();
   }
 
-  /// Adds the versions that `match-runtime` selects in asaman's own settings. They are stored with
-  /// pip's and uv's settings, because both depend on the application's lock.
+  /// Resolves each `match-runtime` in asaman's settings to the version in the application's lock
+  /// file. The result is stored with the pip and uv settings, which also depend on that lock file.
   private void readRuntimeMatches(ProjectConfig config) {
     for (ProjectConfig.PackageEntry entry : config.packageEntries()) {
       for (Requirement tool : entry.runtimeMatches()) {

@@ -54,9 +54,9 @@ record RuntimeVersionMatcher(
     return match;
   }
 
-  /// Returns true if a package's settings table applies. A table that is limited to certain
-  /// versions applies only if the application's lock pins one of them, because no sdist has been
-  /// downloaded yet to find the version.
+  /// Returns true if a package's settings table applies. For a table such as `demo==1.0`, the
+  /// application's lock must pin a matching version. No sdist is downloaded yet, so the version
+  /// cannot come from there.
   boolean appliesToLockedVersion(ProjectConfig.PackageEntry table) {
     return table.versions().clauses().isEmpty()
         || findLine(requirements, table.name())

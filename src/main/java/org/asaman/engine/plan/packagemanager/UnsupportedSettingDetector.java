@@ -62,15 +62,17 @@ public final class UnsupportedSettingDetector {
           new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT),
           new UnsupportedKey("only-binary", ONLY_BINARY_HINT));
 
-  /// The keys whose value lists packages, and which matter only if one of those is built.
+  /// The settings whose value is a list of packages. Ignoring such a setting matters only if asaman
+  /// builds one of those packages.
   private static final Set<String> PACKAGE_LIST_KEYS =
       Set.of("no-build-isolation-package", "no-build-package", "only-binary");
 
   /// The warning about one ignored setting.
   ///
-  /// @param packages the names that the setting is limited to, or none if it has no such limit
+  /// @param packages the packages that the setting applies to; empty if it applies to all
   public record Warning(Message message, List<String> packages) {
-    /// Whether the setting could have changed the result. `:all:` stands for any package.
+    /// Whether applying the setting could have changed the result. A value such as `:all:` matches
+    /// every package.
     boolean matters(Predicate<ProjectName> isBuilt) {
       return packages.isEmpty()
           || packages.stream()

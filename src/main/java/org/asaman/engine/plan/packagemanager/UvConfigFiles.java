@@ -98,7 +98,8 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
     return settings.folder();
   }
 
-  /// Returns the folders of the workspace whose root has this lock.
+  /// Returns the root and member folders of the uv workspace, if `lock` is in its root folder.
+  /// Otherwise returns an empty list.
   public static List<Path> listWorkspaceOfLock(Path lock) {
     PackageManagerConfigReader settings =
         PackageManagerConfigReader.forInputFile(lock, Map.of(), Map.of());
