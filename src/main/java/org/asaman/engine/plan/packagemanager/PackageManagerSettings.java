@@ -11,7 +11,6 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
@@ -41,9 +40,7 @@ public final class PackageManagerSettings {
     Path file = input.toAbsolutePath().normalize();
     PackageManagerConfigReader settings =
         PackageManagerConfigReader.forInputFile(file, environment, markers);
-    Optional<TomlTableReader> script =
-        InlineScriptMetadata.readForLock(file)
-            .map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));
+    Optional<TomlTableReader> script = PipAndUvSettingsReader.readScriptSettings(file);
     if (script.isPresent()) {
       return UvIndexConfigReader.forSync(settings, script).read();
     }

@@ -104,12 +104,11 @@ public final class PipAndUvSettingsReader {
     readSources();
     Optional<ProjectName> projectName =
         FirstPartyProjectDetector.readName(uvFiles.findProjectFolder());
-    nonIndexPackages.forEach(name ->
-        nonIndexSources.putIfAbsent(
-            name,
-            new NonIndexSource(
-                input.toString(),
-                projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder()))));
+    for (ProjectName name : nonIndexPackages) {
+      Optional<Path> folder =
+          projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder());
+      nonIndexSources.putIfAbsent(name, new NonIndexSource(input.toString(), folder));
+    }
     // A package can come from git on one platform and from an index on another. Remove it from
     // `nonIndexSources` if it comes from an index on the current platform.
     requirements.stream()
@@ -226,7 +225,7 @@ public final class PipAndUvSettingsReader {
     settingsReader
         .environmentVariable("UV_NO_BINARY_PACKAGE")
         .ifPresent(names -> addNoBinary(names, "UV_NO_BINARY_PACKAGE"));
-    Optional<TomlTableReader> script = readScriptSettings();
+    Optional<TomlTableReader> script = readScriptSettings(input);
     TomlTableReader projectTable = uvFiles.readInheritedSettings();
     // `asaman verify` always enforces the project's `exclude-newer` dates, so read them even if
     // `UV_NO_CONFIG` turns off uv's configuration files.
@@ -270,7 +269,8 @@ public final class PipAndUvSettingsReader {
     return tables;
   }
 
-  private Optional<TomlTableReader> readScriptSettings() {
+  /// Returns the `[tool.uv]` table of the PEP 723 script that `input` locks, if there is one.
+  static Optional<TomlTableReader> readScriptSettings(Path input) {
     return InlineScriptMetadata.readForLock(input)
         .map(script -> script.metadata().tableAt("tool.uv"));
   }
@@ -283,7 +283,7 @@ public final class PipAndUvSettingsReader {
   /// it.
   private void readSources() {
     List<Path> projects = uvFiles.workspaceProjects();
-    readScriptSettings()
+    readScriptSettings(input)
         .map(Stream::of)
         .orElseGet(() ->
             projects.stream().map(folder -> PackageManagerConfigReader.readToolTable(folder, "uv")))
@@ -312,14 +312,10 @@ public final class PipAndUvSettingsReader {
           cutoffs, file.file(), Kind.EXCLUDE_NEWER, readExcludeNewerText(file, "exclude-newer"));
     }
     TomlTableReader cutoffsByTool = file.tableOrEmpty("exclude-newer-package");
-    cutoffsByTool
-        .keys()
-        .forEach(name ->
-            addOrWarn(
-                cutoffs,
-                file.file(),
-                Kind.EXCLUDE_NEWER_PACKAGE,
-                name + "=" + readExcludeNewerText(cutoffsByTool, name)));
+    for (String name : cutoffsByTool.keys()) {
+      String value = name + "=" + readExcludeNewerText(cutoffsByTool, name);
+      addOrWarn(cutoffs, file.file(), Kind.EXCLUDE_NEWER_PACKAGE, value);
+    }
     return cutoffs;
   }
 

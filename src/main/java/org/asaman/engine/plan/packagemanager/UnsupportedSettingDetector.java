@@ -1,11 +1,11 @@
 package org.asaman.engine.plan.packagemanager;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -120,18 +120,15 @@ public final class UnsupportedSettingDetector {
                 .at(file.file()));
       }
     }
-    Stream.concat(
-            UNSUPPORTED_UV_KEYS.stream(),
-            Stream.of(new UnsupportedKey("no-binary", FROM_SOURCE_HINT)))
-        .forEach(key ->
-            settings
-                .environmentVariable(key.variableName())
-                .filter(value -> !value.matches("(?i)0|false"))
-                .ifPresent(value ->
-                    warnOfValue(
-                        key.name(),
-                        value,
-                        notApplied("the environment", key.variableName(), key.hint()))));
+    List<UnsupportedKey> variableKeys = new ArrayList<>(UNSUPPORTED_UV_KEYS);
+    variableKeys.add(new UnsupportedKey("no-binary", FROM_SOURCE_HINT));
+    for (UnsupportedKey key : variableKeys) {
+      Message warning = notApplied("the environment", key.variableName(), key.hint());
+      settings
+          .environmentVariable(key.variableName())
+          .filter(value -> !value.matches("(?i)0|false"))
+          .ifPresent(value -> warnOfValue(key.name(), value, warning));
+    }
   }
 
   void checkPip(PipConfigReader pip, List<PipOptionLine> options) {
