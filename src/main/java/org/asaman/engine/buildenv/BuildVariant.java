@@ -91,8 +91,8 @@ public record BuildVariant(
     return runnerOptions.containsKey(FRESH_PROCESSES_OPTION);
   }
 
-  /// Returns a copy that sets the modification times of the source files. The files keep their
-  /// order from the sdist, and none is newer than `epoch`.
+  /// Returns a copy that gives the source files fixed modification times. The newest file normally
+  /// gets `epoch`, and the others keep their order from the sdist.
   public BuildVariant withFileTimes(SourceFileTimes times, long epoch) {
     return withRunnerOption(
         "file_times", Map.of("newest", times.newestSecond(epoch), "ages", times.ages()));

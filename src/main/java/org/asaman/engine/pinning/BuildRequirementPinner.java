@@ -234,7 +234,7 @@ public final class BuildRequirementPinner {
     }
 
     private void addEntry(int task, SourcePackage source, BuildFrontend.Attempt attempt) {
-      LockedPackage entry = createEntry(plans.get(task).sdistRequest(), source, attempt);
+      LockedPackage entry = createEntry(plans.get(task), source, attempt);
       newEntries.put(task, entry);
       createUpgrader(entry, source).ifPresent(CondaPinUpgrader::reportHeldBack);
     }
@@ -251,7 +251,7 @@ public final class BuildRequirementPinner {
   }
 
   private LockedPackage createEntry(
-      SdistFetchRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
+      PackageBuildPlan plan, SourcePackage source, BuildFrontend.Attempt attempt) {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (Message message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(message.at(source.subject()));
@@ -271,13 +271,8 @@ public final class BuildRequirementPinner {
     }
     return new LockedPackage(
         source.release(),
-        Optional.of(
-            entryFactory.sdistEntry(
-                source,
-                request instanceof SdistFetchRequest.FromRequirement line
-                    ? Optional.of(line.line())
-                    : Optional.empty())),
-        !(request instanceof SdistFetchRequest.BuildTool),
+        Optional.of(entryFactory.sdistEntry(source, plan.requirementLine())),
+        !(plan.sdistRequest() instanceof SdistFetchRequest.BuildTool),
         resolution.cutoff(),
         resolution.undatedProjects(),
         source.buildSystem().backend(),

@@ -2,13 +2,13 @@ package org.asaman.engine.pinning;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
@@ -86,24 +86,21 @@ public record LockEntryFactory(
   /// The hash of `installedWheel` is always known, because asaman has downloaded that file.
   private static List<DistributionFile> listIndexFiles(
       PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
-    return index.listFiles(pin.release()).stream()
-        .flatMap(file -> {
-          boolean isInstalled = file.filename().equals(installedWheel.fileName());
-          Set<Hash> hashes = new TreeSet<>(file.hashes());
-          if (isInstalled) {
-            hashes.add(Hash.sha256(installedWheel.digest().hash()));
-          }
-          return hashes.isEmpty()
-              ? Stream.empty()
-              : Stream.of(
-                  new DistributionFile(
-                      file.filename(),
-                      PackageIndexClient.urlForLock(file.url()),
-                      List.copyOf(hashes),
-                      file.uploadTime(),
-                      isInstalled ? OptionalLong.of(installedWheel.digest().size()) : file.size()));
-        })
-        .distinct()
-        .toList();
+    List<DistributionFile> files = new ArrayList<>();
+    for (DistributionFile file : index.listFiles(pin.release())) {
+      Set<Hash> hashes = new TreeSet<>(file.hashes());
+      OptionalLong size = file.size();
+      if (file.filename().equals(installedWheel.fileName())) {
+        hashes.add(Hash.sha256(installedWheel.digest().hash()));
+        size = OptionalLong.of(installedWheel.digest().size());
+      }
+      if (!hashes.isEmpty()) {
+        URI url = PackageIndexClient.urlForLock(file.url());
+        files.add(
+            new DistributionFile(
+                file.filename(), url, List.copyOf(hashes), file.uploadTime(), size));
+      }
+    }
+    return files.stream().distinct().toList();
   }
 }

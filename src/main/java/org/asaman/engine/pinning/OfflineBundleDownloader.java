@@ -32,7 +32,6 @@ import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
@@ -157,18 +156,16 @@ public final class OfflineBundleDownloader {
     if (settings.buildsToolsFromSource()) {
       pins.removeIf(pin -> lock.requirement(pin.release()).prebuiltWheelReason().isEmpty());
     }
-    List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
+    List<Fetch> fetches = new ArrayList<>();
     packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));
 
     BuildToolWheelProvider wheelProvider =
         toolSelector.wheelProviderFor(requestedPackages.getFirst());
     for (PinnedBuildRequirement pin : pins) {
-      fetches.add(() ->
-          fetchWithProgress(pin.release().displayName(), () -> addToolWheel(wheelProvider, pin)));
+      fetches.add(new Fetch(pin.release().displayName(), () -> addToolWheel(wheelProvider, pin)));
     }
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
-    ValueOrProblem.throwIfAnyFailed(
-        ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
+    ValueOrProblem.throwIfAnyFailed(ParallelTasks.mapIo(fetches, this::fetchWithProgress).stream());
     packages.removeIf(packagePlan -> !mayUseCrates(lockEntry(packagePlan)));
     ValueOrProblem.throwIfAnyFailed(
         ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinFile))
@@ -204,14 +201,17 @@ public final class OfflineBundleDownloader {
     }
   }
 
-  private ValueOrProblem<String> fetchWithProgress(String subject, ValueOrProblem.Step<String> step)
-      throws InterruptedException {
+  /// A download for the package `subject`. The step returns the file's path in the bundle.
+  private record Fetch(String subject, ValueOrProblem.Step<String> step) {}
+
+  private ValueOrProblem<String> fetchWithProgress(Fetch fetch) throws InterruptedException {
+    String subject = fetch.subject();
     listener.onEvent(new ProgressEvent.Phase(subject, "fetch"));
     return ValueOrProblem.capture(
         subject,
         listener,
         () -> {
-          String path = step.run();
+          String path = fetch.step().run();
           listener.onEvent(
               new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, path));
           return path;
@@ -220,30 +220,29 @@ public final class OfflineBundleDownloader {
 
   /// Adds download tasks to `fetches`: one for the package's sdist, and one for each URL in the
   /// package's `sources` setting.
-  private void queueSourceFetches(
-      PackageBuildPlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
-    ProjectConfig config = packagePlan.installer().config();
-    LockedPackage entry = lockEntry(packagePlan);
-    fetches.add(() ->
-        fetchWithProgress(
-            packagePlan.sdistRequest().subject(),
-            () -> {
-              SourcePackage.SdistFile sdist =
-                  sourcePreparer.withPins(packagePlan, sourcePreparer.fetch(packagePlan)).sdist();
-              entry.pins().wraps().forEach(wrap -> add("sources", wrap.name(), wrap.content()));
-              return add("sdists", sdist.fileName(), sdist.digest());
-            }));
+  private void queueSourceFetches(PackageBuildPlan packagePlan, List<Fetch> fetches) {
+    String subject = packagePlan.sdistRequest().subject();
+    Release release = lockEntry(packagePlan).release();
+    fetches.add(new Fetch(subject, () -> addSdistAndWraps(packagePlan)));
     for (ExtraSource source :
-        config.forPackage(entry.release().name(), entry.release().version()).sources()) {
-      fetches.add(() ->
-          fetchWithProgress(
-              packagePlan.sdistRequest().subject(),
-              () ->
-                  add(
-                      "sources",
-                      SourceFetcher.safeFileName(source.url()),
-                      sourcePreparer.sourceFetcher().fetchExtraSource(source))));
+        packagePlan.installer().config().forPackage(release.name(), release.version()).sources()) {
+      fetches.add(new Fetch(subject, () -> addExtraSource(source)));
     }
+  }
+
+  private String addSdistAndWraps(PackageBuildPlan packagePlan) throws InterruptedException {
+    SourcePackage.SdistFile sdist =
+        sourcePreparer.withPins(packagePlan, sourcePreparer.fetch(packagePlan)).sdist();
+    lockEntry(packagePlan)
+        .pins()
+        .wraps()
+        .forEach(wrap -> add("sources", wrap.name(), wrap.content()));
+    return add("sdists", sdist.fileName(), sdist.digest());
+  }
+
+  private String addExtraSource(ExtraSource source) {
+    String name = SourceFetcher.safeFileName(source.url());
+    return add("sources", name, sourcePreparer.sourceFetcher().fetchExtraSource(source));
   }
 
   private String addToolWheel(BuildToolWheelProvider wheelProvider, PinnedBuildRequirement pin) {

@@ -76,8 +76,7 @@ public final class BuildLockCollector {
   /// has their entries, but running their backends again could only add misleading errors.
   private static List<RequirementLine> findBuilt(BuildPlan plan, Map<Release, Path> wheels) {
     LockedInterpreter python = LockedInterpreter.of(plan.python());
-    return plan.inputs().stream()
-        .flatMap(input -> input.lines().stream())
+    return plan.requirementLines().stream()
         .filter(line ->
             wheels.entrySet().stream()
                 .anyMatch(wheel ->

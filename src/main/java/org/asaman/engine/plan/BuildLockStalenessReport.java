@@ -315,33 +315,33 @@ public record BuildLockStalenessReport(
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
       if (input.usesPublishedWheel(line, selection, target)) {
-        lock.findPublishedWheel(line)
-            .filter(wheel -> new PinnedWheelValidator(lock, line, wheel).isPlausible())
-            .ifPresentOrElse(
-                wheel -> {
-                  selectedWheels.add(wheel);
-                  comparePlatform(line, wheel, platform);
-                },
-                () ->
-                    addChangedRequirement(
-                        Reason.PUBLISHED_WHEELS,
-                        line.target().name(),
-                        findOtherPublished(line)
-                            .map(locked -> describeOtherVersion(locked, line))
-                            .orElse("it is missing the published wheel of " + line.target())));
+        Optional<DistributionFile> wheel =
+            lock.findPublishedWheel(line)
+                .filter(file -> new PinnedWheelValidator(lock, line, file).isPlausible());
+        if (wheel.isPresent()) {
+          selectedWheels.add(wheel.get());
+          comparePlatform(line, wheel.get(), platform);
+        } else {
+          addChangedRequirement(
+              Reason.PUBLISHED_WHEELS,
+              line.target().name(),
+              findOtherPublished(line)
+                  .map(locked -> describeOtherVersion(locked, line))
+                  .orElse("it is missing the published wheel of " + line.target()));
+        }
         continue;
       }
       List<LockedPackage> candidates =
           requestedEntries.stream().filter(entry -> entry.matchesName(line)).toList();
       candidateEntries.addAll(candidates);
-      candidates.stream()
-          .filter(entry -> entry.satisfies(line))
-          .findFirst()
-          .ifPresentOrElse(
-              entry -> entries.put(line, entry),
-              () ->
-                  addChangedRequirement(
-                      Reason.PACKAGES, line.target().name(), describeMismatch(candidates, line)));
+      Optional<LockedPackage> match =
+          candidates.stream().filter(entry -> entry.satisfies(line)).findFirst();
+      if (match.isPresent()) {
+        entries.put(line, match.get());
+      } else {
+        addChangedRequirement(
+            Reason.PACKAGES, line.target().name(), describeMismatch(candidates, line));
+      }
     }
     Set<Release> usedReleases =
         entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
@@ -509,10 +509,9 @@ public record BuildLockStalenessReport(
   }
 
   private void checkPinAges(ExcludeNewerChange change) {
-    change
-        .findExcludedTools()
-        .forEach(
-            tool -> addExcludedPin(change, "the build dependency " + tool.displayName() + " is"));
+    for (Release tool : change.findExcludedTools()) {
+      addExcludedPin(change, "the build dependency " + tool.displayName() + " is");
+    }
     for (Release tool : change.findUndatedToolsToPinAgain()) {
       addExcludedPin(change, "the build dependency " + tool.displayName() + " may be");
     }
@@ -569,25 +568,24 @@ public record BuildLockStalenessReport(
   }
 
   private void compareToolSources(LockedPackage entry, PackageManagerBuildConfig installer) {
-    entry.buildRequirements().stream()
-        .filter(tool ->
-            !lock.requirement(tool).isSourceOnly()
-                && installer.needsSourceBuild(tool, entry.installer(), lock.fromSource()))
-        .forEach(tool ->
-            addDifference(
-                Reason.TOOL_SOURCE,
-                entry,
-                "it locks a wheel of the build dependency "
-                    + tool.displayName()
-                    + ", which you build from source"));
-    entry.buildRequirements().stream()
-        .filter(tool -> hasSourceChanged(lock.requirement(tool), installer))
-        .forEach(tool ->
-            addDifference(
-                Reason.TOOL_SOURCE,
-                entry,
-                "your project now has another source for the build dependency "
-                    + tool.displayName()));
+    for (Release tool : entry.buildRequirements()) {
+      if (!lock.requirement(tool).isSourceOnly()
+          && installer.needsSourceBuild(tool, entry.installer(), lock.fromSource())) {
+        addDifference(
+            Reason.TOOL_SOURCE,
+            entry,
+            "it locks a wheel of the build dependency %s, which you build from source"
+                .formatted(tool.displayName()));
+      }
+    }
+    for (Release tool : entry.buildRequirements()) {
+      if (hasSourceChanged(lock.requirement(tool), installer)) {
+        addDifference(
+            Reason.TOOL_SOURCE,
+            entry,
+            "your project now has another source for the build dependency " + tool.displayName());
+      }
+    }
   }
 
   /// Returns true if a build tool's source has changed since locking. For example, the tool came

@@ -17,6 +17,7 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
@@ -100,6 +101,11 @@ public record BuildPlan(
         : "Python " + python().target();
   }
 
+  /// Returns the requirements of all input files that apply to this plan's Python.
+  public List<RequirementLine> requirementLines() {
+    return inputs.stream().flatMap(input -> input.lines().stream()).toList();
+  }
+
   /// Returns, for each requirements file, the asaman configuration that applies to it.
   public List<ProjectConfig> configs() {
     return inputs.stream().map(InterpreterFilteredRequirements::config).toList();
@@ -109,16 +115,13 @@ public record BuildPlan(
   /// path requirement allows any version.
   public Map<ProjectName, VersionSpecifierSet> specifiersByProject() {
     Map<ProjectName, VersionSpecifierSet> specifiers = new HashMap<>();
-    inputs.stream()
-        .flatMap(input -> input.lines().stream())
-        .forEach(line ->
-            line.project()
-                .ifPresent(name ->
-                    specifiers.put(
-                        name,
-                        line.target() instanceof RequirementTarget.Named(Requirement requirement)
-                            ? requirement.specifier()
-                            : VersionSpecifierSet.ANY)));
+    for (RequirementLine line : requirementLines()) {
+      VersionSpecifierSet versions =
+          line.target() instanceof RequirementTarget.Named(Requirement requirement)
+              ? requirement.specifier()
+              : VersionSpecifierSet.ANY;
+      line.project().ifPresent(name -> specifiers.put(name, versions));
+    }
     return specifiers;
   }
 

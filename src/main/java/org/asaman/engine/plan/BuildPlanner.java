@@ -153,14 +153,9 @@ public record BuildPlanner(
   /// Before these comes a plan for each Python that a `build-python` setting names.
   public List<LockfileUpdatePlan> planLock(BuildRequest options, LockUpdateOptions updateOptions) {
     DefaultPythonSelector selector = new DefaultPythonSelector(this, options);
-    BuildRequest request =
-        options
-                .packages()
-                .syncSettings()
-                .filter(settings -> settings.lockOptions().hermetic())
-                .isPresent()
-            ? selector.selectHermetic()
-            : selector.select();
+    boolean isHermeticSync =
+        options.packages().syncSettings().filter(sync -> sync.lockOptions().hermetic()).isPresent();
+    BuildRequest request = isHermeticSync ? selector.selectHermetic() : selector.select();
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     List<BuildPlan> plans =
         toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())
@@ -193,11 +188,10 @@ public record BuildPlanner(
                 packages.python(),
                 targets.stream().flatMap(plan -> plan.system().toolchain().stream()).toList(),
                 updateOptions);
-    return LockfileUpdatePlan.ofBuildPython(
-        targets
-            .getFirst()
-            .withSystem(openHermeticSystem(request, toolchain, updateOptions.cachePolicy())),
-        packages,
+    TargetSystem system = openHermeticSystem(request, toolchain, updateOptions.cachePolicy());
+    return LockfileUpdatePlan.ofRequirements(
+        targets.getFirst().withSystem(system),
+        Optional.of(packages),
         inputFiles.locks(request).getFirst(),
         updateOptions,
         resolveLockOptions(request, updateOptions).fromSource());
@@ -238,7 +232,11 @@ public record BuildPlanner(
     }
     reportOmissions(plan);
     return LockfileUpdatePlan.ofRequirements(
-        plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
+        plan,
+        Optional.empty(),
+        oldLock,
+        updateOptions,
+        resolveLockOptions(request, updateOptions).fromSource());
   }
 
   /// Creates the plan for `asaman sync` or `asaman verify wheels` on one Python version and
@@ -381,17 +379,15 @@ public record BuildPlanner(
     }
     BuildRequest request = new DefaultPythonSelector(this, options).selectHermetic();
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
-    request.requirements().stream()
-        .filter(file -> PipedInputBuffer.capturedText(file).isEmpty())
-        .forEach(file ->
-            locks.put(
-                BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of())));
-    request
-        .projects()
-        .forEach(folder ->
-            locks.put(
-                BuildLockFile.pathForProject(folder),
-                request.withOnlyInputs(List.of(), List.of(folder))));
+    for (Path file : request.requirements()) {
+      if (PipedInputBuffer.capturedText(file).isEmpty()) {
+        locks.put(BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of()));
+      }
+    }
+    for (Path folder : request.projects()) {
+      locks.put(
+          BuildLockFile.pathForProject(folder), request.withOnlyInputs(List.of(), List.of(folder)));
+    }
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sdists().size()) {
       listener.warn(

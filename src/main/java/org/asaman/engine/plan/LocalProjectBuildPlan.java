@@ -40,6 +40,11 @@ public record LocalProjectBuildPlan(
         BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
+  public Optional<PinnedVersionsOrigin.Locked> lockedPins() {
+    return lock.map(buildLock ->
+        new PinnedVersionsOrigin.Locked(pinFile(), buildLock, buildLock.projectEntry()));
+  }
+
   /// Returns the pip or uv settings saved in the project's build lock file. If `lock` is empty,
   /// returns the user's current settings.
   public InstallerBuildSettings installerSettings() {

@@ -20,7 +20,6 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.LockUpdateOptions;
-import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.Hint;
@@ -55,9 +54,7 @@ public record LockfileUpdatePlan(
     return new LockfileUpdatePlan(
         unlockedPlan.withPackages(
             unlockedPlan.packages().stream()
-                .filter(plan ->
-                    !(plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement source
-                        && lines.contains(source.line())))
+                .filter(plan -> plan.requirementLine().filter(lines::contains).isEmpty())
                 .toList(),
             unlockedPlan.publishedWheels(),
             unlockedPlan.projects()),
@@ -88,10 +85,8 @@ public record LockfileUpdatePlan(
             });
     return unlockedPlan.withPackages(
         Stream.concat(unlockedPlan.packages().stream(), readyPackages)
-            .filter(plan ->
-                !fromSource
-                    && plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement source
-                    && requirementFilter.test(source.line()))
+            .filter(
+                plan -> !fromSource && plan.requirementLine().filter(requirementFilter).isPresent())
             .toList(),
         unlockedPlan.publishedWheels().stream()
             .filter(wheel -> requirementFilter.test(wheel.line()))
@@ -131,56 +126,30 @@ public record LockfileUpdatePlan(
         /* isTarget= */ true);
   }
 
+  /// Plans the lock of a requirements file.
+  ///
+  /// @param buildPython present if the plan's Python only builds these packages for other Pythons
   static LockfileUpdatePlan ofRequirements(
       BuildPlan plan,
-      ParsedProjectFileCache.LazyLock lockFile,
-      LockUpdateOptions updateOptions,
-      boolean fromSource) {
-    return of(
-        plan,
-        plan.inputs().getFirst(),
-        Optional.empty(),
-        oldContent(lockFile, updateOptions),
-        lockFile,
-        updateOptions,
-        fromSource);
-  }
-
-  /// Plans the lock of a Python that only builds these packages.
-  static LockfileUpdatePlan ofBuildPython(
-      BuildPlan plan,
-      BuildPythonPackages packages,
-      ParsedProjectFileCache.LazyLock lockFile,
-      LockUpdateOptions updateOptions,
-      boolean fromSource) {
-    Optional<MultiTargetBuildLock> oldContent =
-        oldContent(lockFile, updateOptions)
-            .map(MultiTargetBuildLock::buildPythons)
-            .filter(locks -> !locks.isEmpty())
-            .map(MultiTargetBuildLock::new);
-    return of(
-        plan,
-        plan.inputs().getFirst().withLines(packages.lines()),
-        Optional.of(packages),
-        oldContent,
-        lockFile,
-        updateOptions,
-        fromSource);
-  }
-
-  private static Optional<MultiTargetBuildLock> oldContent(
-      ParsedProjectFileCache.LazyLock lockFile, LockUpdateOptions updateOptions) {
-    return updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
-  }
-
-  private static LockfileUpdatePlan of(
-      BuildPlan plan,
-      InterpreterFilteredRequirements input,
       Optional<BuildPythonPackages> buildPython,
-      Optional<MultiTargetBuildLock> oldContent,
       ParsedProjectFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions,
       boolean fromSource) {
+    InterpreterFilteredRequirements allRequirements = plan.inputs().getFirst();
+    InterpreterFilteredRequirements input =
+        buildPython
+            .map(BuildPythonPackages::lines)
+            .map(allRequirements::withLines)
+            .orElse(allRequirements);
+    Optional<MultiTargetBuildLock> oldContent =
+        updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
+    if (buildPython.isPresent()) {
+      oldContent =
+          oldContent
+              .map(MultiTargetBuildLock::buildPythons)
+              .filter(locks -> !locks.isEmpty())
+              .map(MultiTargetBuildLock::new);
+    }
     Optional<BuildLockStalenessReport> staleness =
         oldContent.map(lock ->
             BuildLockStalenessReport.of(

@@ -74,6 +74,13 @@ public record PackageBuildPlan(
     return !wheelTargets.isEmpty();
   }
 
+  /// Returns the user's requirement for this package. Build tools and local files have none.
+  public Optional<RequirementLine> requirementLine() {
+    return sdistRequest instanceof SdistFetchRequest.FromRequirement request
+        ? Optional.of(request.line())
+        : Optional.empty();
+  }
+
   public Optional<PinnedVersionsOrigin.Locked> lockedPins() {
     return pins instanceof PinnedVersionsOrigin.Locked lockedPins
         ? Optional.of(lockedPins)

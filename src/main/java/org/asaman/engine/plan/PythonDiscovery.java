@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
@@ -68,10 +69,17 @@ record PythonDiscovery(
         fileCache);
   }
 
-  static Optional<PythonInterpreter> newestStable(List<PythonInterpreter> pythons) {
-    return pythons.stream()
-        .filter(python -> python.isStable() && !python.isFreeThreaded())
-        .max(Comparator.comparing(interpreter -> Version.parse(interpreter.minorVersion())));
+  /// Like [#resolve], but returns the newest stable Python among `fallbacks` if `python` does not
+  /// run. For example, manylinux images have no `python3` on `PATH`.
+  PythonInterpreter resolveOrNewest(String python, Supplier<List<PythonInterpreter>> fallbacks) {
+    try {
+      return resolve(python);
+    } catch (AsamanException e) {
+      return fallbacks.get().stream()
+          .filter(fallback -> fallback.isStable() && !fallback.isFreeThreaded())
+          .max(Comparator.comparing(fallback -> Version.parse(fallback.minorVersion())))
+          .orElseThrow(() -> e);
+    }
   }
 
   static List<PythonInterpreter> onePerMinor(List<PythonInterpreter> pythons) {

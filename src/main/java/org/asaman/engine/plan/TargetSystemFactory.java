@@ -118,9 +118,7 @@ public final class TargetSystemFactory {
   public Optional<PythonInterpreter> findInstalledPython(
       String minor, Predicate<PythonInterpreter> filter) {
     ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), resources.environment());
-    PythonDiscovery discovery =
-        new PythonDiscovery(
-            projectFinder.trustedEnvironment(), resources.fileCache(), Optional.empty());
+    PythonDiscovery discovery = trustedDiscovery(projectFinder);
     Predicate<PythonInterpreter> matches =
         filter.and(python -> python.name().minor().equals(minor));
     for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
@@ -227,29 +225,23 @@ public final class TargetSystemFactory {
   /// libraries need their security fixes.
   private Optional<Instant> condaCutoff(BuildPlan plan) {
     BuildRequest request = plan.request();
+    Optional<ExcludeNewerCutoff> explicitCutoff =
+        request.settings().cutoff().filter(ExcludeNewerCutoff::isExplicit);
+    if (explicitCutoff.isPresent()) {
+      return explicitCutoff.map(ExcludeNewerCutoff::instant);
+    }
     Map<String, String> markers = plan.python().markers();
-    return request
-        .settings()
-        .cutoff()
-        .filter(ExcludeNewerCutoff::isExplicit)
-        .map(ExcludeNewerCutoff::instant)
-        .or(() ->
-            Stream.concat(
-                    request.requirements().stream()
-                        .map(file ->
-                            PipAndUvSettingsReader.readForInput(
-                                file, resources.environment(), markers)),
-                    (request.requirements().isEmpty() && request.projects().isEmpty()
-                            ? Stream.of(Path.of(""))
-                            : request.projects().stream())
-                        .map(folder ->
-                            PipAndUvSettingsReader.readForProject(
-                                folder, resources.environment(), markers)))
-                .map(installer ->
-                    new InstallerBuildSettings(installer.globalSettings()).excludeNewer())
-                .flatMap(cooldown ->
-                    ExcludeNewerCutoff.latestAllowedUpload(cooldown, Instant.now()).stream())
-                .min(Comparator.naturalOrder()));
+    Map<String, String> environment = resources.environment();
+    boolean hasInputs = !request.requirements().isEmpty() || !request.projects().isEmpty();
+    List<Path> folders = hasInputs ? request.projects() : List.of(Path.of(""));
+    return Stream.concat(
+            request.requirements().stream()
+                .map(file -> PipAndUvSettingsReader.readForInput(file, environment, markers)),
+            folders.stream()
+                .map(folder -> PipAndUvSettingsReader.readForProject(folder, environment, markers)))
+        .map(installer -> new InstallerBuildSettings(installer.globalSettings()).excludeNewer())
+        .flatMap(limit -> ExcludeNewerCutoff.latestAllowedUpload(limit, Instant.now()).stream())
+        .min(Comparator.naturalOrder());
   }
 
   /// Returns the Python interpreters available to `asaman verify`. The list starts with the
@@ -292,6 +284,11 @@ public final class TargetSystemFactory {
         request, resources.environment(), resources.fileCache(), openRootfs(request));
   }
 
+  private PythonDiscovery trustedDiscovery(ProjectPythonFinder finder) {
+    return new PythonDiscovery(
+        finder.trustedEnvironment(), resources.fileCache(), Optional.empty());
+  }
+
   PythonDiscovery hostDiscovery() {
     return new PythonDiscovery(resources.environment(), resources.fileCache(), Optional.empty());
   }
@@ -316,31 +313,21 @@ public final class TargetSystemFactory {
                 resources.environment()));
   }
 
-  /// Returns the requested interpreters, without duplicates.
+  /// Returns the requested interpreters, without duplicates. If `python3` is requested but missing
+  /// from a container image, as in manylinux, uses the image's newest stable Python.
   private List<PythonInterpreter> resolveInterpreters(
       BuildRequest request, Optional<RootfsProgramRunner> rootfs) {
+    PythonDiscovery discovery =
+        new PythonDiscovery(resources.environment(), resources.fileCache(), rootfs);
     Map<Path, PythonInterpreter> interpretersByPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
-      PythonInterpreter interpreter = resolveInterpreter(python, rootfs);
+      PythonInterpreter interpreter =
+          rootfs.isPresent() && python.equals(BuildRequest.DEFAULT_PYTHON)
+              ? discovery.resolveOrNewest(python, discovery::findOnePerMinor)
+              : discovery.resolve(python);
       interpretersByPath.putIfAbsent(interpreter.executable(), interpreter);
     }
     return List.copyOf(interpretersByPath.values());
-  }
-
-  /// Finds an interpreter by name or path. If `python3` is requested but missing from a container
-  /// image, returns the image's newest stable Python. manylinux images need this fallback.
-  private PythonInterpreter resolveInterpreter(
-      String python, Optional<RootfsProgramRunner> rootfs) {
-    PythonDiscovery discovery =
-        new PythonDiscovery(resources.environment(), resources.fileCache(), rootfs);
-    try {
-      return discovery.resolve(python);
-    } catch (AsamanException e) {
-      return rootfs
-          .filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON))
-          .flatMap(_ -> PythonDiscovery.newestStable(discovery.findOnePerMinor()))
-          .orElseThrow(() -> e);
-    }
   }
 
   /// Returns all Pythons on this machine, except those inside a virtual environment or the current
@@ -352,10 +339,8 @@ public final class TargetSystemFactory {
   /// Like [#findInstalledPythons()], but also skips interpreters inside the projects that contain
   /// `inputs`.
   List<PythonInterpreter> findInstalledPythons(List<Path> inputs) {
-    Map<String, String> trustedEnvironment =
-        new ProjectPythonFinder(inputs, resources.environment()).trustedEnvironment();
     PythonDiscovery discovery =
-        new PythonDiscovery(trustedEnvironment, resources.fileCache(), Optional.empty());
+        trustedDiscovery(new ProjectPythonFinder(inputs, resources.environment()));
     List<PythonInterpreter> interpreters = new ArrayList<>(discovery.findAll());
     ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON))
         .ifPresent(interpreters::add);

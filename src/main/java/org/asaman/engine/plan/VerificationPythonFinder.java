@@ -91,15 +91,13 @@ public record VerificationPythonFinder(
   private List<PythonInterpreter> find(Scope scope, ProgressListener listener) {
     ProjectPythonFinder projectFinder =
         new ProjectPythonFinder(request.requirements(), environment);
-    Map<String, String> trustedEnvironment = projectFinder.trustedEnvironment();
+    PythonDiscovery discovery =
+        new PythonDiscovery(projectFinder.trustedEnvironment(), fileCache, rootfs);
     List<PythonInterpreter> interpreters =
         new ArrayList<>(
             request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
-                ? discover(projectFinder, trustedEnvironment, scope, listener)
-                : request.pythons().stream()
-                    .map(name -> probe(name, trustedEnvironment))
-                    .distinct()
-                    .toList());
+                ? discover(projectFinder, discovery, scope, listener)
+                : request.pythons().stream().map(discovery::resolve).distinct().toList());
     PythonInterpreter compatiblePython = firstCompatible(request.requirements(), interpreters);
     if (!compatiblePython.equals(interpreters.getFirst())) {
       listener.note(
@@ -117,18 +115,14 @@ public record VerificationPythonFinder(
 
   private List<PythonInterpreter> discover(
       ProjectPythonFinder projectFinder,
-      Map<String, String> trustedEnvironment,
+      PythonDiscovery discovery,
       Scope scope,
       ProgressListener listener) {
-    List<PythonInterpreter> installedPythons =
-        scope == Scope.ALL
-            ? new PythonDiscovery(trustedEnvironment, fileCache, rootfs).findAll()
-            : List.of();
+    List<PythonInterpreter> installedPythons = scope == Scope.ALL ? discovery.findAll() : List.of();
     PythonInterpreter defaultPython =
-        probeOrNewest(
+        discovery.resolveOrNewest(
             rootfs.isPresent() ? BuildRequest.DEFAULT_PYTHON : projectFinder.defaultExecutable(),
-            trustedEnvironment,
-            installedPythons);
+            () -> installedPythons);
     // If the user passed `--python`, ignore the Python version that the project's files request.
     // This applies even to a plain `--python python3`.
     ProjectPythonFinder effectiveFinder =
@@ -146,23 +140,6 @@ public record VerificationPythonFinder(
             Stream.of(targetPython, defaultPython).distinct(),
             PythonDiscovery.onePerMinor(installedPythons).stream())
         .toList();
-  }
-
-  /// Returns the interpreter for `executable`, or the newest stable Python if `executable` does not
-  /// run. For example, manylinux images have no `python3` on `PATH`.
-  private PythonInterpreter probeOrNewest(
-      String executable,
-      Map<String, String> trustedEnvironment,
-      List<PythonInterpreter> installedPythons) {
-    try {
-      return probe(executable, trustedEnvironment);
-    } catch (AsamanException e) {
-      return PythonDiscovery.newestStable(installedPythons).orElseThrow(() -> e);
-    }
-  }
-
-  private PythonInterpreter probe(String executable, Map<String, String> trustedEnvironment) {
-    return new PythonDiscovery(trustedEnvironment, fileCache, rootfs).resolve(executable);
   }
 
   /// Returns the first interpreter that satisfies the `requires-python` of every lock file, or

@@ -42,7 +42,7 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
 
   /// Loads `system-packages.tsv` on first use.
   private static final class TableHolder {
-    static final Map<String, List<String>> ROWS_BY_KEY = indexRows();
+    static final Map<String, List<String>> ENTRIES_BY_KEY = indexEntries();
   }
 
   /// The package names for `--hermetic` builds, which get their libraries from conda-forge instead
@@ -191,8 +191,8 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
   /// header. If the header `a/b/c.h` is not listed, tries its folders: `a/b/`, then `a/`.
   private static Optional<String> findPackage(Distribution distro, Kind kind, String name) {
     Optional<String> packageName =
-        Optional.ofNullable(TableHolder.ROWS_BY_KEY.get(kind.lookupKey(name)))
-            .map(row -> row.get(distro.column))
+        Optional.ofNullable(TableHolder.ENTRIES_BY_KEY.get(kind.lookupKey(name)))
+            .map(entry -> entry.get(distro.column))
             .filter(cell -> !cell.equals("-"));
     int slash = name.lastIndexOf('/', name.length() - 2);
     return packageName.isEmpty() && kind == Kind.HEADER && slash > 0
@@ -201,21 +201,21 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
   }
 
   /// Reads the lines of `system-packages.tsv`, which all have the same number of columns.
-  static List<List<String>> readRows() {
+  static List<List<String>> readEntries() {
     return ClasspathResources.lines("engine/platform/system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))
         .toList();
   }
 
-  private static Map<String, List<String>> indexRows() {
-    Map<String, List<String>> rowsByKey = new HashMap<>();
-    for (List<String> row : readRows()) {
+  private static Map<String, List<String>> indexEntries() {
+    Map<String, List<String>> entriesByKey = new HashMap<>();
+    for (List<String> entry : readEntries()) {
       for (Kind kind : Kind.values()) {
-        Stream.of(row.get(kind.column).split(" ", -1))
+        Stream.of(entry.get(kind.column).split(" ", -1))
             .filter(name -> !name.equals("-"))
-            .forEach(name -> rowsByKey.put(kind.lookupKey(name), row));
+            .forEach(name -> entriesByKey.put(kind.lookupKey(name), entry));
       }
     }
-    return rowsByKey;
+    return entriesByKey;
   }
 }

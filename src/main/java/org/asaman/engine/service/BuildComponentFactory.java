@@ -434,11 +434,7 @@ final class BuildComponentFactory {
             system,
             indexes.sdistIndex(),
             new PublishedWheelLister(
-                store,
-                indexes.sdistIndex(),
-                system,
-                plan.inputs().stream().flatMap(input -> input.lines().stream()).toList(),
-                listener),
+                store, indexes.sdistIndex(), system, plan.requirementLines(), listener),
             newLoadChecker(),
             logs,
             isAllOrNothing || plan.isLocked(),

@@ -5,7 +5,6 @@ import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 
 /// Passes each built wheel to `task`, without writing the wheel. The callback returns an outcome
@@ -16,9 +15,7 @@ record ComparisonCallback(
   @Override
   public Optional<PackageBuildOutcome> onBuilt(BuiltWheel wheel) throws InterruptedException {
     var _ = task.run(builder, wheel);
-    ProgressEvent.Outcome outcome =
-        wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-    listener.onEvent(new ProgressEvent.Finished(wheel.subject(), outcome, "to compare builds"));
+    listener.onEvent(wheel.finishedEvent("to compare builds"));
     return Optional.empty();
   }
 

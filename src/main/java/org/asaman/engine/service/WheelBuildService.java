@@ -160,7 +160,6 @@ public final class WheelBuildService implements AutoCloseable {
   private LockAndBuildResult build(
       SingleTargetBuildPlan target, List<PackageBuildOutcome> earlier, BuildPlanner planner)
       throws InterruptedException {
-    ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockfileUpdatePlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
         target.destination() instanceof SingleTargetBuildPlan.ToVerifier
@@ -177,17 +176,9 @@ public final class WheelBuildService implements AutoCloseable {
             .orElse(plan.request().settings().jobs());
     CachePolicy cachePolicy =
         target.lock().map(LockfileUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
-    try (RemoteBuildConnections connections =
-        RemoteBuildConnections.open(
-            server.stream().toList(), CachePolicy.USE, resources, listener)) {
+    try (RemoteBuildConnections connections = connect(server, planner)) {
       LockAndBuildResult result =
-          new BuildComponentFactory(
-                  resources,
-                  plan,
-                  planner.systemFactory().indexClients(plan),
-                  connections.firstClient(),
-                  cachePolicy,
-                  listener)
+          newComponents(plan, planner, connections, cachePolicy)
               .build(target, PackageBuildOutcome.builtWheels(earlier), wheelChecks, jobs);
       result
           .lock()
@@ -216,19 +207,30 @@ public final class WheelBuildService implements AutoCloseable {
     if (server.isEmpty()) {
       requireSandbox(plan.request());
     }
-    ProgressListener listener = planner.listener();
-    RemoteBuildConnections connections =
-        RemoteBuildConnections.open(server.stream().toList(), CachePolicy.USE, resources, listener);
+    RemoteBuildConnections connections = connect(server, planner);
     return new ImportSession(
-        new BuildComponentFactory(
-                resources,
-                plan,
-                planner.systemFactory().indexClients(plan),
-                connections.firstClient(),
-                CachePolicy.USE,
-                listener)
-            .newLoadChecker(),
-        connections);
+        newComponents(plan, planner, connections, CachePolicy.USE).newLoadChecker(), connections);
+  }
+
+  private RemoteBuildConnections connect(
+      Optional<RemoteServerOptions.Server> server, BuildPlanner planner)
+      throws InterruptedException {
+    return RemoteBuildConnections.open(
+        server.stream().toList(), CachePolicy.USE, resources, planner.listener());
+  }
+
+  private BuildComponentFactory newComponents(
+      BuildPlan plan,
+      BuildPlanner planner,
+      RemoteBuildConnections connections,
+      CachePolicy cachePolicy) {
+    return new BuildComponentFactory(
+        resources,
+        plan,
+        planner.systemFactory().indexClients(plan),
+        connections.firstClient(),
+        cachePolicy,
+        planner.listener());
   }
 
   /// Implements `asaman build`: builds the requested packages, and writes the wheels and their
@@ -270,13 +272,12 @@ public final class WheelBuildService implements AutoCloseable {
         lastBuildCache
             .<ProgressListener>map(LastBuildResultCache::runCache)
             .orElse(planner.listener());
-    BuildPlanner recordingPlanner =
+    BuildPlanner cachingPlanner =
         new BuildPlanner(resources, planner.inputFiles(), planner.systemFactory(), listener);
     BuildResult result =
         new BuildResult(
             buildPlans(
-                draftPlans.stream().map(recordingPlanner::completeDraft).toList(),
-                recordingPlanner),
+                draftPlans.stream().map(cachingPlanner::completeDraft).toList(), cachingPlanner),
             inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageBuildOutcome.Failed.class::isInstance)) {
@@ -626,13 +627,11 @@ public final class WheelBuildService implements AutoCloseable {
     BuildRequest request = firstPlan.request();
     ProgressListener listener = planner.listener();
     RemoteBuildConnections connections =
-        RemoteBuildConnections.open(
+        connect(
             request.servers().equals(RemoteServerOptions.NONE)
-                ? List.of()
-                : selectServer(firstPlan).stream().toList(),
-            CachePolicy.USE,
-            resources,
-            listener);
+                ? Optional.empty()
+                : selectServer(firstPlan),
+            planner);
     return new RebuildSession(
         firstPlan.inputs(),
         plans.stream()

@@ -12,10 +12,10 @@ final class DistroPackageLookupTest {
 
   @Test
   void systemPackagesTsvIsWellFormed() {
-    List<List<String>> rows = DistroPackageLookup.readRows();
-    assertThat(rows).hasSizeGreaterThan(150).allMatch(row -> row.size() == COLUMNS);
-    assertThat(rows).allMatch(row -> row.stream().noneMatch(String::isBlank));
-    assertThat(rows).extracting(List::getFirst).isSorted().doesNotHaveDuplicates();
+    List<List<String>> entries = DistroPackageLookup.readEntries();
+    assertThat(entries).hasSizeGreaterThan(150).allMatch(entry -> entry.size() == COLUMNS);
+    assertThat(entries).allMatch(entry -> entry.stream().noneMatch(String::isBlank));
+    assertThat(entries).extracting(List::getFirst).isSorted().doesNotHaveDuplicates();
   }
 
   @Test
@@ -23,8 +23,8 @@ final class DistroPackageLookupTest {
     for (int column = 3; column < COLUMNS - 1; column++) {
       int columnIndex = column;
       assertThat(
-              DistroPackageLookup.readRows().stream()
-                  .flatMap(row -> Arrays.stream(row.get(columnIndex).split(" ", -1)))
+              DistroPackageLookup.readEntries().stream()
+                  .flatMap(entry -> Arrays.stream(entry.get(columnIndex).split(" ", -1)))
                   .filter(name -> !name.equals("-"))
                   .map(name -> columnIndex == 5 ? name.toLowerCase(Locale.ROOT) : name))
           .doesNotHaveDuplicates();

@@ -11,6 +11,7 @@ import org.asaman.engine.build.frontend.UnoptimizedBuildDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -30,45 +31,30 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
   @Override
   public Optional<Problem> check(NewWheel newWheel) {
     BuiltWheel wheel = newWheel.built();
+    SourcePackage source = wheel.source();
     List<Message> warnings = new ArrayList<>();
-    wheel
-        .attempt()
-        .requirements()
-        .cutoff()
-        .filter(
-            cutoff -> !context.hasBuildLock() && cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
-        .filter(_ -> wheel.source().kind() == SourcePackage.Kind.ARCHIVE)
-        .ifPresent(cutoff ->
-            warnings.add(
-                Message.of(
-                        "its build dependencies are the latest as of %s, and may change"
-                            .formatted(cutoff.instant().toString().substring(0, 10)))
-                    .withCause(
-                        wheel.source().sdist().uploadTime().isEmpty()
-                            ? "the upload date of its sdist is unknown"
-                            : "no older versions satisfy your settings")
-                    .withHints(
-                        wheel.source().sdist().url().isPresent()
-                            ? Hint.of("to lock them, run `asaman lock` on your requirements")
-                            : Hint.of("pass a fixed date with `--exclude-newer`"))));
     if (!context.hasBuildLock()) {
-      warnings.addAll(wheel.attempt().requirements().cutoffWarnings(context.index()));
+      ResolvedBuildRequirements requirements = wheel.attempt().requirements();
+      requirements
+          .cutoff()
+          .filter(cutoff -> cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
+          .filter(_ -> source.kind() == SourcePackage.Kind.ARCHIVE)
+          .ifPresent(cutoff -> warnings.add(latestToolsWarning(source.sdist(), cutoff)));
+      warnings.addAll(requirements.cutoffWarnings(context.index()));
     }
-    if (wheel.source().config().allowsNetwork()) {
+    if (source.config().allowsNetwork()) {
       warnings.add(
           Message.of(
               "the build had network access, and its downloads were not verified",
-              wheel
-                  .source()
-                  .settingsHint(
-                      "to verify each download", Map.of("sources", BuildHints.SOURCES_TEMPLATE)),
+              source.settingsHint(
+                  "to verify each download", Map.of("sources", BuildHints.SOURCES_TEMPLATE)),
               Hint.of("then remove the package's `allow-network` setting")));
     }
 
     wheel.warnings().forEach(warning -> warnings.add(warning.message()));
     if (!wheel.pure()) {
       UnoptimizedBuildDetector.findWarning(
-              wheel.source(),
+              source,
               wheel.attempt().toolWheels(),
               () -> context.logs().read(wheel.attempt().result()))
           .ifPresent(warnings::add);
@@ -80,7 +66,7 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
                   ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES))
               .withHints(Hint.of("use the wheel only if you trust the publisher of these files")));
     }
-    PackageBuildConfig settings = wheel.source().config();
+    PackageBuildConfig settings = source.config();
     if (!context.system().rules().bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
@@ -121,6 +107,20 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
     return Optional.empty();
   }
 
+  private static Message latestToolsWarning(
+      SourcePackage.SdistFile sdist, ExcludeNewerCutoff cutoff) {
+    String date = cutoff.instant().toString().substring(0, 10);
+    return Message.of("its build dependencies are the latest as of " + date + ", and may change")
+        .withCause(
+            sdist.uploadTime().isEmpty()
+                ? "the upload date of its sdist is unknown"
+                : "no older versions satisfy your settings")
+        .withHints(
+            sdist.url().isPresent()
+                ? Hint.of("to lock them, run `asaman lock` on your requirements")
+                : Hint.of("pass a fixed date with `--exclude-newer`"));
+  }
+
   /// Suggests the LGPL variant of each bundled library that is pinned in its GPL variant.
   private List<Hint> lgplVariantHints(BuiltWheel wheel) {
     List<String> bundledNames =
@@ -137,14 +137,11 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
     return requirements.isEmpty()
         ? List.of()
         : List.of(
-            wheel
-                .source()
-                .settingsHint(
-                    "to use conda-forge's build without GPL code",
-                    Map.of(
-                        PackageSettings.LIBRARIES.key(),
-                        BuildHints.replaceLibraries(
-                            context.system().userLibraries(wheel.source()), requirements))));
+            BuildHints.librariesHint(
+                wheel.source(),
+                context.system(),
+                "to use conda-forge's build without GPL code",
+                requirements));
   }
 
   private static Optional<String> bundledLibraryNames(

@@ -58,18 +58,10 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
   private Hint missingLibraryHint(BuiltWheel wheel, String library) {
     return DistroPackageLookup.findCondaPackage(
             DistroPackageLookup.Kind.LIBRARY, library.replaceFirst("^lib", ""))
-        .map(condaPackage -> librariesHint(wheel, "if you need " + library, List.of(condaPackage)))
+        .map(condaPackage ->
+            BuildHints.librariesHint(
+                wheel.source(), system, "if you need " + library, List.of(condaPackage)))
         .orElseGet(() -> publishedWheelHint(wheel));
-  }
-
-  private Hint librariesHint(BuiltWheel wheel, String purpose, List<String> condaPackages) {
-    return wheel
-        .source()
-        .settingsHint(
-            purpose,
-            Map.of(
-                PackageSettings.LIBRARIES.key(),
-                BuildHints.replaceLibraries(system.userLibraries(wheel.source()), condaPackages)));
   }
 
   /// Returns a warning if the log says that the build continued without a missing program. If there
@@ -127,8 +119,9 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
     DistroPackageLookup.Kind kind = DistroPackageLookup.Kind.PROGRAM;
     return system.bundlesLibraries()
         ? new Hint[] {
-          librariesHint(
-              wheel,
+          BuildHints.librariesHint(
+              wheel.source(),
+              system,
               "to supply that program",
               DistroPackageLookup.findCondaPackage(kind, program).stream().toList())
         }

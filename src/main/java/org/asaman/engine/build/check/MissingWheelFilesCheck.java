@@ -10,6 +10,7 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -68,16 +69,12 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
         && (!system.bundlesLibraries() || wheel.source().pins().hasCompiler())) {
       warnOfFailedExtension(wheel).ifPresent(warnings::add);
     }
+    PackageBuildConfig config = wheel.source().config();
     // With `system-libraries`, report no missing libraries. A system library loads its dependencies
     // from the system too, so the wheel need not bundle them.
     boolean usesSystemLibraries =
         system.rules().bundlesExtraFiles()
-            && !wheel
-                .source()
-                .config()
-                .get(PackageSettings.SYSTEM_LIBRARIES)
-                .orElse(List.of())
-                .isEmpty();
+            && !config.get(PackageSettings.SYSTEM_LIBRARIES).orElse(List.of()).isEmpty();
     List<String> missingLibraries = usesSystemLibraries ? List.of() : comparison.missingLibraries();
     Supplier<WheelContents> pinnedLibraries =
         new Lazy<>(() ->

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
@@ -165,14 +166,9 @@ public final class BuildActionFactory {
                 + "/"
                 + OperatingSystem.current().scriptPath("python")
             : interpreter.executable().toString();
-    BuildActionCommand command =
-        new BuildActionCommand(
-            system.buildStrategy().wrapCommand(List.of(python, script)),
-            interpreter.libraryPath().addTo(variables.forBuild(source, variant)),
-            workingDirectory,
-            List.of(OUTPUT_DIRECTORY));
     return new BuildAction(
-        store.put(command.toBytes()),
+        storeCommand(
+            List.of(python, script), variables.forBuild(source, variant), workingDirectory),
         inputRoot.store(store),
         interpreterCacheKey,
         source.config().allowsNetwork()
@@ -180,6 +176,31 @@ public final class BuildActionFactory {
                 .with(SandboxExecutionSettings.NETWORK, "host")
             : executionProperties(source.pins(), variant),
         source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
+  }
+
+  /// Creates the action that builds `source` with the same tools and crates as an earlier build.
+  public BuildAction createRebuild(
+      SourcePackage source, BuildFrontend.Attempt original, BuildVariant variant) {
+    return create(
+        source,
+        original.environment().map(PreparedEnvironment::directoryDigest),
+        original.crates(),
+        original.satisfiedRequirements(),
+        Goal.BUILD,
+        variant);
+  }
+
+  /// Stores the command of an action that runs the build's Python, and returns its digest. The
+  /// command's output is [#OUTPUT_DIRECTORY].
+  public Digest storeCommand(
+      List<String> arguments, SortedMap<String, String> environment, String workingDirectory) {
+    BuildActionCommand command =
+        new BuildActionCommand(
+            system.buildStrategy().wrapCommand(arguments),
+            interpreter.libraryPath().addTo(environment),
+            workingDirectory,
+            List.of(OUTPUT_DIRECTORY));
+    return store.put(command.toBytes());
   }
 
   /// Adds the options for `variant.py` that the build rules and the package's patches require.

@@ -92,15 +92,15 @@ public final class BuildActionRunner {
   BuildActionResult executeBuild(
       SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
-    BuildDurationCache durationCache = new BuildDurationCache(sourceFetcher.store());
+    ExpectedBuildTime buildTimes = new ExpectedBuildTime(sourceFetcher.store());
     listener.onEvent(new ProgressEvent.Phase(source.subject(), BuildActionExecutor.BUILD_PHASE));
-    durationCache
-        .find(source.name())
+    buildTimes
+        .findLastBuild(source.name())
         .ifPresent(duration ->
             listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
     BuildActionResult result = executeBackend(source, action, environment);
     if (result.exitCode() == 0) {
-      durationCache.put(source.name(), Duration.ofSeconds(result.seconds()));
+      buildTimes.storeLastBuild(source.name(), Duration.ofSeconds(result.seconds()));
     }
     return result;
   }

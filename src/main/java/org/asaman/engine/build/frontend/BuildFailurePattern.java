@@ -27,7 +27,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
       ClasspathResources.lines("engine/frontend/log-causes.tsv")
           .map(line -> line.split("\t", -1))
-          .map(row -> new BuildFailurePattern(row[0], Pattern.compile(row[1]), row[2]))
+          .map(fields -> new BuildFailurePattern(fields[0], Pattern.compile(fields[1]), fields[2]))
           .toList();
 
   /// How many log lines before and after a download error to search for the URL or file name.
@@ -113,7 +113,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
       case "tool" ->
           advisor.systemPackages().suggestKnownProgram(capturedText.toLowerCase(Locale.ROOT));
       case "cargo" ->
-          advisor.distro().equals(DistroPackageLookup.CONDA_FORGE)
+          advisor.usesCondaForge()
               ? advisor.systemPackages().suggestSystemPackage(Kind.PROGRAM, "cargo")
               : BuildFailureHint.of(
                   "it needs a Rust compiler",

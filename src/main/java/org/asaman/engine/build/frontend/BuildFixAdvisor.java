@@ -12,6 +12,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.problem.SuggestedBuildSettings.Setting;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -49,7 +50,7 @@ record BuildFixAdvisor(
   static final Map<String, ProjectName> PROJECTS_BY_MODULE =
       ClasspathResources.lines("engine/frontend/build-modules.tsv")
           .map(line -> line.split("\t", -1))
-          .collect(Collectors.toMap(row -> row[0], row -> ProjectName.of(row[1])));
+          .collect(Collectors.toMap(fields -> fields[0], fields -> ProjectName.of(fields[1])));
 
   /// Where a build's tools, such as setuptools, come from. This decides how the user can add a
   /// missing tool.
@@ -72,6 +73,10 @@ record BuildFixAdvisor(
 
   BuildPythonAdvisor pythons() {
     return new BuildPythonAdvisor(this);
+  }
+
+  boolean usesCondaForge() {
+    return distro.equals(DistroPackageLookup.CONDA_FORGE);
   }
 
   Hint settingHint(String purpose, String key, Object value) {
@@ -110,12 +115,8 @@ record BuildFixAdvisor(
   }
 
   BuildFailureHint suggestCompilerFlags(String reason, String flags, String... variableNames) {
-    return toHint(
-        new SuggestedBuildSettings(
-            projectName(),
-            reason,
-            Map.of(),
-            appendMissingFlags(PYTHON_DEFAULT_CFLAGS + " ", flags, variableNames)));
+    return suggestVariables(
+        reason, appendMissingFlags(PYTHON_DEFAULT_CFLAGS + " ", flags, variableNames));
   }
 
   /// Returns new values for the named environment variables, with `flags` appended. A variable that
@@ -135,12 +136,17 @@ record BuildFixAdvisor(
   }
 
   BuildFailureHint suggestVariable(String reason, String name, String value) {
+    return suggestVariables(reason, environment.containsKey(name) ? Map.of() : Map.of(name, value));
+  }
+
+  BuildFailureHint suggestVariables(String reason, Map<String, String> variables) {
+    return toHint(new SuggestedBuildSettings(projectName(), reason, Map.of(), variables));
+  }
+
+  /// Suggests adding `entries` to a list setting, only for the package version that failed.
+  BuildFailureHint suggestForRelease(String reason, Setting setting, List<String> entries) {
     return toHint(
-        new SuggestedBuildSettings(
-            projectName(),
-            reason,
-            Map.of(),
-            environment.containsKey(name) ? Map.of() : Map.of(name, value)));
+        new SuggestedBuildSettings(releaseTable(), reason, Map.of(setting, entries), Map.of()));
   }
 
   /// Returns the hint for a source file that is missing from the sdist.
@@ -193,24 +199,23 @@ record BuildFixAdvisor(
 
   /// Suggests setting the version explicitly, for a backend that failed to read it from git.
   BuildFailureHint suggestVersionOverride() {
-    if (toolSource != BuildToolSource.PROJECT && isVersionUnknown()) {
+    if (toolSource == BuildToolSource.PROJECT) {
       return BuildFailureHint.of(
-          "the build asks git for its version",
+          "the build cannot get its version from git",
+          Hint.of("commit and tag the project, or set `SETUPTOOLS_SCM_PRETEND_VERSION`"));
+    }
+    String reason = "the build asks git for its version";
+    if (isVersionUnknown()) {
+      return BuildFailureHint.of(
+          reason,
           settingHint(
               "to state the version", "environment", Map.of(PRETEND_VERSION_VARIABLE, "VERSION")));
     }
-    return toolSource == BuildToolSource.PROJECT
-        ? BuildFailureHint.of(
-            "the build cannot get its version from git",
-            Hint.of("commit and tag the project, or set `SETUPTOOLS_SCM_PRETEND_VERSION`"))
-        : toHint(
-            new SuggestedBuildSettings(
-                releaseTable(),
-                "the build asks git for its version",
-                Map.of(),
-                environment.containsKey(PRETEND_VERSION_VARIABLE)
-                    ? Map.of()
-                    : Map.of(PRETEND_VERSION_VARIABLE, release.version().toString())));
+    Map<String, String> variables =
+        environment.containsKey(PRETEND_VERSION_VARIABLE)
+            ? Map.of()
+            : Map.of(PRETEND_VERSION_VARIABLE, release.version().toString());
+    return toHint(new SuggestedBuildSettings(releaseTable(), reason, Map.of(), variables));
   }
 
   Stream<ProjectName> knownProjects() {

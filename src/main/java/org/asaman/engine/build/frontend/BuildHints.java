@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SyncedProjectHints;
 
@@ -50,6 +53,13 @@ public final class BuildHints {
                 .filter(library -> !names.contains(PackageBuildConfig.libraryName(library))),
             requirements.stream())
         .toList();
+  }
+
+  /// Suggests the package's `libraries` setting, with `requirements` merged into the user's list.
+  public static Hint librariesHint(
+      SourcePackage source, TargetSystem system, String purpose, List<String> requirements) {
+    List<String> libraries = replaceLibraries(system.userLibraries(source), requirements);
+    return source.settingsHint(purpose, Map.of(PackageSettings.LIBRARIES.key(), libraries));
   }
 
   /// Suggests locking again with conda-forge's toolchain and the newest build rules.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.problem.SuggestedBuildSettings.Setting;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -65,13 +66,12 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   /// Returns the setting that adds `tool` to the build. If the application pins one version of the
   /// tool, the setting is `match-runtime`, because a copied version number would go stale with the
   /// next update.
-  private Map<SuggestedBuildSettings.Setting, List<String>> toSetting(ProjectName tool) {
+  private Map<Setting, List<String>> toSetting(ProjectName tool) {
     VersionSpecifierSet versions =
         build.applicationPackages().getOrDefault(tool, VersionSpecifierSet.ANY);
     return versions.pinnedVersion().isPresent()
-        ? Map.of(SuggestedBuildSettings.Setting.MATCH_RUNTIME, List.of(tool.value()))
-        : Map.of(
-            SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of(tool.value() + versions));
+        ? Map.of(Setting.MATCH_RUNTIME, List.of(tool.value()))
+        : Map.of(Setting.EXTRA_BUILD_REQUIRES, List.of(tool.value() + versions));
   }
 
   /// Whether the build always installs a package with this module's name.
@@ -105,53 +105,37 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   ///   it must not come from the untrusted build log
   BuildFailureHint suggestVersionBound(Requirement bound) {
     String message = "the build needs " + bound;
-    return findManualFixHint(message)
-        .orElseGet(() -> {
-          List<Requirement> requirements =
-              build.config().buildRequires().orElse(build.declaredRequirements()).stream()
-                  .map(Requirement::parse)
-                  .toList();
-          List<Requirement> compatibleRequirements =
-              requirements.stream()
-                  .filter(requirement -> !areIncompatible(requirement, bound))
-                  .toList();
-          if (configuredRequirements()
-              .anyMatch(requirement ->
-                  requirement.equals(bound) || areIncompatible(requirement, bound))) {
-            return BuildFailureHint.alreadyApplied(
-                message, build.checkSettingsHint("the build requirements"));
-          }
-          if (compatibleRequirements.size() == requirements.size()) {
-            return build.toHint(
-                new SuggestedBuildSettings(
-                    build.releaseTable(),
-                    message,
-                    Map.of(
-                        SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-                        List.of(bound.toString())),
-                    Map.of()));
-          }
-          String reason = message + ", but declares a conflicting requirement";
-          return compatibleRequirements.stream().allMatch(this::isSafeToCopy)
-              ? build.toHint(
-                  new SuggestedBuildSettings(
-                      build.releaseTable(),
-                      reason,
-                      Map.of(
-                          SuggestedBuildSettings.Setting.BUILD_REQUIRES,
-                          Stream.concat(compatibleRequirements.stream(), Stream.of(bound))
-                              .map(Requirement::toString)
-                              .toList()),
-                      Map.of()))
-              : BuildFailureHint.of(
-                  reason,
-                  build.settingHint(
-                      "if you trust its other build requirements",
-                      "build-requires",
-                      Stream.concat(compatibleRequirements.stream(), Stream.of(bound))
-                          .map(Requirement::toString)
-                          .toList()));
-        });
+    Optional<BuildFailureHint> manualHint = findManualFixHint(message);
+    if (manualHint.isPresent()) {
+      return manualHint.get();
+    }
+    List<Requirement> requirements =
+        build.config().buildRequires().orElse(build.declaredRequirements()).stream()
+            .map(Requirement::parse)
+            .toList();
+    List<Requirement> compatibleRequirements =
+        requirements.stream().filter(requirement -> !areIncompatible(requirement, bound)).toList();
+    if (configuredRequirements()
+        .anyMatch(
+            requirement -> requirement.equals(bound) || areIncompatible(requirement, bound))) {
+      return BuildFailureHint.alreadyApplied(
+          message, build.checkSettingsHint("the build requirements"));
+    }
+    if (compatibleRequirements.size() == requirements.size()) {
+      return build.suggestForRelease(
+          message, Setting.EXTRA_BUILD_REQUIRES, List.of(bound.toString()));
+    }
+    String reason = message + ", but declares a conflicting requirement";
+    List<String> replacement =
+        Stream.concat(compatibleRequirements.stream(), Stream.of(bound))
+            .map(Requirement::toString)
+            .toList();
+    return compatibleRequirements.stream().allMatch(this::isSafeToCopy)
+        ? build.suggestForRelease(reason, Setting.BUILD_REQUIRES, replacement)
+        : BuildFailureHint.of(
+            reason,
+            build.settingHint(
+                "if you trust its other build requirements", "build-requires", replacement));
   }
 
   /// Returns true if a build requirement from an untrusted sdist is safe to copy into the user's

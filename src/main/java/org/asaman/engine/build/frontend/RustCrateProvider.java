@@ -109,7 +109,8 @@ public final class RustCrateProvider {
         variant.crateConstraints().equals(CrateVersionConstraints.NEWEST)
             ? new CrateVersionConstraints(List.of(), cutoff(source.installer()))
             : variant.crateConstraints();
-    VendoredCrates vendoredCrates = vendor(source, LockedCrates.NONE.generatedLocks(), constraints);
+    VendoredCrates vendoredCrates =
+        vendor(source, createRequest(source, LockedCrates.NONE, constraints));
     if (!writesLock
         && !vendoredCrates.generatedLocks().isEmpty()
         && warnedPackages.add(source.subject())) {
@@ -138,12 +139,9 @@ public final class RustCrateProvider {
       InstallerBuildSettings installer)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "crates"));
+    CrateVersionConstraints constraints = new CrateVersionConstraints(List.of(), cutoff(installer));
     return new CrateUpdater(
-            vendorerFactory.apply(source),
-            createRequest(
-                source,
-                lockedCrates.generatedLocks(),
-                new CrateVersionConstraints(List.of(), cutoff(installer))))
+            vendorerFactory.apply(source), createRequest(source, lockedCrates, constraints))
         .update(lockedCrates, names);
   }
 
@@ -181,9 +179,7 @@ public final class RustCrateProvider {
         vendoredCrates.usesGit()
             ? vendorerFactory
                 .apply(source)
-                .packGitCrates(
-                    createRequest(
-                        source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST))
+                .packGitCrates(createRequest(source, lockedCrates, CrateVersionConstraints.NEWEST))
             : Map.of());
   }
 
@@ -191,7 +187,7 @@ public final class RustCrateProvider {
       SourcePackage source, LockedCrates lockedCrates, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
     CrateVendorer.Request request =
-        createRequest(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
+        createRequest(source, lockedCrates, CrateVersionConstraints.NEWEST);
     if (vendorerFactory.apply(source).offlineLocation().isPresent()) {
       if (!lockedCrates.generatedLocks().isEmpty()) {
         listener.skippedOffline(OnlineCheck.CRATES, source.subject());
@@ -201,8 +197,7 @@ public final class RustCrateProvider {
         && !cratesByRequest.containsKey(request)) {
       vendorerFactory.apply(source).refetch(request);
     }
-    VendoredCrates vendoredCrates =
-        vendor(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
+    VendoredCrates vendoredCrates = vendor(source, request);
     boolean omitsOtherCrates =
         lockedCrates.otherCrates().isEmpty() && !vendoredCrates.otherCrates().isEmpty();
     if (omitsOtherCrates
@@ -230,12 +225,8 @@ public final class RustCrateProvider {
     return vendoredCrates;
   }
 
-  private VendoredCrates vendor(
-      SourcePackage source,
-      SortedMap<String, String> generatedLocks,
-      CrateVersionConstraints constraints)
+  private VendoredCrates vendor(SourcePackage source, CrateVendorer.Request request)
       throws InterruptedException {
-    CrateVendorer.Request request = createRequest(source, generatedLocks, constraints);
     VendoredCrates vendoredCrates = cratesByRequest.get(request);
     if (vendoredCrates == null) {
       listener.onEvent(new ProgressEvent.Phase(source.subject(), "crates"));
@@ -257,11 +248,11 @@ public final class RustCrateProvider {
   }
 
   private CrateVendorer.Request createRequest(
-      SourcePackage source,
-      SortedMap<String, String> generatedLocks,
-      CrateVersionConstraints constraints) {
+      SourcePackage source, LockedCrates lockedCrates, CrateVersionConstraints constraints) {
     SortedMap<String, Digest> lockDigests = new TreeMap<>();
-    generatedLocks.forEach((path, text) -> lockDigests.put(path, store.putText(text)));
+    lockedCrates
+        .generatedLocks()
+        .forEach((path, text) -> lockDigests.put(path, store.putText(text)));
     return new CrateVendorer.Request(
         source.subject(),
         source.sdist().fileName(),
@@ -276,14 +267,14 @@ public final class RustCrateProvider {
   /// each generated `Cargo.lock`.
   public static LockedCrates toLockedCrates(
       Optional<VendoredCrates> vendoredCrates, DiskCacheStore store) {
+    if (vendoredCrates.isEmpty()) {
+      return LockedCrates.NONE;
+    }
+    VendoredCrates crates = vendoredCrates.get();
     SortedMap<String, String> lockContents = new TreeMap<>();
-    vendoredCrates
-        .map(VendoredCrates::generatedLocks)
-        .ifPresent(lockDigests ->
-            lockDigests.forEach((path, digest) -> lockContents.put(path, store.readText(digest))));
-    return new LockedCrates(
-        vendoredCrates.map(VendoredCrates::crates).orElse(List.of()),
-        vendoredCrates.map(VendoredCrates::otherCrates).orElse(List.of()),
-        lockContents);
+    crates
+        .generatedLocks()
+        .forEach((path, digest) -> lockContents.put(path, store.readText(digest)));
+    return new LockedCrates(crates.crates(), crates.otherCrates(), lockContents);
   }
 }

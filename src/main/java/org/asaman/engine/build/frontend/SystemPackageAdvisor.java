@@ -8,6 +8,7 @@ import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.problem.SuggestedBuildSettings.Setting;
 
 /// Suggests the library, header, program or flag that a failed build lacks.
 record SystemPackageAdvisor(BuildFixAdvisor build) {
@@ -15,7 +16,7 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
   /// module or program.
   BuildFailureHint suggestSystemPackage(DistroPackageLookup.Kind kind, String name) {
     String message = "it needs " + kind.describe(name);
-    if (!build.distro().equals(DistroPackageLookup.CONDA_FORGE)) {
+    if (!build.usesCondaForge()) {
       return BuildFailureHint.of(message, build.distro().installHints(kind, name));
     }
     Optional<BuildFailureHint> installedFile = suggestInstalledFile(kind, name);
@@ -66,7 +67,7 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
         new SuggestedBuildSettings(
             build.projectName(),
             "the build needs " + kind.noun() + " of " + provider,
-            Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(provider)),
+            Map.of(Setting.LIBRARIES, List.of(provider)),
             Map.of()));
   }
 
@@ -89,17 +90,11 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
               .installed()
               .findVersionedLibrary(name)
               .map(library ->
-                  build.toHint(
-                      new SuggestedBuildSettings(
-                          build.projectName(),
-                          "the build links with -l"
-                              + name
-                              + ", but the installed library is lib"
-                              + library
-                              + ".so",
-                          Map.of(),
-                          build.appendMissingFlags(
-                              "", "-Wl,--remap-inputs=" + name + "=" + library, "LDFLAGS"))));
+                  build.suggestVariables(
+                      "the build links with -l%s, but the installed library is lib%s.so"
+                          .formatted(name, library),
+                      build.appendMissingFlags(
+                          "", "-Wl,--remap-inputs=" + name + "=" + library, "LDFLAGS")));
       case HEADER ->
           build
               .installed()
@@ -109,14 +104,11 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
                       .map(build.installed()::has)
                       .orElse(true))
               .map(folder ->
-                  build.toHint(
-                      new SuggestedBuildSettings(
-                          build.projectName(),
-                          "the build does not search /usr/include/"
-                              + folder
-                              + ", which has a header that it needs",
-                          Map.of(),
-                          build.appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS"))));
+                  build.suggestVariables(
+                      "the build does not search /usr/include/"
+                          + folder
+                          + ", which has a header that it needs",
+                      build.appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS")));
       case DEPENDENCY, PROGRAM -> Optional.empty();
     };
   }
@@ -159,19 +151,13 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
   ///   build log, because a malicious package could then choose what the user installs
   BuildFailureHint suggestOlderProgram(String requirement) {
     String message = "the build needs " + requirement;
-    return build.distro().equals(DistroPackageLookup.CONDA_FORGE)
-            && !isLibraryConfigured(PackageBuildConfig.libraryName(requirement))
-        ? build.toHint(
-            new SuggestedBuildSettings(
-                build.releaseTable(),
-                message,
-                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(requirement)),
-                Map.of()))
-        : BuildFailureHint.alreadyApplied(
-            message,
-            build.distro().equals(DistroPackageLookup.CONDA_FORGE)
-                ? build.checkSettingsHint("`libraries`")
-                : Hint.of("install a matching version so that it is first on PATH"));
+    if (!build.usesCondaForge()) {
+      return BuildFailureHint.alreadyApplied(
+          message, Hint.of("install a matching version so that it is first on PATH"));
+    }
+    return isLibraryConfigured(PackageBuildConfig.libraryName(requirement))
+        ? BuildFailureHint.alreadyApplied(message, build.checkSettingsHint("`libraries`"))
+        : build.suggestForRelease(message, Setting.LIBRARIES, List.of(requirement));
   }
 
   /// Suggests `LDFLAGS` for code that calls a library without linking against it.
@@ -184,14 +170,13 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
     Map<String, String> variables =
         build.appendMissingFlags(
             "", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
-    Map<SuggestedBuildSettings.Setting, List<String>> libraries =
+    Map<Setting, List<String>> libraries =
         DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.LIBRARY, library)
             .filter(condaPackage ->
-                build.distro().equals(DistroPackageLookup.CONDA_FORGE)
+                build.usesCondaForge()
                     && !isLibraryConfigured(condaPackage)
                     && !variables.isEmpty())
-            .map(condaPackage ->
-                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage)))
+            .map(condaPackage -> Map.of(Setting.LIBRARIES, List.of(condaPackage)))
             .orElse(Map.of());
     return build.toHint(
         new SuggestedBuildSettings(
@@ -207,7 +192,7 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
     Map<String, String> variables =
         build.appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS");
     BuildFailureHint libraryHint = suggestSystemPackage(DistroPackageLookup.Kind.HEADER, header);
-    return variables.isEmpty() || !build.distro().equals(DistroPackageLookup.CONDA_FORGE)
+    return variables.isEmpty() || !build.usesCondaForge()
         ? libraryHint
         : build.toHint(
             new SuggestedBuildSettings(

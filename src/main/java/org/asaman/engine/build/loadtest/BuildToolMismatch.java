@@ -53,9 +53,9 @@ record BuildToolMismatch(
       }
     }
     Optional<SuggestedBuildSettings> suggestion =
-        Optional.of(unmatchedTools)
-            .filter(tools -> !tools.isEmpty())
-            .map(tools -> suggestMatch(release.name(), tools));
+        unmatchedTools.isEmpty()
+            ? Optional.empty()
+            : Optional.of(suggestMatch(release.name(), unmatchedTools));
     if (suggestion.isPresent()) {
       // Mention the setting in a detail too, because `asaman sync` replaces the hint with "run
       // `asaman sync --fix`".

@@ -18,6 +18,7 @@ import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
@@ -46,23 +47,22 @@ public record ImportTestRunner(
 
   /// Returns the package's `imports` setting, which lists the modules to test.
   static Optional<List<String>> configuredImports(SourcePackage source) {
-    return HermeticBuildRules.NEWEST
-        .defaults(LinuxTargetPlatform.BUILD_HOST)
-        .mergeWithUserConfig(source.config(), source.installer(), source.release())
-        .get(PackageSettings.IMPORTS);
+    return importsSetting(source.config(), source.installer(), source.release());
   }
 
   Optional<List<String>> configuredImports(Release release) {
     return configs.stream()
-        .map(config ->
-            HermeticBuildRules.NEWEST
-                .defaults(LinuxTargetPlatform.BUILD_HOST)
-                .mergeWithUserConfig(
-                    config.forPackage(release.name(), release.version()),
-                    InstallerBuildSettings.NONE,
-                    release))
-        .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
+        .map(config -> config.forPackage(release.name(), release.version()))
+        .flatMap(config -> importsSetting(config, InstallerBuildSettings.NONE, release).stream())
         .findFirst();
+  }
+
+  private static Optional<List<String>> importsSetting(
+      PackageBuildConfig userConfig, InstallerBuildSettings installer, Release release) {
+    return HermeticBuildRules.NEWEST
+        .defaults(LinuxTargetPlatform.BUILD_HOST)
+        .mergeWithUserConfig(userConfig, installer, release)
+        .get(PackageSettings.IMPORTS);
   }
 
   /// Runs the import test. Installs the wheel's declared dependencies, and any wheel that shares a

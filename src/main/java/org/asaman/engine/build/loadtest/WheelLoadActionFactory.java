@@ -12,7 +12,6 @@ import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.BuildAction;
-import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -132,22 +131,11 @@ public record WheelLoadActionFactory(
         .available()
         .forEach(
             (name, file) -> inputRoot.addFile(workingDirectory + "/dependencies/" + name, file));
-    BuildActionCommand command =
-        new BuildActionCommand(
-            system
-                .buildStrategy()
-                .wrapCommand(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
-            system
-                .python()
-                .libraryPath()
-                .addTo(
-                    buildActionFactory
-                        .variables()
-                        .baseVariables(wheel.release(), BuildVariant.NONE)),
-            workingDirectory,
-            List.of(BuildActionFactory.OUTPUT_DIRECTORY));
     return new BuildAction(
-        store.put(command.toBytes()),
+        buildActionFactory.storeCommand(
+            List.of(system.python().binary().toString(), "-I", "-B", "load.py"),
+            buildActionFactory.variables().baseVariables(wheel.release(), BuildVariant.NONE),
+            workingDirectory),
         inputRoot.store(store),
         buildActionFactory.hostCacheKey(toolchain),
         buildActionFactory.executionProperties(PackagePins.NONE, BuildVariant.NONE),

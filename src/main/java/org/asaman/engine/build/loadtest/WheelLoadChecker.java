@@ -112,8 +112,8 @@ public record WheelLoadChecker(
     WheelUnderTest wheel = WheelUnderTest.ofPublished(release, wheels.cache(kept.file()));
     ImportTestResponse response = importTest.runWithUndeclaredImports(wheel, wheels, imports);
     Optional<Problem> error =
-        new BuildToolMismatchCheck(importTest, wheels)
-            .checkKept(kept, wheel, response)
+        new BuildToolMismatchCheck(importTest, wheels, wheel, response, imports)
+            .checkKept(kept)
             .map(Problem.class::cast);
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     String usedTools =
@@ -123,17 +123,8 @@ public record WheelLoadChecker(
             .sorted()
             .collect(Collectors.joining(", "));
     if (error.isEmpty() && !usedTools.isEmpty()) {
-      response
-          .skipReason()
-          .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
-      response.failures().stream()
-          .findFirst()
-          .ifPresent(failure ->
-              reportSkipped(
-                  release,
-                  failure + " with the locked version of " + usedTools,
-                  List.of(),
-                  severity(failure, response.dependencies().missing().isEmpty())));
+      reportInconclusive(
+          release, response, Severity.NOTE, " with the locked version of " + usedTools);
     }
     return error;
   }
@@ -144,8 +135,9 @@ public record WheelLoadChecker(
       ImportTestResponse response,
       WheelContents published)
       throws InterruptedException {
-    return new BuildToolMismatchCheck(importTest, wheels)
-        .checkBuilt(wheel, testedWheel, response)
+    Optional<List<String>> imports = ImportTestRunner.configuredImports(wheel.source());
+    return new BuildToolMismatchCheck(importTest, wheels, testedWheel, response, imports)
+        .checkBuilt(wheel)
         .map(error ->
             new Verdict(
                 new WheelLoadResult(
@@ -161,7 +153,7 @@ public record WheelLoadChecker(
     SourcePackage source = wheel.source();
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     if (response.skipReason().isPresent()) {
-      return reportSkipped(
+      return notTried(
           source.release(),
           response.skipReason().get(),
           List.of(),
@@ -223,7 +215,7 @@ public record WheelLoadChecker(
     }
     if (failures.isEmpty()) {
       return isDisabled
-          ? reportSkipped(
+          ? notTried(
               source.release(),
               "its `imports = []` setting turns the import test off",
               importedModules,
@@ -232,7 +224,7 @@ public record WheelLoadChecker(
               new WheelLoadResult(WheelLoadResult.Status.LOADS, "", importedModules),
               Optional.empty());
     }
-    return reportSkipped(
+    return notTried(
         source.release(),
         failures.getFirst() + describeMissing(dependencies),
         importedModules,
@@ -275,14 +267,9 @@ public record WheelLoadChecker(
       return;
     }
     if (ImportTestRunner.isTooLarge(wheel, wheels.resolveDependencies(release, wheel))) {
-      Verdict _ =
-          reportSkipped(
-              release,
-              "it is larger than "
-                  + ProblemFormatter.formatMegabytes(ImportTestRunner.MAX_TOTAL_WHEEL_BYTES)
-                  + " with its dependencies",
-              List.of(),
-              Severity.NOTE);
+      String limit = ProblemFormatter.formatMegabytes(ImportTestRunner.MAX_TOTAL_WHEEL_BYTES);
+      reportSkipped(
+          release, "it is larger than " + limit + " with its dependencies", Severity.NOTE);
       return;
     }
     ImportTestResponse response =
@@ -290,23 +277,17 @@ public record WheelLoadChecker(
             WheelUnderTest.ofPublished(release, wheel), wheels, imports);
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
-    response
-        .skipReason()
-        .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
-    response.failures().stream()
-        .findFirst()
-        .ifPresent(failure -> {
-          String message = failure + describeMissing(dependencies);
-          if (severity(failure, dependencies.missing().isEmpty()) == Severity.NOTE) {
-            Verdict _ = reportSkipped(release, message, List.of(), Severity.NOTE);
-          } else {
-            listener.warn(
-                Message.of(release.displayName() + ": the published wheel does not load")
-                    .withCause(message)
-                    .withDetail("wheel: " + name.fileName())
-                    .withHints(BuildHints.TEST_MANUALLY));
-          }
-        });
+    if (response.failures().isEmpty()
+        || severity(response.failures().getFirst(), dependencies.missing().isEmpty())
+            == Severity.NOTE) {
+      reportInconclusive(release, response, Severity.NOTE, describeMissing(dependencies));
+      return;
+    }
+    listener.warn(
+        Message.of(release.displayName() + ": the published wheel does not load")
+            .withCause(response.failures().getFirst() + describeMissing(dependencies))
+            .withDetail("wheel: " + name.fileName())
+            .withHints(BuildHints.TEST_MANUALLY));
   }
 
   /// Tests a wheel on a different Python version than it was built with. For example, an abi3 wheel
@@ -321,11 +302,7 @@ public record WheelLoadChecker(
     ImportTestResponse response =
         importTest.runWithUndeclaredImports(
             WheelUnderTest.ofPublished(release, wheels.cache(wheel)), wheels, imports);
-    DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
-    response
-        .skipReason()
-        .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
     Optional<WheelLoadFailure> defect =
         response.failures().stream()
@@ -333,15 +310,9 @@ public record WheelLoadChecker(
                 failure.kind() == WheelLoadFailure.Kind.CRASH
                     || failure.kind() == WheelLoadFailure.Kind.SYMBOL)
             .findFirst();
-    response.failures().stream()
-        .filter(_ -> defect.isEmpty())
-        .findFirst()
-        .ifPresent(failure ->
-            reportSkipped(
-                release,
-                failure + " in " + python,
-                List.of(),
-                severity(failure, dependencies.missing().isEmpty())));
+    if (defect.isEmpty()) {
+      reportInconclusive(release, response, Severity.WARNING, " in " + python);
+    }
     return defect.map(failure ->
         new Problem.BuildFailed(
             release.displayName(),
@@ -391,8 +362,28 @@ public record WheelLoadChecker(
     return untestedWarning(subject).summary() + ": " + reason;
   }
 
-  private Verdict reportSkipped(
+  /// Reports an import test that was skipped, or that failed without proving the wheel broken.
+  ///
+  /// @param failureSuffix text to append to the import error, such as ` in Python 3.13`
+  private void reportInconclusive(
+      Release release, ImportTestResponse response, Severity skipSeverity, String failureSuffix) {
+    response.skipReason().ifPresent(reason -> reportSkipped(release, reason, skipSeverity));
+    if (!response.failures().isEmpty()) {
+      WheelLoadFailure failure = response.failures().getFirst();
+      boolean hasAllDependencies = response.dependencies().missing().isEmpty();
+      reportSkipped(release, failure + failureSuffix, severity(failure, hasAllDependencies));
+    }
+  }
+
+  private Verdict notTried(
       Release release, String reason, List<String> importedModules, Severity severity) {
+    reportSkipped(release, reason, severity);
+    return new Verdict(
+        new WheelLoadResult(WheelLoadResult.Status.NOT_TRIED, reason, importedModules),
+        Optional.empty());
+  }
+
+  private void reportSkipped(Release release, String reason, Severity severity) {
     if (severity == Severity.NOTE) {
       listener.note(untestedNote(release.displayName(), reason));
     } else {
@@ -403,9 +394,6 @@ public record WheelLoadChecker(
                   .limit(1)
                   .toList()));
     }
-    return new Verdict(
-        new WheelLoadResult(WheelLoadResult.Status.NOT_TRIED, reason, importedModules),
-        Optional.empty());
   }
 
   /// Returns true if an import failed because the wheel is broken, rather than because of the test

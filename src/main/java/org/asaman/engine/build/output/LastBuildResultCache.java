@@ -47,8 +47,7 @@ public record LastBuildResultCache(LastRunCache runCache, DiskCacheStore store, 
       ProgressListener listener) {
     BuildRequest request = plan.request();
     BuildSettings settings = request.settings();
-    List<RequirementLine> requirements =
-        plan.inputs().stream().flatMap(input -> input.lines().stream()).toList();
+    List<RequirementLine> requirements = plan.requirementLines();
     List<Path> findLinksFolders =
         plan.indexOptions().findLinks().stream()
             .flatMap(link -> PackageIndexOptions.localFolder(link).stream())

@@ -216,9 +216,7 @@ public record ValidatingWheelWriter(
     if (output.layout() != OutputFolderLayout.WHEELS) {
       writeSdist(source.sdist());
     }
-    ProgressEvent.Outcome outcome =
-        builtWheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-    listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, file.toString()));
+    listener.onEvent(builtWheel.finishedEvent(file.toString()));
     PackageBuildOutcome.Wheel wheel =
         new PackageBuildOutcome.Wheel(
             builtWheel.name(),

@@ -13,7 +13,6 @@ import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.BuiltWheelOrSdist;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
@@ -43,12 +42,18 @@ public record ReproducibleSdistBuilder(
     BuildLogReporter logs) {
   private static final String SDIST = "sdist";
 
+  /// A built sdist in the cache.
+  ///
+  /// @param digest identifies the file after asaman's post-processing
+  /// @param rawDigest identifies the file exactly as the build backend wrote it
+  public record Sdist(String fileName, Digest digest, Digest rawDigest) {}
+
   public BuiltWheel build(
       SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     BuildFrontend.Attempt attempt = frontend.build(source, provider, variant.forSdist());
-    BuiltWheelOrSdist sdist = readSdist(source, attempt.result(), attempt.requirements());
+    Sdist sdist = readSdist(source, attempt.result(), attempt.requirements());
     return new BuiltWheel(
         source,
         sdist.fileName(),
@@ -68,7 +73,7 @@ public record ReproducibleSdistBuilder(
 
   /// Takes the sdist that a build produced, rewrites it in reproducible form and caches it. Throws
   /// if the build produced no sdist.
-  public BuiltWheelOrSdist readSdist(
+  public Sdist readSdist(
       SourcePackage source, BuildActionResult result, ResolvedBuildRequirements requirements) {
     String fileName =
         BuildBackendResponse.readJson(result, "result.json", store)
@@ -100,7 +105,7 @@ public record ReproducibleSdistBuilder(
                   archiveTimestamp(requirements),
                   extraFiles(source))
               .file();
-      return new BuiltWheelOrSdist(fileName, store.putFile(canonicalFile), rawDigest);
+      return new Sdist(fileName, store.putFile(canonicalFile), rawDigest);
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(_, String member, String message, _)
           ? new AsamanException(new Problem.BadArchive(fileName, member, message), e)

@@ -273,13 +273,8 @@ public record PublishedWheelRebuilder(
                         lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
-        wheelBuilder
-            .resources()
-            .withSourceLock(
-                source.tree(),
-                () ->
-                    wheelBuilder.build(
-                        pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
+        wheelBuilder.buildExclusively(
+            pinnedSource, requirementProvider(pinnedSource, tools), repairSettings);
     return toRebuiltWheel(
         new BuildBackendResponse.Built(wheel.fileName(), wheel.digest()),
         wheel.attempt(),

@@ -8,15 +8,12 @@ import java.util.function.Supplier;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.BuiltWheelOrSdist;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.BuildVariant;
-import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
@@ -135,16 +132,11 @@ public record VariedConditionsWheelRebuilder(
 
   private BuildAction createAction(
       BuiltWheel wheel, BuildVariant variant, SystemToolchain toolchain) {
-    BuildFrontend.Attempt attempt = wheel.attempt();
+    SourcePackage source = wheel.source();
     return actionFactory.withToolchain(
         toolchain,
-        actionFactory.create(
-            wheel.source(),
-            attempt.environment().map(PreparedEnvironment::directoryDigest),
-            attempt.crates(),
-            attempt.satisfiedRequirements(),
-            BuildActionFactory.Goal.BUILD,
-            wheel.source().isFolder() ? variant.forSdist() : variant));
+        actionFactory.createRebuild(
+            source, wheel.attempt(), source.isFolder() ? variant.forSdist() : variant));
   }
 
   private BuildActionResult execute(BuiltWheel wheel, BuildVariant variant, BuildAction action)
@@ -215,7 +207,7 @@ public record VariedConditionsWheelRebuilder(
       throws InterruptedException {
     if (original.source().isFolder() && result.exitCode() == 0) {
       try {
-        BuiltWheelOrSdist sdist =
+        ReproducibleSdistBuilder.Sdist sdist =
             sdistBuilder.readSdist(original.source(), result, original.attempt().requirements());
         return new RebuildResult.Wheel(sdist.fileName(), sdist.digest(), sdist.rawDigest());
       } catch (AsamanException e) {

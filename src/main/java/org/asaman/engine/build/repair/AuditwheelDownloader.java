@@ -39,9 +39,7 @@ public record AuditwheelDownloader(
     PinnedBuildRequirement pin = tool.pin();
     return pin.hashes().stream()
         .flatMap(hash -> store.findBySha256(hash.hex()).stream())
-        .map(digest ->
-            new BuildToolWheel(
-                pin.name(), pin.version(), tool.fileName(), digest, BuildToolWheel.Origin.INDEX))
+        .map(digest -> BuildToolWheel.fromIndex(pin, tool.fileName(), digest))
         .limit(1);
   }
 

@@ -14,7 +14,6 @@ import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.execution.action.BuildAction;
-import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildTimeouts;
@@ -120,17 +119,10 @@ public record AuditwheelRunner(
     // encoding.
     variables.put("PYTHONUTF8", "1");
     variant.applyTo(variables);
-    BuildActionCommand command =
-        new BuildActionCommand(
-            system
-                .buildStrategy()
-                .wrapCommand(
-                    List.of("/" + workingDirectory + "/env/bin/python", scripts.getFirst())),
-            system.python().libraryPath().addTo(variables),
-            workingDirectory,
-            List.of(BuildActionFactory.OUTPUT_DIRECTORY));
+    List<String> arguments =
+        List.of("/" + workingDirectory + "/env/bin/python", scripts.getFirst());
     return new BuildAction(
-        store.put(command.toBytes()),
+        actionFactory.storeCommand(arguments, variables, workingDirectory),
         inputRoot.store(store),
         actionFactory.hostCacheKey(runner.systemToolchain()),
         actionFactory.executionProperties(source.pins(), variant),

@@ -132,7 +132,7 @@ public final class PackageBuildPipeline {
   }
 
   private void fetchAndPin(int task) throws InterruptedException {
-    runRecordingFailure(
+    runReportingFailure(
         task,
         plans.get(task).sdistRequest().subject(),
         /* addContext= */ true,
@@ -200,7 +200,7 @@ public final class PackageBuildPipeline {
 
   private void execute(int task) throws InterruptedException {
     SourcePackage source = Objects.requireNonNull(pinnedSources.get(task));
-    runRecordingFailure(
+    runReportingFailure(
         task,
         source.subject(),
         steps.needsErrorContext(task),
@@ -216,7 +216,7 @@ public final class PackageBuildPipeline {
     return uploadTimes.stream().max(Comparator.naturalOrder());
   }
 
-  private void runRecordingFailure(
+  private void runReportingFailure(
       int task, String subject, boolean addContext, ParallelTasks.InterruptibleRunnable step)
       throws InterruptedException {
     long startNanos = System.nanoTime();

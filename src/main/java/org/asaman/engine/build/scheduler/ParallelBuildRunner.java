@@ -19,7 +19,6 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.request.BuildSettings;
@@ -172,9 +171,7 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
       BuiltWheel _ = builder.requirePatched(plan, wheel);
     }
     if (isBuildToolOnly) {
-      ProgressEvent.Outcome outcome =
-          wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-      listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, "for other builds"));
+      listener.onEvent(wheel.finishedEvent("for other builds"));
     }
     resultsByTask.put(
         task,

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder.ResolveOptions;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
@@ -18,11 +19,11 @@ import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -82,43 +83,29 @@ public final class BuildToolSelector {
     }
     return switch (plan.pins()) {
       case PinnedVersionsOrigin.Locked pins ->
-          new BuildRequirementProvider.Locked(
-              toolBuilder.buildLockedTools(
-                  source,
-                  LockedBuildTools.forPackage(source, pins, system.toolPython()),
-                  pins.pinFile(),
-                  pins.lock(),
-                  installer),
-              pins.entry().dynamicRequires(),
+          lockedProvider(
+              source,
+              pins,
+              LockedBuildTools.forPackage(source, pins, system.toolPython()),
               List.of(),
-              pins.pinFile(),
               Optional.of(pins.entry().crates()),
-              withExcludeNewerCheck(wheelProvider, source, pins, installer));
-      case PinnedVersionsOrigin.Project pins when pins.plan().lock().isPresent() -> {
-        BuildLock lock = pins.plan().lock().get();
-        PinnedBuildInputsFile pinFile = pins.plan().pinFile();
-        yield new BuildRequirementProvider.Locked(
-            toolBuilder.buildLockedTools(
-                source,
-                LockedBuildTools.forProject(source, lock, pinFile, system),
-                pinFile,
-                lock,
-                installer),
-            lock.projectEntry().dynamicRequires(),
+              installer,
+              wheelProvider);
+      case PinnedVersionsOrigin.Project project when project.plan().lock().isPresent() -> {
+        PinnedVersionsOrigin.Locked pins = project.plan().lockedPins().orElseThrow();
+        yield lockedProvider(
+            source,
+            pins,
+            LockedBuildTools.forProject(source, pins.lock(), pins.pinFile(), system),
             LockedBuildTools.allowedProjectRequirements(source, installer),
-            pinFile,
             Optional.empty(),
-            withExcludeNewerCheck(
-                wheelProvider,
-                source,
-                new PinnedVersionsOrigin.Locked(pinFile, lock, lock.projectEntry()),
-                installer));
+            installer,
+            wheelProvider);
       }
       case PinnedVersionsOrigin.Project pins ->
           resolvingProvider(
               source,
-              new BuildToolWheelBuilder.ResolveOptions(
-                  () -> List.of(pins.cutoff()), installer, onMissingWheel),
+              new ResolveOptions(() -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
       case PinnedVersionsOrigin.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
@@ -131,22 +118,32 @@ public final class BuildToolSelector {
       case PinnedVersionsOrigin.Recorded _, PinnedVersionsOrigin.None _ ->
           resolvingProvider(
               source,
-              new BuildToolWheelBuilder.ResolveOptions(
+              new ResolveOptions(
                   cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
               wheelProvider);
     };
   }
 
-  private BuildToolWheelProvider withExcludeNewerCheck(
-      BuildToolWheelProvider wheelProvider,
+  /// Returns a provider of the tools in a build lock. It checks each tool against `exclude-newer`.
+  private BuildRequirementProvider lockedProvider(
       SourcePackage source,
       PinnedVersionsOrigin.Locked pins,
-      PackageManagerBuildConfig installer) {
-    return (subject, pin) -> {
-      BuildToolWheel tool = wheelProvider.fetch(subject, pin);
-      excludeNewerCheck.checkTool(source, pin.release(), tool, pins, installer);
-      return tool;
-    };
+      ResolvedBuildRequirements tools,
+      List<String> allowedRequirements,
+      Optional<LockedCrates> crates,
+      PackageManagerBuildConfig installer,
+      BuildToolWheelProvider wheelProvider) {
+    return new BuildRequirementProvider.Locked(
+        toolBuilder.buildLockedTools(source, tools, pins.pinFile(), pins.lock(), installer),
+        pins.entry().dynamicRequires(),
+        allowedRequirements,
+        pins.pinFile(),
+        crates,
+        (subject, pin) -> {
+          BuildToolWheel tool = wheelProvider.fetch(subject, pin);
+          excludeNewerCheck.checkTool(source, pin.release(), tool, pins, installer);
+          return tool;
+        });
   }
 
   /// Returns a provider that resolves a package's build tools from scratch, ignoring the versions
@@ -160,7 +157,7 @@ public final class BuildToolSelector {
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));
     return resolvingProvider(
         source,
-        new BuildToolWheelBuilder.ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
+        new ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
         toolBuilder.withFallback(downloader));
   }
 
@@ -175,8 +172,7 @@ public final class BuildToolSelector {
             .toList();
     return resolvingProvider(
         source,
-        new BuildToolWheelBuilder.ResolveOptions(
-            () -> cutoffs, PackageManagerBuildConfig.NONE, OnMissingWheel.FAIL),
+        new ResolveOptions(() -> cutoffs, PackageManagerBuildConfig.NONE, OnMissingWheel.FAIL),
         downloader);
   }
 
@@ -223,9 +219,7 @@ public final class BuildToolSelector {
   }
 
   private BuildRequirementProvider resolvingProvider(
-      SourcePackage source,
-      BuildToolWheelBuilder.ResolveOptions options,
-      BuildToolWheelProvider wheelProvider) {
+      SourcePackage source, ResolveOptions options, BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Resolved(
         requirements -> toolBuilder.resolve(source, requirements, options), wheelProvider);
   }
@@ -234,22 +228,19 @@ public final class BuildToolSelector {
   /// also checks that the package index lists each pinned wheel.
   public BuildToolWheelProvider wheelProviderFor(PackageBuildPlan plan) {
     return switch (plan.pins()) {
-      case PinnedVersionsOrigin.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
+      case PinnedVersionsOrigin.Locked pins -> lockedDownloader(pins);
       case PinnedVersionsOrigin.Project pins ->
-          pins.plan()
-              .lock()
-              .map(lock -> wheelProviderFor(pins.plan().pinFile(), lock))
-              .orElse(downloader);
+          pins.plan().lockedPins().map(this::lockedDownloader).orElse(downloader);
       case PinnedVersionsOrigin.Recorded pins ->
           downloader.withIndexCheck(distributionVerifier, pins.file());
       case PinnedVersionsOrigin.None _ -> downloader;
     };
   }
 
-  private BuildToolWheelProvider wheelProviderFor(PinnedBuildInputsFile pinFile, BuildLock lock) {
+  private BuildToolWheelProvider lockedDownloader(PinnedVersionsOrigin.Locked pins) {
     return downloadersByLock
-        .get(pinFile.path(), () -> downloader.withLockedFiles(lock::filesFor))
-        .withIndexCheck(distributionVerifier, pinFile);
+        .get(pins.file(), () -> downloader.withLockedFiles(pins.lock()::filesFor))
+        .withIndexCheck(distributionVerifier, pins.pinFile());
   }
 
   private ExcludeNewerDateProvider cutoffCandidates(

@@ -326,13 +326,15 @@ public final class BuildToolWheelBuilder {
             .map(LockedPackage::sdist)
             .filter(file -> file.uploadTime().isPresent())
             .findFirst();
-    datedSdist.ifPresent(file -> {
-      SourcePackage source =
-          sourceFetcher.fetch(
-              new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
-      sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
-    });
+    datedSdist.ifPresent(file ->
+        sdistIndexCheck.requireListed(
+            fetchSdist(line, datedSdist).toPin(lockedTool.pinFile(), file)));
     return datedSdist.isPresent();
+  }
+
+  private SourcePackage fetchSdist(RequirementLine line, Optional<DistributionFile> lockedSdist) {
+    return sourceFetcher.fetch(
+        new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, lockedSdist));
   }
 
   /// Identifies one build tool in a build lock.
@@ -366,13 +368,7 @@ public final class BuildToolWheelBuilder {
         && !isCopyOfIndexSdist(
             name,
             installer,
-            line ->
-                sourceFetcher
-                    .findUploadTime(
-                        sourceFetcher.fetch(
-                            new SdistFetchRequest.FromRequirement(
-                                line, ProjectConfig.NONE, Optional.empty())))
-                    .isPresent());
+            line -> sourceFetcher.findUploadTime(fetchSdist(line, Optional.empty())).isPresent());
   }
 
   /// Returns true if the user specified a build tool as the URL or path of an sdist, and the
@@ -472,38 +468,30 @@ public final class BuildToolWheelBuilder {
             .constraintsFor(requirement.name())
             .flatMap(constraint -> constraint.hashes().stream())
             .toList();
-    Optional<SdistFetchRequest> pinnedSdist =
-        options
-            .installer()
-            .findRequirement(requirement.name())
-            .filter(line ->
-                hashes.isEmpty()
-                    && line.target()
-                        instanceof RequirementTarget.Named(Requirement applicationRequirement)
-                    && applicationRequirement
-                        .specifier()
-                        .pinnedVersion()
-                        .filter(allowedVersions::contains)
-                        .isPresent())
-            .map(line -> new SdistFetchRequest.FromRequirement(line, config, Optional.empty()));
+    Optional<RequirementLine> line = options.installer().findRequirement(requirement.name());
+    Optional<Version> pinnedVersion = line.flatMap(found -> found.target().pinnedVersion());
+    if (hashes.isEmpty() && pinnedVersion.filter(allowedVersions::contains).isPresent()) {
+      return Optional.of(
+          new SdistFetchRequest.FromRequirement(line.orElseThrow(), config, Optional.empty()));
+    }
     DependencyCooldown cooldown = constraints.settings().excludeNewer(requirement.name());
-    return pinnedSdist.or(() ->
-        options.cutoffs().all().stream()
-            .flatMap(cutoff ->
-                new SdistFinder(buildIndex)
-                        .findNewestBefore(
-                            requirement.name(),
-                            allowedVersions,
-                            Version.parse(interpreter.version()),
-                            cutoff.applyCooldown(cooldown, Instant.now()).instant())
-                        .stream())
-            .findFirst()
-            .map(candidate ->
-                new SdistFetchRequest.BuildTool(
-                    new Release(requirement.name(), candidate.version()),
-                    hashes,
-                    config,
-                    Optional.of(candidate.file()))));
+    return options.cutoffs().all().stream()
+        .map(cutoff -> cutoff.applyCooldown(cooldown, Instant.now()).instant())
+        .flatMap(cutoff ->
+            new SdistFinder(buildIndex)
+                    .findNewestBefore(
+                        requirement.name(),
+                        allowedVersions,
+                        Version.parse(interpreter.version()),
+                        cutoff)
+                    .stream())
+        .findFirst()
+        .map(candidate ->
+            new SdistFetchRequest.BuildTool(
+                new Release(requirement.name(), candidate.version()),
+                hashes,
+                config,
+                Optional.of(candidate.file())));
   }
 
   private BuildToolWheel build(SourcePackage requester, ProjectName name, PackageBuildPlan plan) {

@@ -7,6 +7,7 @@ import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -69,6 +70,12 @@ public record BuiltWheel(
   /// execute the build.
   public boolean isBackendResultCached() {
     return attempt.cached();
+  }
+
+  /// Returns the event that reports this wheel as built, or as found in the cache.
+  public ProgressEvent finishedEvent(String detail) {
+    return new ProgressEvent.Finished(
+        subject(), cached ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT, detail);
   }
 
   /// Returns the native files that were copied into the wheel after its build.

@@ -6,13 +6,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.comparison.WheelDigests;
-import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.buildenv.BuildVariant;
-import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
@@ -112,17 +109,7 @@ record ChangedSourceBuilder(
   }
 
   private BuildAction createAction(SourcePackage source, BuildVariant variant) {
-    BuildFrontend.Attempt attempt = original.attempt();
-    return builder
-        .frontend()
-        .actionFactory()
-        .create(
-            source,
-            attempt.environment().map(PreparedEnvironment::directoryDigest),
-            attempt.crates(),
-            attempt.satisfiedRequirements(),
-            BuildActionFactory.Goal.BUILD,
-            variant);
+    return builder.frontend().actionFactory().createRebuild(source, original.attempt(), variant);
   }
 
   private BuildAction withToolchain(BuildAction action) {

@@ -16,6 +16,7 @@ import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -79,30 +80,26 @@ public record SourceCodePreparer(
   /// Throws if `build-python` names another Python than this build has.
   private void requireBuildPython(SourcePackage source) {
     String python = system.python().name().minor();
-    source
-        .config()
-        .buildPython()
-        .filter(wanted -> !wanted.equals(python))
-        .ifPresent(wanted -> {
-          Message message =
-              Message.of(
-                  "`build-python` asks for Python " + wanted + ", but this build has " + python);
-          throw BuildLogReporter.errorWithoutLog(
-              source,
-              system.rules().supportsMultiTargetLock()
-                  ? message.withHints(
-                      Hint.of(
-                          "if you require no exact version of it, remove the version from the table's name"),
-                      Hint.of(
-                          "if it is a build dependency of another package, set `build-python` for that one too"))
-                  : message
-                      .withCause(
-                          "asaman downloads another Python only for the requirements of a hermetic lock")
-                      .withHints(
-                          BuildHints.hermeticUpgrade("to lock Python too"),
-                          Hint.of(
-                              "or remove `build-python` from " + source.config().file().path())));
-        });
+    String wanted = source.config().buildPython().orElse(python);
+    if (wanted.equals(python)) {
+      return;
+    }
+    Message message =
+        Message.of("`build-python` asks for Python " + wanted + ", but this build has " + python);
+    throw BuildLogReporter.errorWithoutLog(
+        source,
+        system.rules().supportsMultiTargetLock()
+            ? message.withHints(
+                Hint.of(
+                    "if you require no exact version of it, remove the version from the table's name"),
+                Hint.of(
+                    "if it is a build dependency of another package, set `build-python` for that one too"))
+            : message
+                .withCause(
+                    "asaman downloads another Python only for the requirements of a hermetic lock")
+                .withHints(
+                    BuildHints.hermeticUpgrade("to lock Python too"),
+                    Hint.of("or remove `build-python` from " + source.config().file().path())));
   }
 
   /// Fetches a package's source, and attaches the user's uv or pip build settings to the result.
@@ -186,14 +183,12 @@ public record SourceCodePreparer(
               requireListedOnIndex(record.file(), plan.sdistRequest(), source),
               record.packagePins());
       case PinnedVersionsOrigin.Locked pins -> {
-        PinnedBuildInputsFile pinFile = pins.pinFile();
         pins.requireLockedPython(system.python());
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
         yield applyLockEntry(
-            pinFile,
-            pins.entry(),
+            pins,
             plan.installer().forPackage(source.name()),
-            requireListedOnIndex(pinFile, plan.sdistRequest(), source));
+            requireListedOnIndex(pins.pinFile(), plan.sdistRequest(), source));
       }
     };
   }
@@ -202,21 +197,19 @@ public record SourceCodePreparer(
   /// pinned. The versions come from the project's build lock, if there is one.
   public SourcePackage withPins(LocalProjectBuildPlan plan, SourcePackage projectSource) {
     SourcePackage source = projectSource.with(plan.installerSettings());
-    return plan.lock()
-        .map(lock ->
-            applyLockEntry(
-                plan.pinFile(), lock.projectEntry(), plan.currentInstallerSettings(), source))
+    return plan.lockedPins()
+        .map(pins -> applyLockEntry(pins, plan.currentInstallerSettings(), source))
         .orElseGet(() -> withNewPins(source));
   }
 
   private SourcePackage applyLockEntry(
-      PinnedBuildInputsFile pinFile,
-      LockedPackage entry,
+      PinnedVersionsOrigin.Locked pins,
       InstallerBuildSettings currentSettings,
       SourcePackage source) {
-    new LockedSettingsTamperCheck(sourceFetcher.store(), pinFile)
+    LockedPackage entry = pins.entry();
+    new LockedSettingsTamperCheck(sourceFetcher.store(), pins.pinFile())
         .requireTrusted(entry, currentSettings);
-    SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
+    SourcePackage pinnedSource = applyAndCheckPins(pins.pinFile(), source, entry.pins());
     return pinnedSource.with(
         new SettingsListSorter(entry.settings()).applyTo(pinnedSource.config()));
   }
@@ -273,22 +266,15 @@ public record SourceCodePreparer(
 
   /// Throws if the package's `requires-python` excludes the target interpreter, as pip does.
   public SourcePackage requireCompatiblePython(SourcePackage source) {
-    String pythonVersion = system.python().version();
-    source
-        .requiresPython()
-        .filter(specifier -> !SdistFinder.allowsPython(specifier, Version.parse(pythonVersion)))
-        .ifPresent(specifier -> {
-          throw system
-              .python()
-              .unsuitableError(
-                  "this is Python "
-                      + pythonVersion
-                      + ", but "
-                      + source.subject()
-                      + " requires "
-                      + specifier,
-                  Hint.of("pass a matching Python with `--python`"));
-        });
+    PythonInterpreter python = system.python();
+    Optional<String> specifier = source.requiresPython();
+    if (specifier.isPresent()
+        && !SdistFinder.allowsPython(specifier.get(), Version.parse(python.version()))) {
+      throw python.unsuitableError(
+          "this is Python %s, but %s requires %s"
+              .formatted(python.version(), source.subject(), specifier.get()),
+          Hint.of("pass a matching Python with `--python`"));
+    }
     return source;
   }
 }

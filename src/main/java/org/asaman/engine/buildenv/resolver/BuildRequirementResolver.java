@@ -48,11 +48,7 @@ public final class BuildRequirementResolver {
   /// The outcome of one resolution attempt.
   private sealed interface Resolution {
 
-    /// A failed resolution attempt.
-    ///
-    /// @param fatal true if retrying with a later `--exclude-newer` date is pointless, for example
-    ///   because the index is unreachable
-    record Failed(UvCommandFailure error, boolean fatal) implements Resolution {}
+    record Failed(UvCommandFailure error) implements Resolution {}
 
     record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects)
         implements Resolution {
@@ -162,8 +158,9 @@ public final class BuildRequirementResolver {
               Optional.of(cutoff),
               undatedProjects);
         }
-        case Resolution.Failed(UvCommandFailure error, boolean fatal) -> {
-          if (i == 0 && !fatal) {
+        case Resolution.Failed(UvCommandFailure error) -> {
+          // A later date cannot fix a fatal error, such as an unreachable index.
+          if (i == 0 && !error.isFatal()) {
             dateProvider.all().stream().skip(1).forEach(cutoffs::add);
             cutoffs.addAll(
                 constraints.retryCutoffsForInstallerConfig(
@@ -175,7 +172,7 @@ public final class BuildRequirementResolver {
                 constraints.retryCutoffsForAsamanConfig(
                     cutoffs.getFirst(), index, clock.instant()));
           }
-          if (fatal || i == cutoffs.size() - 1) {
+          if (error.isFatal() || i == cutoffs.size() - 1) {
             throw error.toException(packageLabel);
           }
         }
@@ -375,8 +372,8 @@ public final class BuildRequirementResolver {
           best = older;
           queue = new ArrayDeque<>(older.pins());
         }
-        case Resolution.Failed(UvCommandFailure error, boolean fatal) -> {
-          if (fatal) {
+        case Resolution.Failed(UvCommandFailure error) -> {
+          if (error.isFatal()) {
             throw error.toException(pin.release().displayName());
           }
           upperBounds.removeLast();
@@ -416,7 +413,7 @@ public final class BuildRequirementResolver {
       }
       UvCommandFailure error = UvCommandFailure.of(result);
       if (error.isFatal() || !undatedProjects.addAll(error.findUndatedProjects(index))) {
-        return new Resolution.Failed(error, error.isFatal());
+        return new Resolution.Failed(error);
       }
     }
   }

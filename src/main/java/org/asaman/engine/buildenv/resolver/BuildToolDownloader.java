@@ -102,14 +102,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                   .filter(store::has)
                   .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
           store.putValue(key, file.filename() + "\n" + digest);
-          return downloadedWheel(pin, file.filename(), digest);
+          return BuildToolWheel.fromIndex(pin, file.filename(), digest);
         });
-  }
-
-  private static BuildToolWheel downloadedWheel(
-      PinnedBuildRequirement pin, String fileName, Digest digest) {
-    return new BuildToolWheel(
-        pin.name(), pin.version(), fileName, digest, BuildToolWheel.Origin.INDEX);
   }
 
   private DistributionFile selectWheel(
@@ -166,7 +160,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
         .flatMap(fields ->
             Digest.tryParse(fields[1])
                 .filter(store::has)
-                .map(digest -> downloadedWheel(pin, fields[0], digest)));
+                .map(digest -> BuildToolWheel.fromIndex(pin, fields[0], digest)));
   }
 
   /// Returns the cache key for remembering which wheel was selected for a build tool. The key must

@@ -35,6 +35,12 @@ public record BuildToolWheel(
     }
   }
 
+  /// Describes the published wheel that was downloaded for `pin`.
+  public static BuildToolWheel fromIndex(
+      PinnedBuildRequirement pin, String fileName, Digest digest) {
+    return new BuildToolWheel(pin.name(), pin.version(), fileName, digest, Origin.INDEX);
+  }
+
   public BuildToolWheel withOrigin(Origin newOrigin) {
     return new BuildToolWheel(name, version, fileName, digest, newOrigin);
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.buildenv.resolver;
 
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,19 +92,17 @@ record UvEnvironmentVariables(
   }
 
   private void addProxies(SortedMap<String, String> variables) {
-    configuration
-        .proxy()
-        .map(URI::toString)
-        .ifPresentOrElse(
-            proxy ->
-                List.of("http_proxy", "https_proxy", "all_proxy")
-                    .forEach(name -> variables.put(name, proxy)),
-            () ->
-                userEnvironment.forEach((name, value) -> {
-                  if (name.matches("(?i)(http|https|all|no)_proxy") && !value.isBlank()) {
-                    variables.put(name, value);
-                  }
-                }));
+    if (configuration.proxy().isPresent()) {
+      for (String name : List.of("http_proxy", "https_proxy", "all_proxy")) {
+        variables.put(name, configuration.proxy().get().toString());
+      }
+      return;
+    }
+    userEnvironment.forEach((name, value) -> {
+      if (name.matches("(?i)(http|https|all|no)_proxy") && !value.isBlank()) {
+        variables.put(name, value);
+      }
+    });
   }
 
   SortedMap<String, String> networkVariables() {

@@ -179,6 +179,10 @@ public final class BuildRecordComparison {
     }
   }
 
+  static boolean isFromIndex(BuildRecord.Requirement tool) {
+    return tool.from().equals(BuildToolWheel.Origin.INDEX.toString());
+  }
+
   private static boolean isSameRelease(Release release, BuildRecord.Requirement tool) {
     return release.name().value().equals(tool.name())
         && Version.tryParse(tool.version()).equals(Optional.of(release.version()));
@@ -203,8 +207,7 @@ public final class BuildRecordComparison {
       BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
     LockedBuildRequirement lockedTool = lock.requirement(pin.release());
     List<DistributionFile> files = lock.filesFor(pin).orElseThrow();
-    return (lockedTool.isFromProject()
-            && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
+    return (lockedTool.isFromProject() && !isFromIndex(tool))
         || (tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())
             ? lockedTool.isSourceOnly() || (lock.fromSource() && !lockedTool.isBinaryAllowed())
             : files.stream()
@@ -299,30 +302,19 @@ public final class BuildRecordComparison {
     BuildSettings.readEpoch(config)
         .ifPresent(epoch -> compare("source-date-epoch", recorded.sourceDateEpoch(), epoch));
     if (config.option("--build-deps").equals(Optional.of(BuildDepsInstallMode.SOURCE.toString()))
-        && recorded.buildRequirements().stream()
-            .anyMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))) {
+        && recorded.buildRequirements().stream().anyMatch(BuildRecordComparison::isFromIndex)) {
       compare("build-deps", BuildDepsInstallMode.BINARY, BuildDepsInstallMode.SOURCE);
     }
     if (!expected.wheel().isForAnyPlatform()) {
+      Optional<String> platform = recorded.repair().flatMap(BuildRecord.Repair::asked);
+      boolean isStripped = recorded.repair().map(BuildRecord.Repair::strip).orElse(false);
       config
           .option("--repair")
-          .ifPresent(_ ->
-              compare(
-                  "repair",
-                  recorded.repair().flatMap(BuildRecord.Repair::asked).isPresent(),
-                  /* expectedValue= */ true));
-      config
-          .option("--plat")
-          .ifPresent(tag ->
-              compare(
-                  "plat", recorded.repair().flatMap(BuildRecord.Repair::asked).orElse(""), tag));
+          .ifPresent(_ -> compare("repair", platform.isPresent(), /* expectedValue= */ true));
+      config.option("--plat").ifPresent(tag -> compare("plat", platform.orElse(""), tag));
       config
           .option("--strip")
-          .ifPresent(_ ->
-              compare(
-                  "strip",
-                  recorded.repair().map(BuildRecord.Repair::strip).orElse(false),
-                  /* expectedValue= */ true));
+          .ifPresent(_ -> compare("strip", isStripped, /* expectedValue= */ true));
     }
     return List.copyOf(mismatches);
   }

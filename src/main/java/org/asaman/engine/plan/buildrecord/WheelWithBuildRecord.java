@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.conda.MesonWrapArchive;
 import org.asaman.engine.conda.PackagePins;
@@ -195,8 +194,7 @@ public record WheelWithBuildRecord(
     // Reuse the recorded build tools only if all of them are wheels from the index. Otherwise
     // resolve them again, as in a normal build.
     boolean allToolsFromIndex =
-        inputs.buildRequirements().stream()
-                .allMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
+        inputs.buildRequirements().stream().allMatch(BuildRecordComparison::isFromIndex)
             && tools.stream()
                 .map(PinnedBuildRequirement::name)
                 .noneMatch(name ->
@@ -275,7 +273,7 @@ public record WheelWithBuildRecord(
                 .filter(pins -> pins.lock().fromSource() && expected.line().isPresent())
                 .isPresent()
             && record.inputs().buildRequirements().stream()
-                .noneMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
+                .noneMatch(BuildRecordComparison::isFromIndex)
         ? BuildDepsInstallMode.SOURCE
         : BuildDepsInstallMode.BINARY;
   }
