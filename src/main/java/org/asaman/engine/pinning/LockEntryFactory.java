@@ -70,8 +70,7 @@ public record LockEntryFactory(
             .map(tool ->
                 tool.sdist().map(source -> sdistEntry(source, Optional.empty())).stream().toList())
             .orElseGet(() ->
-                listIndexFiles(buildIndex, pin, wheelProvider.fetch(dependent.subject(), pin))
-                    .stream()
+                listIndexFiles(pin, wheelProvider.fetch(dependent.subject(), pin)).stream()
                     .filter(file ->
                         constraints.stream()
                             .allMatch(
@@ -84,10 +83,10 @@ public record LockEntryFactory(
   /// unknown.
   ///
   /// The hash of `installedWheel` is always known, because asaman has downloaded that file.
-  private static List<DistributionFile> listIndexFiles(
-      PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
+  private List<DistributionFile> listIndexFiles(
+      PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
     List<DistributionFile> files = new ArrayList<>();
-    for (DistributionFile file : index.listFiles(pin.release())) {
+    for (DistributionFile file : buildIndex.listFiles(pin.release())) {
       Set<Hash> hashes = new TreeSet<>(file.hashes());
       OptionalLong size = file.size();
       if (file.filename().equals(installedWheel.fileName())) {

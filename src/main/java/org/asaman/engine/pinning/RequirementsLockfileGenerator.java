@@ -87,14 +87,13 @@ public final class RequirementsLockfileGenerator {
     List<WheelDownloadPlan> downloadedWheels = new ArrayList<>();
     for (int i = 0; i < publishedPlans.size(); i++) {
       WheelDownloadPlan wheel = publishedPlans.get(i);
-      Optional<DistributionFile> file = downloads.get(i).value();
-      downloads
-          .get(i)
-          .problem()
-          .ifPresent(problem ->
-              pendingOutcomes.add(() -> ValidatingWheelWriter.downloadFailure(wheel, problem)));
-      if (file.isPresent() && builds.buildPlan().publishedWheels().contains(wheel)) {
-        downloadedWheels.add(new WheelDownloadPlan(wheel.line(), file, wheel.lockFile()));
+      ValueOrProblem<DistributionFile> download = downloads.get(i);
+      if (download.problem().isPresent()) {
+        pendingOutcomes.add(
+            () -> ValidatingWheelWriter.downloadFailure(wheel, download.problem().orElseThrow()));
+      } else if (builds.buildPlan().publishedWheels().contains(wheel)) {
+        downloadedWheels.add(
+            new WheelDownloadPlan(wheel.line(), download.value(), wheel.lockFile()));
       }
     }
     List<DistributionFile> files =

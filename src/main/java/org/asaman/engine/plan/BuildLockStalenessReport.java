@@ -139,9 +139,7 @@ public record BuildLockStalenessReport(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
     BuildLockOptions lockOptions = BuildLockOptions.of(multiTargetLock);
     request
-        .packages()
-        .syncSettings()
-        .map(DependencySelectionOptions.SyncSettings::lockOptions)
+        .syncLockOptions()
         .filter(configuredOptions ->
             !isFromBundle
                 && !(configuredOptions

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
@@ -76,12 +75,7 @@ public record BuildPlan(
   /// Returns an empty list unless the project configures `asaman sync` for `--hermetic` builds.
   public List<String> configuredPythonVersions() {
     String minor = python().name().minor();
-    return request
-        .packages()
-        .syncSettings()
-        .map(DependencySelectionOptions.SyncSettings::lockOptions)
-        .filter(BuildLockOptions::hermetic)
-        .stream()
+    return request.syncLockOptions().filter(BuildLockOptions::hermetic).stream()
         .flatMap(lockOptions ->
             Stream.concat(
                 Stream.of(LockedInterpreter.hermetic(python().target()).version()),

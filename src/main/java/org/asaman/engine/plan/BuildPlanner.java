@@ -154,7 +154,7 @@ public record BuildPlanner(
   public List<LockfileUpdatePlan> planLock(BuildRequest options, LockUpdateOptions updateOptions) {
     DefaultPythonSelector selector = new DefaultPythonSelector(this, options);
     boolean isHermeticSync =
-        options.packages().syncSettings().filter(sync -> sync.lockOptions().hermetic()).isPresent();
+        options.syncLockOptions().filter(BuildLockOptions::hermetic).isPresent();
     BuildRequest request = isHermeticSync ? selector.selectHermetic() : selector.select();
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     List<BuildPlan> plans =
@@ -251,17 +251,13 @@ public record BuildPlanner(
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels) {
     Optional<ToolchainRequest> toolchain = lock.toolchain().map(ToolchainRequest::exactly);
-    BuildPlan plan =
-        lock.hermeticToolchain().isPresent()
-            ? createBasePlan(
-                request,
-                openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE),
-                List.of(input))
-            : withToolchain(
-                createBasePlan(
-                    request, systemFactory.openUnpinned(request).getFirst(), List.of(input)),
-                toolchain,
-                CachePolicy.USE);
+    boolean isHermetic = lock.hermeticToolchain().isPresent();
+    TargetSystem system =
+        isHermetic
+            ? openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE)
+            : systemFactory.openUnpinned(request).getFirst();
+    BuildPlan basePlan = createBasePlan(request, system, List.of(input));
+    BuildPlan plan = isHermetic ? basePlan : withToolchain(basePlan, toolchain, CachePolicy.USE);
     reportOmissions(plan);
     return plan.withPackages(packages, publishedWheels, List.of());
   }
@@ -555,11 +551,10 @@ public record BuildPlanner(
     BuildPlan condaClientPlan = planForCondaClient(request);
     if (toolchain.spec().rules() == HermeticBuildRules.FIRST) {
       listener.note(
-          Message.of(
-              "using asaman's older build defaults, so that your locked wheels do not change",
-              toolchainPlanner(request)
-                  .upgradeHint(
-                      "to get hardened wheels with license files and the current defaults, run")));
+          "using asaman's older build defaults, so that your locked wheels do not change",
+          toolchainPlanner(request)
+              .upgradeHint(
+                  "to get hardened wheels with license files and the current defaults, run"));
     }
     return systemFactory.openPinned(condaClientPlan, toolchain, cachePolicy);
   }

@@ -117,13 +117,9 @@ public record PythonPreference(
         .withHints(
             minors.stream()
                 .limit(1)
-                .map(minor ->
-                    Hint.command(
-                        "install one, for example with",
-                        "uv",
-                        "python",
-                        "install",
-                        implementation.equals(CPYTHON) ? minor : implementation + "@" + minor))
+                .map(minor -> implementation.equals(CPYTHON) ? minor : implementation + "@" + minor)
+                .map(name ->
+                    Hint.command("install one, for example with", "uv", "python", "install", name))
                 .toList());
   }
 

@@ -83,12 +83,11 @@ record RequirementsFileBuildPlanner(
       if (request.bundle().isPresent()) {
         throw AsamanException.badFile(
             request.bundle().get(),
-            Message.of(
-                "the bundle is for several Pythons or platforms, and needs its project's build lock",
-                Hint.of(
-                    "copy "
-                        + BuildLockFile.pathFor(file)
-                        + " from the project that it was created in")));
+            "the bundle is for several Pythons or platforms, and needs its project's build lock",
+            Hint.of(
+                "copy "
+                    + BuildLockFile.pathFor(file)
+                    + " from the project that it was created in"));
       }
       if (request.lockRequiredBy().isPresent()) {
         throw AsamanException.badFile(

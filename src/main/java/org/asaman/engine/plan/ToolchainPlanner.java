@@ -15,7 +15,6 @@ import org.asaman.engine.conda.ToolchainSpec.Component;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
@@ -287,9 +286,7 @@ record ToolchainPlanner(
   BuildLockOptions resolveLockOptions(LockUpdateOptions updateOptions) {
     BuildLockOptions baseOptions =
         request
-            .packages()
-            .syncSettings()
-            .map(DependencySelectionOptions.SyncSettings::lockOptions)
+            .syncLockOptions()
             .or(() -> locks.getFirst().header().get().options())
             .orElse(BuildLockOptions.DEFAULT);
     boolean hermetic = baseOptions.hermetic() || request.settings().toolchain().hermetic();

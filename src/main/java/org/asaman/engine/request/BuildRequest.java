@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
@@ -161,6 +162,11 @@ public record BuildRequest(
   /// Returns empty without `--bundle`.
   public Optional<String> offlineSource() {
     return bundle.map(file -> "in " + file);
+  }
+
+  /// Returns the build lock options of the project's `sync` table, or empty if it has none.
+  public Optional<BuildLockOptions> syncLockOptions() {
+    return packages.syncSettings().map(DependencySelectionOptions.SyncSettings::lockOptions);
   }
 
   public List<String> pythonsOrDefault() {

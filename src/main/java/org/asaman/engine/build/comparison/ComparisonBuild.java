@@ -14,7 +14,6 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
 
 /// Builds a package from a changed source tree, with the tools of its original build, and compares
 /// the two wheels.
@@ -165,9 +164,8 @@ public final class ComparisonBuild {
         .build(tree)
         .orElseThrow(() ->
             AsamanException.usage(
-                Message.of(
-                    "a build that passed before now fails, so comparing builds shows nothing",
-                    Hint.of(
-                        "if the build downloads files, check the network, and run the command again"))));
+                "a build that passed before now fails, so comparing builds shows nothing",
+                Hint.of(
+                    "if the build downloads files, check the network, and run the command again")));
   }
 }

@@ -95,18 +95,26 @@ public sealed interface BuildBackendResponse {
 
   private static BuildBackendResponse readOutputs(BuildActionResult result, DiskCacheStore store) {
     Optional<JsonNode> resultJson = readJson(result, "result.json", store);
-    if (resultJson.isEmpty()
-        && result
-            .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + REQUIRES_FILE)
-            .isPresent()) {
+    if (resultJson.isEmpty() && findOutput(result, REQUIRES_FILE).isPresent()) {
       return new Requires(readRequirements(result, "missing", store).orElse(List.of()));
     }
     String fileName = resultJson.map(json -> json.path("wheel").asString("")).orElse("");
+    Optional<Built> wheel = findWheel(result, fileName);
+    return wheel.isPresent() ? wheel.get() : new Failed("the build backend produced no wheel");
+  }
+
+  /// Returns the output file with this name, if it exists and is named like a wheel.
+  static Optional<Built> findWheel(BuildActionResult result, String fileName) {
+    return findOutput(result, fileName)
+        .filter(_ -> fileName.endsWith(".whl"))
+        .map(digest -> new Built(fileName, digest));
+  }
+
+  /// Returns the digest of a file that an action wrote to its output directory.
+  static Optional<Digest> findOutput(BuildActionResult result, String fileName) {
     return result
         .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
-        .filter(_ -> fileName.endsWith(".whl"))
-        .<BuildBackendResponse>map(file -> new Built(fileName, file.digest()))
-        .orElseGet(() -> new Failed("the build backend produced no wheel"));
+        .map(BuildActionResult.OutputFile::digest);
   }
 
   /// Returns all build requirements that the backend reported, even if the build failed afterwards.
@@ -124,12 +132,11 @@ public sealed interface BuildBackendResponse {
 
   static Optional<JsonNode> readJson(
       BuildActionResult result, String fileName, DiskCacheStore store) {
-    return result
-        .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
-        .filter(file -> file.digest().size() <= MAX_RESPONSE_BYTES)
-        .map(file -> {
+    return findOutput(result, fileName)
+        .filter(digest -> digest.size() <= MAX_RESPONSE_BYTES)
+        .map(digest -> {
           try {
-            return JSON.readTree(store.readText(file.digest()));
+            return JSON.readTree(store.readText(digest));
           } catch (JacksonException e) {
             throw new AsamanException(
                 new Problem.BadFile(

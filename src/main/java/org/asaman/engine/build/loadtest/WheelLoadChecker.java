@@ -173,45 +173,7 @@ public record WheelLoadChecker(
             .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, published))
             .findFirst();
     if (defect.isPresent()) {
-      Optional<BuildFailureHint> settingsHint = advisor().suggestSettings(defect.get(), source);
-      WheelLoadResult failedResult =
-          new WheelLoadResult(
-              WheelLoadResult.Status.FAILS,
-              defect.get().toString(),
-              importedModules,
-              settingsHint.flatMap(BuildFailureHint::suggestedSettings));
-      String summary = "the built wheel does not load";
-      if (system.rules().requiresLoadTest() && !isDisabled) {
-        Message message =
-            Message.of(system.buildStrategy().describeFailure(summary))
-                .withCause(defect.get().toString());
-        return new Verdict(
-            failedResult,
-            Optional.of(
-                new Problem.BuildFailed(
-                    source.subject(),
-                    settingsHint
-                        .map(hint -> hint.addTo(message))
-                        .orElseGet(() ->
-                            message.withHints(advisor().manualFixHints(defect.get(), source))),
-                    List.of(),
-                    response.logPath(),
-                    failedResult.advice())));
-      }
-      listener.warn(
-          Message.of(summary)
-              .at(source.subject())
-              .withCause(defect.get().toString())
-              .withHints(
-                  isDisabled
-                      ? List.of(BuildHints.TEST_MANUALLY)
-                      : defect.get().kind() == WheelLoadFailure.Kind.SYNTAX
-                              || defect.get().kind() == WheelLoadFailure.Kind.BREAKS_OTHER
-                          ? advisor().manualFixHints(defect.get(), source)
-                          : List.of(
-                              BuildHints.hermeticUpgrade("to use conda-forge's libraries"),
-                              SdistFinder.onlyBinaryHint(wheel.name()))));
-      return new Verdict(failedResult, Optional.empty());
+      return reportDefect(source, defect.get(), response, isDisabled);
     }
     if (failures.isEmpty()) {
       return isDisabled
@@ -231,6 +193,48 @@ public record WheelLoadChecker(
         failures.stream().allMatch(failure -> lacksModuleOfOwnProgram(failure, wheel))
             ? Severity.NOTE
             : severity(failures.getFirst(), hasAllDependencies));
+  }
+
+  /// Rejects a broken wheel. Only warns if the build rules do not require the import test, or if
+  /// the user has disabled it.
+  private Verdict reportDefect(
+      SourcePackage source,
+      WheelLoadFailure defect,
+      ImportTestResponse response,
+      boolean isDisabled) {
+    Optional<BuildFailureHint> settingsHint = advisor().suggestSettings(defect, source);
+    WheelLoadResult result =
+        new WheelLoadResult(
+            WheelLoadResult.Status.FAILS,
+            defect.toString(),
+            response.importedModules(),
+            settingsHint.flatMap(BuildFailureHint::suggestedSettings));
+    String summary = "the built wheel does not load";
+    if (system.rules().requiresLoadTest() && !isDisabled) {
+      Message failure =
+          Message.of(system.buildStrategy().describeFailure(summary)).withCause(defect.toString());
+      Message message =
+          settingsHint
+              .map(hint -> hint.addTo(failure))
+              .orElseGet(() -> failure.withHints(advisor().manualFixHints(defect, source)));
+      Problem problem =
+          new Problem.BuildFailed(
+              source.subject(), message, List.of(), response.logPath(), result.advice());
+      return new Verdict(result, Optional.of(problem));
+    }
+    List<Hint> hints =
+        isDisabled
+            ? List.of(BuildHints.TEST_MANUALLY)
+            : switch (defect.kind()) {
+              case SYNTAX, BREAKS_OTHER -> advisor().manualFixHints(defect, source);
+              default ->
+                  List.of(
+                      BuildHints.hermeticUpgrade("to use conda-forge's libraries"),
+                      SdistFinder.onlyBinaryHint(source.name().toString()));
+            };
+    listener.warn(
+        Message.of(summary).at(source.subject()).withCause(defect.toString()).withHints(hints));
+    return new Verdict(result, Optional.empty());
   }
 
   /// Whether the module that the import could not find has the name of an executable in the wheel.

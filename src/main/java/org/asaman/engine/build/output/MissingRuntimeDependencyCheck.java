@@ -1,6 +1,7 @@
 package org.asaman.engine.build.output;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,21 +22,15 @@ public final class MissingRuntimeDependencyCheck {
 
   /// Returns one warning that lists the wheels with missing dependencies, if there are any.
   public static Optional<Message> warning(BuildResult.InterpreterResult result) {
-    List<String> details =
-        findMissing(
-                result.outcomes().stream()
-                    .flatMap(outcome -> outcome.outputFile().stream())
-                    .toList(),
-                result.interpreter().markers())
-            .entrySet()
-            .stream()
-            .map(entry ->
-                entry.getKey()
+    List<Path> wheels =
+        result.outcomes().stream().flatMap(outcome -> outcome.outputFile().stream()).toList();
+    List<String> details = new ArrayList<>();
+    findMissing(wheels, result.interpreter().markers())
+        .forEach((project, missing) ->
+            details.add(
+                project
                     + " needs "
-                    + entry.getValue().stream()
-                        .map(ProjectName::value)
-                        .collect(Collectors.joining(", ")))
-            .toList();
+                    + missing.stream().map(ProjectName::value).collect(Collectors.joining(", "))));
     return details.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -34,13 +34,12 @@ final class CodeLines {
       return ExceptionTranslator.tryParse(() -> readStatements(text))
           .orElseGet(() -> text.lines().toList());
     }
-    return (AuxiliaryFiles.isCompiled(path) ? C_COMMENT_PATTERN : ANY_COMMENT_PATTERN)
-        .matcher(text)
-        .replaceAll("$1")
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty())
-        .toList();
+    Pattern comments = AuxiliaryFiles.isCompiled(path) ? C_COMMENT_PATTERN : ANY_COMMENT_PATTERN;
+    return strippedLines(comments.matcher(text).replaceAll("$1"));
+  }
+
+  static List<String> strippedLines(String text) {
+    return text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
   }
 
   private static List<String> readStatements(String text) {

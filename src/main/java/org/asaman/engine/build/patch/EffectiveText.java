@@ -55,12 +55,7 @@ final class EffectiveText {
   }
 
   private static List<String> extractCode(String text, Pattern inertPattern) {
-    return inertPattern
-        .matcher(COMMENT_PATTERN.matcher(text).replaceAll("$1"))
-        .replaceAll("")
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty())
-        .toList();
+    String code = COMMENT_PATTERN.matcher(text).replaceAll("$1");
+    return CodeLines.strippedLines(inertPattern.matcher(code).replaceAll(""));
   }
 }

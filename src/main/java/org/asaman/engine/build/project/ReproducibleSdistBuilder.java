@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildHints;
@@ -81,20 +80,8 @@ public record ReproducibleSdistBuilder(
             .filter(text -> text.matches("[^/]+\\.tar\\.gz"))
             .orElse("");
     Digest rawDigest =
-        result
-            .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
-            .orElseThrow(() ->
-                logs.buildError(
-                    source,
-                    result,
-                    result.exitCode() != 0
-                            && BuildBackendResponse.fromResult(result, store)
-                                instanceof BuildBackendResponse.Failed(Message reason)
-                        ? reason
-                        : Message.of(
-                            "the build backend produced no .tar.gz source distribution",
-                            Hint.of("configure the backend to create a .tar.gz file"))))
-            .digest();
+        BuildBackendResponse.findOutput(result, fileName)
+            .orElseThrow(() -> logs.buildError(source, result, describeFailure(result)));
     Path folder = store.createTempFolder(SDIST);
     try {
       store.materialize(rawDigest, folder.resolve(fileName));
@@ -119,6 +106,17 @@ public record ReproducibleSdistBuilder(
     } finally {
       store.deleteTempFolder(folder);
     }
+  }
+
+  private Message describeFailure(BuildActionResult result) {
+    if (result.exitCode() != 0
+        && BuildBackendResponse.fromResult(result, store)
+            instanceof BuildBackendResponse.Failed(Message reason)) {
+      return reason;
+    }
+    return Message.of(
+        "the build backend produced no .tar.gz source distribution",
+        Hint.of("configure the backend to create a .tar.gz file"));
   }
 
   /// Returns the files to add to the sdist. A `--hermetic` build adds asaman's lock file, and other

@@ -95,6 +95,10 @@ public record PublishedWheelRebuilder(
     public RebuiltWheel withFileName(String newFileName) {
       return new RebuiltWheel(newFileName, digest, toolWheels, actionDigest, crates, libraries);
     }
+
+    private RebuiltWheel withDigest(Digest newDigest) {
+      return new RebuiltWheel(fileName, newDigest, toolWheels, actionDigest, crates, libraries);
+    }
   }
 
   public PythonInterpreter interpreter() {
@@ -339,12 +343,6 @@ public record PublishedWheelRebuilder(
                 source,
                 new BuildBackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
             .digest();
-    return new RebuiltWheel(
-        rebuiltWheel.fileName(),
-        digest,
-        rebuiltWheel.toolWheels(),
-        rebuiltWheel.actionDigest(),
-        rebuiltWheel.crates(),
-        rebuiltWheel.libraries());
+    return rebuiltWheel.withDigest(digest);
   }
 }

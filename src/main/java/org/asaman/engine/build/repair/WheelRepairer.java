@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -20,7 +19,6 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import tools.jackson.databind.JsonNode;
@@ -127,38 +125,30 @@ public record WheelRepairer(
             variant,
             _ -> cachePolicy == CachePolicy.USE);
     String fileName = response.json().path("wheel").asString("");
-    Digest repairedDigest =
-        response
-            .result()
-            .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
-            .filter(_ -> fileName.endsWith(".whl"))
-            .map(BuildActionResult.OutputFile::digest)
+    BuildBackendResponse.Built repairedWheel =
+        BuildBackendResponse.findWheel(response.result(), fileName)
             .orElseThrow(() -> runner.repairError(source, "produced no wheel", response.result()));
     List<RepairedWheel.BundledPackage> bundledPackages =
-        response
-            .json()
-            .path("packages")
-            .valueStream()
-            .map(entry ->
-                new RepairedWheel.BundledPackage(
-                    new BuildRecord.Owner(
-                        "conda",
-                        "conda-forge",
-                        entry.path("name").asString(""),
-                        entry.path("version").asString(""),
-                        Optional.of(entry.path("license").asString(""))
-                            .filter(text -> !text.isEmpty())),
-                    entry.path("text").asBoolean(false)))
-            .toList();
+        response.json().path("packages").valueStream().map(WheelRepairer::parsePackage).toList();
     return new RepairedWheel(
         settings,
         wheel.fileName(),
-        new BuildBackendResponse.Built(fileName, repairedDigest),
+        repairedWheel,
         environment.wheels(),
         toStrings(response.json().path("stripped")),
         collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
         bundledPackages,
         response.cached() && inspection.cached());
+  }
+
+  private static RepairedWheel.BundledPackage parsePackage(JsonNode entry) {
+    String name = entry.path("name").asString("");
+    String version = entry.path("version").asString("");
+    Optional<String> license =
+        Optional.of(entry.path("license").asString("")).filter(text -> !text.isEmpty());
+    return new RepairedWheel.BundledPackage(
+        new BuildRecord.Owner("conda", "conda-forge", name, version, license),
+        entry.path("text").asBoolean(false));
   }
 
   private Inspection inspect(

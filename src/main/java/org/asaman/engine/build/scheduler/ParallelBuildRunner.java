@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -154,19 +155,15 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
     PackageBuildPlan plan = taskGraph.plans().get(task);
     boolean isBuildToolOnly = taskGraph.isBuildToolOnly(task);
     requirePrerequisitesBuilt(task, source);
+    BuildToolWheelProvider wheelProvider = toolWheelProvider(plan, source);
+    BuildRequirementProvider provider =
+        builder
+            .toolSelector()
+            .select(plan, source, newestUploadTime, wheelProvider, OnMissingWheel.BUILD);
     // Skip auditwheel for a wheel that is used only to build other packages.
     BuiltWheel wheel =
         builder.buildExclusively(
-            source,
-            builder
-                .toolSelector()
-                .select(
-                    plan,
-                    source,
-                    newestUploadTime,
-                    toolWheelProvider(plan, source),
-                    OnMissingWheel.BUILD),
-            isBuildToolOnly ? WheelRepairSettings.NONE : settings.repair());
+            source, provider, isBuildToolOnly ? WheelRepairSettings.NONE : settings.repair());
     if (isBuildToolOnly || !callback.acceptsUncheckedPatches()) {
       BuiltWheel _ = builder.requirePatched(plan, wheel);
     }

@@ -1,7 +1,6 @@
 package org.asaman.engine.buildenv.resolver;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +12,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ProgramRunner;
@@ -132,22 +133,17 @@ public record UvRunner(
       arguments.add("--no-index");
     }
     arguments.addAll(options);
-    Path home = store.createTempFolder("uv");
     UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(configuration, environment);
-    ChildProcess process =
-        new ChildProcess(
-            arguments,
-            libraryPath.addTo(
-                proxyUrl
-                    .map(url -> uvVariables.forIndexProxy(url, home))
-                    .orElseGet(() -> uvVariables.forResolve(home, store.root().resolve("uv")))),
-            home,
-            formatRequirementsFile(configuration, requirements),
-            TIMEOUT);
-    try {
+    try (ScratchFolder scratch = store.createScratchFolder("uv")) {
+      Path home = scratch.path();
+      Map<String, String> variables =
+          proxyUrl
+              .map(url -> uvVariables.forIndexProxy(url, home))
+              .orElseGet(() -> uvVariables.forResolve(home, store.root().resolve("uv")));
+      String input = formatRequirementsFile(configuration, requirements);
+      ChildProcess process =
+          new ChildProcess(arguments, libraryPath.addTo(variables), home, input, TIMEOUT);
       return run(process, ProgramRunner.HOST, List.of());
-    } finally {
-      store.deleteTempFolder(home);
     }
   }
 
@@ -267,15 +263,11 @@ public record UvRunner(
 
   private static String formatRequirementsFile(
       IndexConfiguration configuration, List<String> requirements) {
-    String findLinks =
-        configuration.findLinksForUv().stream()
-            .map(URI::toString)
-            .map(link -> "--find-links " + link + "\n")
-            .collect(Collectors.joining());
-    return findLinks
-        + requirements.stream()
-            .map(requirement -> requirement + "\n")
-            .collect(Collectors.joining());
+    return Stream.concat(
+            configuration.findLinksForUv().stream().map(link -> "--find-links " + link),
+            requirements.stream())
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
   }
 
   /// Returns the user's proxy and certificate settings as standard environment variables, such as

@@ -63,26 +63,23 @@ public final class ExpectedBuildInputsFinder {
         new Lazy<>(() ->
             PipAndUvSettingsReader.readForProject(
                 Path.of(""), environment, pythons.getFirst().markers()));
-    for (Path file :
+    List<Path> files =
         request.requirements().isEmpty()
             ? findInputFiles(findProjectFolder())
-            : request.requirements()) {
+            : request.requirements();
+    for (Path file : files) {
       List<BuildLock> targets =
           BuildLockFile.read(file).map(MultiTargetBuildLock::locks).orElse(List.of());
       for (BuildLock lock : targets) {
+        Map<String, String> markers = lock.interpreter().markers(pythons::getFirst);
         inputs.add(
-            new InputWithLock(
-                readRequirements(file, lock.interpreter().markers(pythons::getFirst), environment),
-                Optional.of(lock)));
+            new InputWithLock(readRequirements(file, markers, environment), Optional.of(lock)));
       }
       if (targets.isEmpty()) {
+        PythonInterpreter python = VerificationPythonFinder.firstCompatible(List.of(file), pythons);
         inputs.add(
             new InputWithLock(
-                readRequirements(
-                    file,
-                    VerificationPythonFinder.firstCompatible(List.of(file), pythons).markers(),
-                    environment),
-                Optional.empty()));
+                readRequirements(file, python.markers(), environment), Optional.empty()));
       }
     }
   }
