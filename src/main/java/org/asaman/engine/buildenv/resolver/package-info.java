@@ -11,6 +11,6 @@
 /// the file of each version, and checks its hash.
 ///
 /// `BestWheelSelector.forPlatform` also chooses the published wheel of an `only-binary` package,
-/// among those that fit the `LinuxPlatformTag` of `--plat`. The build lock records that tag, so
+/// among those that fit the `LinuxPlatformTag` of `--plat`. The build lock stores that tag, so
 /// `BuildLockStalenessReport` notices a change without a network.
 package org.asaman.engine.buildenv.resolver;
