@@ -23,7 +23,7 @@ import org.asaman.sync.write.WriteStep;
 
 /// The result of `asaman sync --dry-run`, which writes nothing into the project.
 ///
-/// @param notes the messages about packages that take long to compile
+/// @param notes the notes about packages that take long to compile
 /// @param failure the error about packages that the sync could not build
 public record DryRun(SyncPreview preview, List<Message> notes, Optional<AsamanException> failure) {
   /// Plans a sync, and examines the builds that it would run. Throws the errors of a real sync that

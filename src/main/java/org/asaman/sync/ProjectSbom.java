@@ -86,14 +86,14 @@ public record ProjectSbom(
         entries);
   }
 
-  /// Returns the advisories that the wheel's patches claim to fix, for each patch that is not fully
-  /// in the wheel or that cannot be checked.
+  /// Returns the security advisories whose fix cannot be confirmed, because the patch that claims
+  /// to fix them is not fully in the wheel, or cannot be checked.
   private Set<String> findUnconfirmedFixes(PlannedWheel planned, PatchCheckRunner patchCheck)
       throws InterruptedException {
     List<Patch> fixes =
         planned.patches().stream().filter(patch -> !patch.fixes().isEmpty()).toList();
-    // An earlier sync proves nothing about a patch with `allow-unused`, because it accepts a wheel
-    // even if the patch had no effect.
+    // Always check a patch with `allow-unused` again. An earlier sync would have accepted the wheel
+    // even if that patch had no effect.
     boolean isCheckedByLock =
         fixes.stream().allMatch(patch -> patch.isCheckedByLock() && patch.allowUnused().isEmpty());
     if (fixes.isEmpty() || (isCheckedByLock && patchCheck.isListed(planned))) {

@@ -26,12 +26,12 @@ import org.asaman.sync.write.WriteStep;
 
 /// What `asaman sync` would do, as `--dry-run` prints it.
 ///
-/// @param lock why the lock would be renewed
+/// @param lock why the build lock would be updated
 /// @param upgrade the pins that `--upgrade` would change
 /// @param tag the wheels that would only get an automatic build tag
 /// @param fetch the already built wheels that it would download from `--wheels-from`
 /// @param releases how the planned releases differ from those in the verified file
-/// @param verifiedFile present if it would be written, or may be once the wheels are there
+/// @param verifiedFile present if the verified file would or might be rewritten
 /// @param environment where the wheels would be installed
 public record SyncPreview(
     List<CratePatch> patches,

@@ -50,7 +50,8 @@ public record SyncReport(
         environment);
   }
 
-  /// Returns the report of a repeated sync, in which every wheel counts as already up to date.
+  /// Returns the report that running the same sync again would give, with every wheel already up to
+  /// date.
   SyncReport withAllKept() {
     SortedMap<WheelFile.Origin, Integer> counts = new TreeMap<>();
     wheelCounts.values().forEach(count -> counts.merge(WheelFile.Origin.KEPT, count, Integer::sum));

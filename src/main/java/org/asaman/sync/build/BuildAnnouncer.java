@@ -32,10 +32,10 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
-/// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`. It then names the
-/// long compilations of all targets, before any compiler starts.
+/// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`. Before any
+/// compiler starts, it also prints a note that lists the packages which will take long to compile.
 ///
-/// It reads the sdists in the background, so downloads and pure builds do not wait.
+/// The sdists are analyzed in the background, so that downloads and pure Python builds do not wait.
 final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   private static final String INSTRUCTION = "press Ctrl-C and run";
 
@@ -171,7 +171,8 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     forecast = new BuildForecast(newPlan, store);
   }
 
-  /// Records finished wheels, and delays a build that may compile until the notes are printed.
+  /// Marks finished wheels as cached, and delays a build that may compile until the notes are
+  /// printed.
   @Override
   public void onEvent(ProgressEvent event) {
     if (event instanceof ProgressEvent.BuildStarting build) {

@@ -20,8 +20,10 @@ record BuildNoteFormatter(
     DiskCacheStore store,
     SyncCommandLine commandLine) {
 
-  /// @param suggested the packages for which the suggested command passes `--only-binary`
-  /// @param instruction what to do with the command, such as `run`
+  /// Returns the note, with a command that uses published wheels instead.
+  ///
+  /// @param suggested the packages for which that command passes `--only-binary`
+  /// @param instruction the words that introduce the command, such as `run`
   Message note(
       List<ProjectName> longBuilds, Collection<ProjectName> suggested, String instruction) {
     return Message.of(

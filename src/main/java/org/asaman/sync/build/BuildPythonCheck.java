@@ -10,8 +10,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
-/// Rejects a wheel that was built with the `build-python` setting if a target Python cannot use it.
-/// The build checks this too, but a target that is added later reuses the wheel without a build.
+/// Rejects a wheel that was built with the Python of the `build-python` setting, if one of the
+/// project's Pythons cannot use it. The build makes the same check. But if the user adds a Python
+/// later, the wheel is reused without a build.
 public final class BuildPythonCheck implements WheelCheck<PlannedWheel> {
   private final Set<Release> rejectedReleases = new HashSet<>();
 

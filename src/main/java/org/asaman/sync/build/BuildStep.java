@@ -73,7 +73,7 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
     return results.with(target.key(), result.outcomes(), engine.store());
   }
 
-  /// Returns the engine's plan that builds one wheel, even if the project already has it.
+  /// Returns a build plan for just this wheel, even if the project already has the wheel.
   static BuildPlan planSingleBuild(BuildPlanner planner, SyncPlan plan, PlannedWheel planned) {
     SyncTarget target = planned.target();
     return planner.planSync(
@@ -84,7 +84,7 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
         List.of());
   }
 
-  /// Returns the options of a sync's builds for one target.
+  /// Returns the build options for one target, which is a Python version on a platform.
   public static BuildRequest buildRequest(BuildPlanner planner, SyncPlan plan, SyncTarget target) {
     return new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
   }

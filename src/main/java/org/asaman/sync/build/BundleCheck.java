@@ -102,7 +102,8 @@ public final class BundleCheck {
     require(file.filename(), file.sha256().stream().toList());
   }
 
-  /// Lists a file as missing, unless the bundle has one with any of these SHA-256 hashes.
+  /// Adds `name` to the missing files, unless the bundle contains a file with one of these SHA-256
+  /// hashes.
   private void require(String name, List<String> hashes) {
     if (!hashes.isEmpty() && hashes.stream().noneMatch(bundle::has)) {
       missing.add(name);

@@ -17,16 +17,18 @@ import org.asaman.formats.problem.Message;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Lets a check build a planned wheel from a changed source, with the tools that the lock pins.
+/// Builds a wheel from modified source code, so that a check can compare it with the real wheel.
+/// The build uses the tools that the build lock pins.
 public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
   /// A check that runs builds through `comparison`, which is valid only until the check returns.
   public interface Task<T> {
     T run(ComparisonBuild comparison) throws InterruptedException;
   }
 
-  /// Builds the wheel unless it is cached, and then runs `task`.
+  /// Builds the unmodified wheel unless it is cached, and then runs `task`.
   ///
-  /// @throws AsamanException if this machine cannot build the chosen wheel, or `task` throws
+  /// @throws AsamanException if this machine cannot reproduce the project's wheel, or if `task`
+  ///   throws
   public <T> T run(PlannedWheel planned, Task<T> task) throws InterruptedException {
     return runWithBuilder(planned, (builder, wheel) -> task.run(builder.newComparison(wheel)));
   }

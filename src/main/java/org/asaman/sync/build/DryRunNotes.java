@@ -16,8 +16,8 @@ import org.asaman.sync.build.BuildEffortEstimator.Effort;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// The notes and warnings that the builds of a sync would give, for `--dry-run`. It may download
-/// sdists into the cache, but runs no code of a package.
+/// Predicts the notes and warnings that the builds of a sync would print, for `--dry-run`. It may
+/// download sdists into the cache, but never runs their code.
 ///
 /// @param command the command line, for hints that add an option to it
 public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> command) {
@@ -28,10 +28,12 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
   /// @param failure why the sync would fail
   public record Result(List<Message> notes, Optional<AsamanException> failure) {}
 
-  /// Returns the messages about these builds. Like a sync, it throws if an `only-binary` package
-  /// has no wheel, or if a target cannot use a wheel that was built with `build-python`.
+  /// Returns the notes that a sync would print for these builds, and its error if one is bound to
+  /// fail.
   ///
-  /// @param builds the wheels that no wheelhouse is expected to supply
+  /// @param builds the wheels that cannot be downloaded from `--wheels-from`
+  /// @throws AsamanException if an `only-binary` package has no wheel, or if one of the project's
+  ///   Pythons cannot use a wheel that was built with `build-python`
   public Result of(List<PlannedWheel> builds) throws InterruptedException {
     DiskCacheStore store = planner.resources().store();
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
@@ -77,7 +79,8 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
               .toList());
     }
     if (!longBuilds.isEmpty()) {
-      // The suggested command must also name the unbuildable packages, or it would fail.
+      // The suggested command must pass `--only-binary` for the unbuildable packages too, or it
+      // would fail.
       List<ProjectName> names =
           Stream.concat(unbuildable.failedOn().keySet().stream(), longBuilds.stream()).toList();
       notes.add(

@@ -35,7 +35,7 @@ record FailureSummary(
   private static final int MAX_NAMED_PACKAGES = 4;
   private static final String FIX = "--fix";
 
-  /// Returns empty if no package has failed.
+  /// Returns one error that describes all failed packages, or empty if none has failed.
   static Optional<AsamanException> of(
       BuildResults results,
       List<String> command,
@@ -73,7 +73,8 @@ record FailureSummary(
         new Problem.PackagesFailed(List.copyOf(failuresByProblem.keySet()), errors));
   }
 
-  /// Removes the hints that [#nextSteps] replaces, and those that are known not to work.
+  /// Adjusts the hints of one package's error. Removes those that the combined command of
+  /// [#nextSteps] replaces, and `--only-binary` if the package has no compatible wheel.
   private Message adaptHints(Message error, List<PackageBuildOutcome.Failed> affected) {
     List<Hint> hints = new ArrayList<>(error.hints());
     Set<String> details = new TreeSet<>();
@@ -105,7 +106,8 @@ record FailureSummary(
     return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
   }
 
-  /// Returns one command that fixes as many failures as possible, preceded by the steps it needs.
+  /// Returns a hint with one `asaman sync` command that avoids as many failures as possible. Hints
+  /// for any steps that the user must take first come before it.
   private List<Hint> nextSteps(List<PackageBuildOutcome.Failed> failures) {
     boolean hasFix = failures.stream().anyMatch(this::isFixable);
     List<OnlyBinaryOptionValue> onlyBinary =

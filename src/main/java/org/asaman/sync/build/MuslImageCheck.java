@@ -14,17 +14,19 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.PythonFinder;
 
-/// Warns if the project's Dockerfile has an image with musl, such as Alpine, although some wheels
-/// have machine code for glibc.
+/// Warns if the project's Dockerfile uses a musl-based image, such as Alpine, but some wheels are
+/// compiled for glibc.
 public record MuslImageCheck(SyncPlan plan, BuildPlanner planner) {
   private static final int MAX_NAMED_PACKAGES = 8;
 
-  /// Checks a plan that has all its wheels.
+  /// Runs the check after all wheels have been built.
   public void run() {
     run(_ -> false);
   }
 
-  /// @param compiles predicts whether a missing wheel will have machine code
+  /// Runs the check, possibly before all wheels have been built.
+  ///
+  /// @param compiles predicts whether a wheel that is not built yet will contain machine code
   void run(Predicate<PlannedWheel> compiles) {
     for (Dockerfile dockerfile : ProjectPythonFinder.findDockerfiles(plan.request().input())) {
       dockerfile.findMuslImage().ifPresent(image -> warn(dockerfile.file(), image, compiles));

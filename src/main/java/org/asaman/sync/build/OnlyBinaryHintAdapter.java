@@ -10,8 +10,9 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Corrects the hint to pass `--only-binary` in a warning or note, where that alone would fail:
-/// under `--locked`, or if the application's lock omits the published wheel.
+/// Rewrites a message's hint to pass `--only-binary`, if following it would fail. With `--locked`,
+/// the new hint drops that option. If the application's lock omits the published wheel, an extra
+/// hint says how to add it.
 record OnlyBinaryHintAdapter(
     SyncPlan plan, PublishedWheelFinder publishedWheels, SyncCommandLine commandLine) {
 

@@ -15,11 +15,11 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
-/// Finds the changes of a patch that are missing from a wheel. It uses the cheapest method that
-/// gives an answer: a cached result, a comparison with the sdist, or a build.
+/// Finds the changes of a patch that did not end up in the built wheel. Tries the cheapest method
+/// first: a cached result, then a comparison with the sdist, and finally a build.
 public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
-  /// Whether an earlier sync wrote this wheel to the verified requirements file, with the same lock
-  /// entry as now. The wheel's hash alone cannot show that, because a new patch that has no effect
+  /// Returns true if the verified file already lists this wheel, built from the same build lock
+  /// entry as now. Comparing the wheel's hash is not enough, because a new patch that has no effect
   /// leaves the hash unchanged.
   public boolean isListed(PlannedWheel planned) {
     Release release = planned.lockedRelease();

@@ -17,24 +17,26 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the checks of one stage on every wheel of a sync: new wheels, existing ones, and those that
-/// several targets share. Each check is constructed with this object, and sees all wheels before
-/// the next check starts.
+/// Runs one stage of wheel checks on every wheel of a sync, whether it is new, reused or shared
+/// between targets. Each check receives this object in its constructor, and runs on all wheels
+/// before the next check starts.
 public final class PlannedWheelChecker {
-  /// Runs after each round of builds, so that `--fix` can mend the problems.
+  /// The checks that run after each round of builds, so that `--fix` can retry a build that fails
+  /// them.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> FIXABLE =
       new WheelCheckStage<>();
 
-  /// Runs after the last build, on wheels that several Pythons share. After a failure, the sync
-  /// tries again and builds with the oldest Python first.
+  /// The checks of wheels that several Pythons share, which run after the last build. If one fails,
+  /// the sync starts again and builds with the oldest Python first.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> SHARED =
       new WheelCheckStage<>();
 
-  /// Runs last before the sync decides whether it has failed.
+  /// The last checks that run before the sync decides whether it has failed.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> FINAL =
       new WheelCheckStage<>();
 
-  /// Runs once all wheels have passed and the build lock is written. It is meant for warnings.
+  /// The checks that run after all wheels have passed and the build lock is written. They should
+  /// only warn.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> ACCEPTED =
       new WheelCheckStage<>();
 
@@ -42,7 +44,8 @@ public final class PlannedWheelChecker {
   private final BuildPlanner planner;
   private BuildResults results;
 
-  /// The import test of the target that is being checked, if a check has asked for it.
+  /// The session for import tests on the current target. It is null until a check calls
+  /// [#loadChecker].
   private WheelBuildService.@Nullable ImportSession session;
 
   PlannedWheelChecker(WheelBuildService engine, BuildPlanner planner, BuildResults results) {
@@ -82,7 +85,8 @@ public final class PlannedWheelChecker {
 
   private PackageBuildOutcome.Failed reject(
       PlannedWheel planned, WheelCheckStage<?, ?> stage, Problem problem) {
-    // Errors about a shared wheel use the wheel's version, which may have a label such as `+cpu`.
+    // For a shared wheel, report the version in its file name, which may have a label such as
+    // `+cpu`.
     Release release =
         stage.equals(SHARED) ? planned.chosenWheel().release() : planned.lockedRelease();
     PackageBuildOutcome.Failed failure = PackageBuildOutcome.Failed.rejected(release, problem);

@@ -20,9 +20,10 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 
-/// Compares the wheels that an earlier sync could not compare with their published wheels. It takes
-/// their builds from the cache again, which runs the checks of a new wheel. It only warns, because
-/// the project already uses these wheels.
+/// Compares built wheels with their published wheels, if an earlier sync had to postpone that
+/// because the index was unavailable. To do so, it requests each build again. The result comes from
+/// the cache, but goes through all checks of a new wheel. A failure is only a warning, because the
+/// project already uses these wheels.
 public final class PostponedComparisonCheck implements WheelCheck<PlannedWheel> {
   private final PlannedWheelChecker checker;
   private final SyncPlan plan;
@@ -92,7 +93,8 @@ public final class PostponedComparisonCheck implements WheelCheck<PlannedWheel> 
           Message.of("a wheel from an earlier sync fails its checks")
               .withCause(ProblemFormatter.message(failure.problem())));
     }
-    // A failure suppresses the results of the other wheels, so compare those again.
+    // If one wheel fails, the differences of the other wheels are not reported. So run the
+    // comparison again without the failed wheels.
     List<PlannedWheel> others =
         wheels.stream()
             .filter(wheel ->

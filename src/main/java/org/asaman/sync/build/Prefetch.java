@@ -151,8 +151,8 @@ final class Prefetch implements AutoCloseable {
             RootfsDirectory _ = channel.materializeRootfs(shared.get());
             stopped = true;
           });
-      // The lock says which builds need extra tools. Estimate the time of all these builds before
-      // any tool is downloaded, so that the longest build gets its tools first.
+      // For packages that the build lock gives extra conda packages, such as compilers, estimate
+      // the build times first. The longest build can then download its compilers first.
       List<PlannedWheel> withPins =
           wheels.stream()
               .filter(wheel ->
@@ -192,9 +192,9 @@ final class Prefetch implements AutoCloseable {
       toolchains.add(new ToolDownload(buildTime, () -> layOutRoot(pins)));
     }
 
-    /// Downloads the tools of one build at a time, so that the longest build gets all the
-    /// bandwidth. Waiting for the estimates costs little: their sdists download while Python's
-    /// conda packages are resolved, which must happen first anyway.
+    /// Downloads the compilers and libraries of one build at a time, so that the longest build gets
+    /// all the bandwidth. It first waits for the build time estimates. That costs little, because
+    /// they run while Python's conda packages are being resolved.
     private void fetchToolchains(CountDownLatch estimates) {
       PinnedToolchain _ = shared.get();
       try {

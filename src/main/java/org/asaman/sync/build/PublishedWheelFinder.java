@@ -68,7 +68,7 @@ final class PublishedWheelFinder {
     }
   }
 
-  /// Warns once of each yanked release among these missing wheels.
+  /// Prints one warning for each yanked release among the wheels that must be built or downloaded.
   void warnOfYanked(List<PlannedWheel> missing, ProgressListener listener)
       throws InterruptedException {
     ParallelTasks.mapIo(missing, this::findYanked).stream()
@@ -164,9 +164,9 @@ final class PublishedWheelFinder {
                 .isPresent());
   }
 
-  /// Returns hints on how to add the package's published wheels to an application's lock that omits
-  /// them, such as a lock with only the sdist's hash. Returns none if `--only-binary` would still
-  /// fail.
+  /// Returns hints on how to add a package's published wheels to the application's lock, if that
+  /// lock omits them. For example, a requirements file may have only the sdist's hash. Returns an
+  /// empty list if `--only-binary` would fail even then.
   List<Hint> lockWheelHints(OnlyBinaryOptionValue name) {
     if (!lacksWheel(name)) {
       return List.of();
@@ -218,7 +218,8 @@ final class PublishedWheelFinder {
                 + files.stream().map(DistributionFile::filename).collect(Collectors.joining(", ")));
   }
 
-  /// Rejects an `only-binary` package that has no wheel, before anything is built or saved.
+  /// Throws if an `only-binary` package has no compatible published wheel. Call this before
+  /// anything is built or saved.
   void requireOnlyBinaryWheels() {
     Set<OnlyBinaryOptionValue> stored = plan.request().layout().storedChoice().onlyBinary();
     for (OnlyBinaryOptionValue name :

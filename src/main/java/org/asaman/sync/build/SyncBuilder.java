@@ -33,8 +33,8 @@ public record SyncBuilder(
     SyncPlan plan(ProjectConfig settings) throws InterruptedException;
   }
 
-  /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
-  /// pinned, so that a failed build loses no pins.
+  /// Builds the missing wheels, and returns the completed plan. Writes the build lock even if a
+  /// build fails, provided that every package is pinned, so that the pins are not lost.
   ///
   /// @throws AsamanException with every failure, and a suggested command
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
@@ -52,7 +52,8 @@ public record SyncBuilder(
     Optional<AsamanException> refusal =
         FailureSummary.of(unbuildable, command, published, engine.store());
     if (refusal.isPresent()) {
-      // Hints refer to the project's `sync` table, which a first sync has yet to write.
+      // Save the settings before failing. The error's hints refer to the `[tool.asaman.sync]`
+      // table, which does not exist yet on a first sync.
       SettingsWriter.savePending(plan.project(), request, log);
       throw refusal.get();
     }
@@ -62,7 +63,8 @@ public record SyncBuilder(
           new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
               .run(BuildResults.start(plan));
     }
-    // A build reports a yanked sdist itself. Skip pinned wheels, which need no index.
+    // Warn about yanked `only-binary` wheels, since the builds warn only about yanked sdists. Skip
+    // wheels that the build lock already pins, to avoid an index request.
     published.warnOfYanked(
         plan.wheels(PlannedWheel.Action.DOWNLOAD).stream()
             .filter(planned -> planned.published().isEmpty())

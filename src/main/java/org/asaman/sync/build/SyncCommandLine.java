@@ -14,7 +14,7 @@ record SyncCommandLine(List<String> arguments) {
             .toList());
   }
 
-  /// Returns a copy without options such as `--locked`, which keep a sync from saving settings.
+  /// Returns a copy without `--locked` and `--dry-run`, which prevent a sync from saving settings.
   SyncCommandLine unlocked() {
     return without("--locked", "--dry-run");
   }

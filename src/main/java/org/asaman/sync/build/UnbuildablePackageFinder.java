@@ -16,15 +16,16 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Finds the builds of a plan that are bound to fail, so that a sync can stop before it compiles
-/// anything. It runs no code of a package.
+/// Finds the builds that are certain to fail, so that a sync can stop before it compiles anything.
+/// It never runs a package's code.
 ///
-/// It fetches each suspect package's source just as the build would. So it reports the same error
-/// as the build, and accepts an sdist that exists only in the cache.
+/// If a build looks likely to fail, this class fetches its source just as the build would. So it
+/// reports the same error as the build, and accepts an sdist that exists only in the cache.
 record UnbuildablePackageFinder(
     SyncPlan plan, PublishedWheelFinder publishedWheels, DiskCacheStore store) {
 
-  /// Returns one failure for each such package, from the first target that has it.
+  /// Returns one failure for each package that cannot be built, for the first target on which it
+  /// fails.
   BuildResults find(List<PlannedWheel> builds) throws InterruptedException {
     List<Optional<PackageBuildOutcome.Failed>> failures =
         ParallelTasks.mapIo(builds, this::predictFailure);
@@ -63,20 +64,21 @@ record UnbuildablePackageFinder(
         new PackageBuildOutcome.Failed(request.subject(), request.project(), cause, Duration.ZERO));
   }
 
-  /// Whether the build is likely to fail. The test is narrow, because all builds wait while the
-  /// suspect sources are fetched.
+  /// Returns true if the build is likely enough to fail that its source should be fetched in
+  /// advance. Few packages may match, because all builds wait for these downloads.
   private boolean isSuspect(PlannedWheel planned) {
     RequirementLine line = planned.line();
     return line.target() instanceof RequirementTarget.Unbuildable
         || embedsPython(planned)
         || publishedWheels.lacksSdist(planned)
-        // A patch may not apply to a release that has never been built.
+        // This release has never been built, so the user's patches may not apply to it.
         || (planned.isFromIndex()
             && planned.entry().isEmpty()
             && planned.target().input().isPatched(line));
   }
 
-  /// Whether the package is known to embed Python, and this sync would refuse such a wheel.
+  /// Returns true if the package is known to embed a Python interpreter, and this sync's build
+  /// rules reject wheels that do.
   private boolean embedsPython(PlannedWheel planned) {
     return plan.request().kind().hermetic()
         && plan.request().kind().rules().requiresLoadTest()

@@ -14,8 +14,9 @@ import org.asaman.sync.read.SyncRequest;
 
 /// Checks that each wheel of a sync contains the changes of its patches.
 ///
-/// It skips a wheel that an earlier sync has checked just as strictly and written to the verified
-/// requirements file. So a colleague or a deployment does not repeat a build for this check.
+/// Skips a wheel that is already in the verified file, unless this run's check is stricter than the
+/// earlier one. The check can require a build, which colleagues and deployments should not have to
+/// repeat.
 record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) throws InterruptedException {
@@ -41,13 +42,13 @@ record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<Plan
     if (planned.chosenWheel().isNewlyBuilt()) {
       return reporter.report(runner.run(planned, /* mayBuild= */ true), purpose);
     }
-    // An existing wheel must stay usable without a network or a compiler, especially with
-    // `--locked`. So build only for `--fix` or for a security patch.
+    // For an existing wheel, run a build only with `--fix` or for a security patch. Otherwise the
+    // sync must work without a network or a compiler, especially with `--locked`.
     boolean mayBuild =
         request.sources().mayBuild()
             && (mayFix || planned.patches().stream().anyMatch(patch -> !patch.fixes().isEmpty()));
-    // `asaman sbom` trusts that a wheel in the verified file has the patches that its lock entry
-    // requires. So a wheel must not enter that file if its check cannot finish.
+    // If the build lock requires a patch, the check must succeed before the wheel is added to the
+    // verified file. `asaman sbom` assumes that every wheel in that file has its required patches.
     if (!request.locked()
         && !runner.isListed(planned)
         && hasPatch(planned, PatchLocking.REQUIRED)) {

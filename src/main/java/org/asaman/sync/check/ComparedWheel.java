@@ -16,11 +16,12 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 
-/// One side of the comparison of a built wheel with the published wheel.
+/// One of the two wheels in a comparison of a built wheel with the published wheel.
 ///
-/// @param files the wheel's files under names that are the same in all builds of a release
-/// @param ruleInput the input of the rules for harmless differences, which examine this wheel
-///   against the other one
+/// @param files the wheel's files, with build-specific parts such as the Python tag removed from
+///   their names
+/// @param ruleInput this wheel paired with the other one, as input for the rules that recognize
+///   harmless differences
 record ComparedWheel(
     WheelFileTree archive,
     FileTreeWithRenamedPaths files,
@@ -30,7 +31,9 @@ record ComparedWheel(
   private static final Pattern BUILD_LABEL_PATTERN =
       Pattern.compile("-py\\d\\.\\d{1,2}(?=-nspkg\\.pth$)|^[0-9a-f]{20}(?=__mypyc\\.so$)");
 
-  /// Names each file by where it is installed, without the tag of a Python version.
+  /// Returns the wheel's files under their installed paths. Removes build-specific parts of the
+  /// names, such as the `cpython-312` tag of an extension module, so that two builds can be
+  /// compared.
   static FileTreeWithRenamedPaths layOut(WheelFileTree archive, Release release) {
     NavigableMap<String, String> members =
         new TreeMap<>(archive.toInstalledLayout(release).originalPaths());
@@ -59,10 +62,11 @@ record ComparedWheel(
     return WheelDifference.displayPath(files.originalPath(path));
   }
 
-  /// Returns the kind of difference that the quick check would accept at `path`, if the other wheel
-  /// were a rebuild of this one.
+  /// Returns the kind of harmless difference at `path`, such as line endings, or empty if no rule
+  /// explains the difference. Uses the rules of `asaman verify --quick`, and treats the other wheel
+  /// as a rebuild of this one.
   Optional<FindingType> findHarmlessType(String path) {
-    // The rules refuse an sdist whose settings they cannot analyze.
+    // The rules throw if they cannot analyze the sdist's build settings. Treat that as no match.
     return ExceptionTranslator.tryGet(
             () -> HarmlessDifferenceRuleRegistry.findMatchingRule(ruleInput, path))
         .flatMap(match -> match.map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType));

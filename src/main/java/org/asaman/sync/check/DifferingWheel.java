@@ -18,22 +18,24 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.TestFiles;
 
-/// A built wheel that differs from the published wheel, with the advice about it.
+/// A built wheel that differs from the published wheel, with hints for the user.
 ///
 /// @param diagnosis why the build may have left out files; empty if no important file is missing
-/// @param diffHint the command that shows the lines
+/// @param diffHint the `asaman diff` command that shows the differing lines
 record DifferingWheel(
     Release release,
     List<WheelDifference> differences,
     Optional<Message> diagnosis,
     Hint diffHint,
     Hint onlyBinaryHint) {
-  /// The limit for each wheel and kind of difference, without `--verbose`.
+  /// The maximum number of names to print for each wheel and kind of difference, unless `--verbose`
+  /// is given.
   private static final int MAX_LISTED_NAMES = 8;
 
   private static final int MAX_NAME_LENGTH = 200;
 
-  /// Prints one warning for all wheels, and one note for those that have only minor differences.
+  /// Prints one warning for the wheels with significant differences, and one note for the wheels
+  /// with only minor ones.
   static void report(List<DifferingWheel> wheels, ProgressListener listener) {
     List<DifferingWheel> major = wheels.stream().filter(wheel -> !wheel.isMinor()).toList();
     List<DifferingWheel> minor = wheels.stream().filter(DifferingWheel::isMinor).toList();
@@ -58,8 +60,8 @@ record DifferingWheel(
     }
   }
 
-  /// Returns one warning for all wheels. It has the hints of the first wheel, and of one wheel for
-  /// each cause of missing files.
+  /// Returns one warning that describes all these wheels. To keep it short, the general hints use
+  /// the first wheel as an example, and each cause of missing files gets its hints only once.
   private static Message warning(List<DifferingWheel> wheels) {
     Message message = Message.of(summarize(wheels, ""), wheels.getFirst().diffHint);
     Set<Message> causes = new HashSet<>();
@@ -100,7 +102,8 @@ record DifferingWheel(
         .collect(Collectors.joining("; ", release.displayName() + ": ", ""));
   }
 
-  /// Sorts the names so that an abbreviated list keeps the most important ones.
+  /// Groups the differing names by kind of difference. The most important names come first, because
+  /// a long list is cut off.
   private Map<WheelDifference.Kind, List<String>> namesByKind() {
     return differences.stream()
         .sorted(
@@ -114,7 +117,8 @@ record DifferingWheel(
                 Collectors.mapping(DifferingWheel::formatName, Collectors.toList())));
   }
 
-  /// Quotes a name that contains a separator of the list, as a requirement with a marker does.
+  /// Puts a name in backticks if it contains `,` or `;`, which separate the items in the message.
+  /// An example is a requirement with a marker.
   private static String formatName(WheelDifference difference) {
     String name = DisplayTextSanitizer.truncate(difference.name(), MAX_NAME_LENGTH);
     return name.contains(",") || name.contains(";") ? "`" + name + "`" : name;

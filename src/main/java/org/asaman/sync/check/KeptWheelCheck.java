@@ -22,10 +22,10 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Tests that an existing wheel can still be imported after the application has updated a package
-/// that the wheel was built with, such as numpy. If several targets share a wheel, it also tests
-/// each target that locks another version of that package than the target that built the wheel. In
-/// all other cases it starts no process.
+/// Tests that a reused wheel can still be imported with a different version of one of its build
+/// dependencies, such as numpy. That happens if the application has updated the dependency, or if
+/// targets that share the wheel lock different versions of it. In all other cases, no process is
+/// started.
 final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
   private final PlannedWheelChecker checker;
   private final SyncPlan plan;
@@ -70,11 +70,11 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
                 workingWheels));
   }
 
-  /// Returns the wheel's build requirements that its target now locks at another version.
+  /// Returns the wheel's build dependencies that the application now uses in a different version.
   private Set<ProjectName> findUpdatedTools(PlannedWheel planned) {
     WheelFile wheel = planned.chosenWheel();
-    // The build has already tested a new wheel with its own target's packages. Only a target that
-    // shares the wheel needs another test.
+    // A new wheel was already import-tested when it was built. It needs another test only on other
+    // targets that share it.
     if (wheel.isNewlyBuilt() && planned.action() != PlannedWheel.Action.SHARE) {
       return Set.of();
     }
@@ -118,8 +118,9 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
                 wheel -> wheel.getKey().name(), Map.Entry::getValue, (first, _) -> first));
   }
 
-  /// Whether the target did not have this release after the last successful sync. The lock alone
-  /// cannot show that: a failed sync may write the lock, but never the verified requirements file.
+  /// Returns true if the target did not use this release at the last successful sync. This checks
+  /// the verified file as well as the build lock, because a failed sync may already have updated
+  /// the build lock.
   private static boolean isNew(Release release, SyncProject project, SyncTarget target) {
     return !project.listed().has(release)
         || (project.newLock().isPresent()

@@ -23,11 +23,13 @@ import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Checks that the application's lock meets the requirements of each built wheel. The lock was made
-/// from the published metadata, and a build can declare other requirements.
+/// Checks that the application's lock satisfies the requirements of each built wheel. The lock was
+/// resolved from the published metadata, but a wheel built from source can declare different
+/// requirements.
 ///
-/// A new release fails the sync. A release that an earlier sync has accepted only gets a warning,
-/// and so does a requirement that the user may have overridden on purpose.
+/// An unmet requirement fails the sync if the release is new to the project. It is only a warning
+/// if an earlier sync accepted the release, or if the user may have overridden the requirement on
+/// purpose.
 final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
   private static final Hint LOCK_HINT =
       Hint.of("if your application can use what the wheel requires, add that and lock again");
@@ -43,11 +45,11 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
     ERROR
   }
 
-  /// Whether the lock meets what the published wheel requires of the same package.
+  /// Whether the application's lock satisfies the published wheel's requirement on a dependency.
   private enum PublishedRequirement {
     MET,
     UNMET,
-    /// No wheel is published, or this run has not compared it.
+    /// The release has no published wheel, or this run has not read its metadata.
     UNKNOWN
   }
 
@@ -70,7 +72,7 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
 
   @Override
   public Optional<Problem> check(PlannedWheel planned) {
-    // After a failed build, the plan lacks the versions of other packages.
+    // Skip the check if any build has failed, because that package's version may then be unknown.
     if (planned.entry().isEmpty() || !plan.hasAllWheels()) {
       return Optional.empty();
     }
@@ -109,7 +111,8 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
     if (isExcused) {
       return Severity.NONE;
     }
-    // Only warn if the lock conflicts with the published wheel too, because that is deliberate.
+    // If the lock violates the published wheel's requirement too, the user has overridden it on
+    // purpose, so only warn.
     return isNew && published == PublishedRequirement.UNKNOWN && input.showsOverrides()
         ? Severity.ERROR
         : Severity.WARNING;
@@ -126,9 +129,9 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
         : PublishedRequirement.MET;
   }
 
-  /// Returns true if a missing package need not be the wheel's fault. The user may have deselected
-  /// it, and several tools leave pip and setuptools out of a lock. For a requirements file,
-  /// `WriteStep` warns of missing packages.
+  /// Returns true if the lock may omit a required package for a reason unrelated to the built
+  /// wheel. The user may have deselected its group, and several tools never lock pip and
+  /// setuptools. For a requirements file, `WriteStep` already warns about omitted dependencies.
   private boolean mayBeLeftOut(PlannedWheel planned, Requirement requirement) {
     DependencyFileReader.ParsedFile input = plan.project().input();
     return PackagingTools.contains(requirement.name())

@@ -56,7 +56,8 @@ final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
     return Optional.empty();
   }
 
-  /// Whether the package is new to the project. Only then does it get a note about the rebuild.
+  /// Returns true if the build lock has no published wheel of this package yet. The note that
+  /// `asaman verify wheels` will try a rebuild is printed only then.
   private boolean isNewPackage(PublishedWheelScreening screening) {
     String name = screening.verdict().result().artifact().normalizedName();
     return plan.project().committedLock().stream()

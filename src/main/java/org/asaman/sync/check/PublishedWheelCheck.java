@@ -29,13 +29,14 @@ import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Compares each built wheel with the published wheel of its release, and names every difference
-/// that is not shown to be harmless. It rejects no wheel, but requests an import test of the
-/// changed code.
+/// Compares each built wheel with the published wheel of the same release, and reports every
+/// difference that no rule shows to be harmless. It never rejects a wheel, but marks the changed
+/// code for the import test.
 final class PublishedWheelCheck implements WheelCheck<NewWheel> {
   private final NewWheelChecker.Context context;
 
-  /// The comparisons are deferred until after the last build, when all dependency wheels exist.
+  /// The wheels that differ, by file name. Each is evaluated only after the last build, because
+  /// that needs the wheels of its dependencies.
   private final SortedMap<String, Supplier<DifferingWheel>> wheelsByFileName =
       new ConcurrentSkipListMap<>();
 
@@ -108,7 +109,8 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
         context.system().buildStrategy().onlyBinaryHint(built.release().name()));
   }
 
-  /// Returns the files that the wheel's dependencies install. The wheel itself may lack those.
+  /// Returns the files that the wheel's dependencies install. If the built wheel lacks one of these
+  /// files, that is only a minor difference.
   private Set<String> listFilesOfDependencies(BuiltWheel wheel) {
     return context.loadChecker().wheels().resolveDependencies(wheel).available().values().stream()
         .flatMap(digest -> WheelContents.read(context.store().verifiedPath(digest)).stream())

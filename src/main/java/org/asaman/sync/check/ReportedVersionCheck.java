@@ -37,7 +37,8 @@ record ReportedVersionCheck(Version version, Optional<Path> publishedWheel) {
           "(?i)version\\w{0,20}+['\"]?\\h*+(?::[\\w .\\[\\],]{1,60}+)?[=:]\\h*+"
               + "(?:u?['\"](?<text>[^'\"\\n]{0,100}+)|\\((?<tuple>[0-9, ]{1,40}+)\\))");
 
-  /// Returns a description of the first difference, or empty if there is none.
+  /// Describes the first place where the built wheel reports a wrong version, or returns empty if
+  /// there is none.
   ///
   /// @param changedFiles maps each file that differs to its path in the published wheel, if any
   Optional<String> findMismatch(

@@ -29,8 +29,8 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
         && wheel.record().isPresent()
         && !listed.has(wheel)
         && listed.has(wheel.release())
-        // Skip a listed hash that belongs to a published wheel, which was never built. A killed
-        // sync can leave such a hash behind.
+        // Skip the check if the verified file lists only hashes of published wheels, which a build
+        // need not reproduce. A killed sync can leave such hashes behind.
         && !planned.line().wheelHashes().containsAll(listed.hashesOf(wheel.release()))
         && !planned.usesOwnTool()
         && !plan.changesBuildTag(planned)
@@ -80,9 +80,10 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
             && hasSameToolFiles(project, planned, wheel);
   }
 
-  /// Whether the listed wheel with the same inputs was built from the same tool files. The digest
-  /// of inputs omits them, so this reads the wheel's seal, or its build record if the seal is too
-  /// old.
+  /// Returns true if the wheel in the verified file was built from the same wheel and sdist files
+  /// of its build tools. The digest of inputs includes only the tools' versions. So this compares
+  /// the digest of tool files in the `# wheel:` comment, or reads the old build record if the
+  /// comment lacks that digest.
   private static boolean hasSameToolFiles(
       SyncProject project, PlannedWheel planned, WheelFile wheel) {
     WheelSeal current =

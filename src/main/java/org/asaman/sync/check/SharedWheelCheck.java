@@ -49,7 +49,8 @@ final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
         && !planned.chosenWheel().name().isForAnyPlatform();
   }
 
-  /// The import test needs the target's Python, so it runs only for a new wheel or a new target.
+  /// Returns true for an `abi3` wheel if either the wheel or the target is new. Other cases skip
+  /// the import test, because it may have to download the target's Python.
   private boolean needsImport(PlannedWheel planned) {
     SyncProject project = builds.plan().project();
     WheelFile wheel = planned.chosenWheel();
@@ -58,8 +59,9 @@ final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
             || !project.listed().has(wheel));
   }
 
-  /// Returns false if this check has already rejected a wheel, or will reject one for its module
-  /// names. The target's Python is then not worth downloading.
+  /// Returns false if the sync will fail anyway, so that the target's Python need not be
+  /// downloaded. That is so if this check has already rejected a wheel, or will reject one for its
+  /// module names.
   private boolean mayImport(SyncTarget target) {
     return checker.results().outcomes().size() == builds.outcomes().size()
         && builds.plan().wheels(target).stream()

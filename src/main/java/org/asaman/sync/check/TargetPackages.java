@@ -29,10 +29,13 @@ final class TargetPackages {
   private final Map<ProjectName, List<Requirement>> requirements = new HashMap<>();
   private final Map<ProjectName, Set<String>> extras = new HashMap<>();
 
-  /// The user's own projects, and others whose version the lock need not state.
+  /// The packages that come from a path, a URL or git, such as the user's own projects. The lock
+  /// may have no version for them.
   private final Set<ProjectName> unversioned = new HashSet<>();
 
-  /// @param plan must have all its wheels
+  /// Reads the requirements of the target's wheels.
+  ///
+  /// @param plan a plan in which every wheel has been built or downloaded
   TargetPackages(SyncPlan plan, SyncTarget target) {
     markers = target.markers();
     DependencyFileReader.ParsedFile input = plan.project().input();
@@ -78,7 +81,7 @@ final class TargetPackages {
         .toList();
   }
 
-  /// Returns false for a requirement that only an extra has.
+  /// Returns true if the requirement applies even when no extra is requested.
   boolean isUnconditional(Requirement requirement) {
     return requirement.isKnownToApply(markers, Set.of());
   }
@@ -91,8 +94,11 @@ final class TargetPackages {
     return Optional.ofNullable(versions.get(name));
   }
 
-  /// Returns what would be unmet if a package declared these requirements. That includes what they
-  /// ask for through the extras of other packages.
+  /// Returns the requirements in `declared` that the installed packages do not satisfy. If a
+  /// requirement has extras, as in `requests[socks]`, the requirements of those extras are checked
+  /// too.
+  ///
+  /// @param name the package that declares these requirements
   List<Requirement> findUnmet(ProjectName name, List<Requirement> declared) {
     Set<String> ownExtras = extras.getOrDefault(name, Set.of());
     Deque<Requirement> queue =

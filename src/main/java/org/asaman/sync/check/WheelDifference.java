@@ -16,8 +16,9 @@ record WheelDifference(Kind kind, String name, boolean isMinor) {
     return WheelPath.of(member).inSitePackages().orElse(member);
   }
 
-  /// Returns the file whose import shows whether this difference breaks something. For a minor
-  /// difference, that is only the top-level package.
+  /// Returns the path to import in order to test whether this difference breaks the package, if
+  /// any. For a minor difference or a data file, that is the top-level package rather than the
+  /// file.
   Stream<String> codeToImport() {
     boolean isLost = kind == Kind.CHANGED_FILE || kind == Kind.MISSING_FILE;
     if (!(isLost || kind == Kind.ADDED_FILE) || WheelPath.isInDistInfo(name)) {

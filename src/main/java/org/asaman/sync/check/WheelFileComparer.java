@@ -37,12 +37,13 @@ import org.asaman.proof.check.rules.AllowGeneratedVersionFileRule;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.result.FindingType;
 
-/// Lists the files in which a built wheel differs from the published wheel, apart from those that
-/// are shown to be harmless.
+/// Lists the files that differ between a built wheel and the published wheel, except for
+/// differences that a rule shows to be harmless.
 ///
-/// The quick check's rules examine only one side, and they accept a file that the other side lacks.
-/// Here either side may be the broken one, so a rule must accept the change in both directions.
-/// Names and locations only decide whether a difference is minor, and never hide one.
+/// The rules come from `asaman verify --quick`, which examines only one wheel, and accepts files
+/// that are absent from it. Here either wheel may be the broken one, so a rule must accept the
+/// change in both directions. A file's name or directory can make a difference minor, but never
+/// removes it from the list.
 record WheelFileComparer(
     BuiltWheel wheel, ComparedWheel published, ComparedWheel built, WheelSourceFiles source) {
   /// These files either describe only the archive, or are compared by [WheelMetadataComparer].
@@ -71,7 +72,8 @@ record WheelFileComparer(
         compareExecutableBit(path).ifPresent(differences::add);
       }
     }
-    // uv installs an empty directory, and Python can import it.
+    // Report empty directories too, because uv installs them and Python imports them as namespace
+    // packages.
     findOwnDirectories(published, built)
         .forEach(path -> differences.add(new WheelDifference(MISSING_FILE, path, true)));
     findOwnDirectories(built, published)
@@ -88,8 +90,10 @@ record WheelFileComparer(
     return isHarmless ? Optional.empty() : Optional.of(describe(path, /* isMinor= */ true));
   }
 
-  /// Returns true unless `side` has something at `path` that the other wheel's users would miss.
-  /// Backends differ in where they put a license, and in which files about the build they add.
+  /// Returns true if the `.dist-info` file at `path` in `side` is no real difference: the other
+  /// wheel has it under another name, or a rule accepts it. Build backends put licenses in
+  /// different places, and add different files about the build. Also returns true if `side` has no
+  /// such file.
   private boolean isExpectedInDistInfo(String path, ComparedWheel side, ComparedWheel other) {
     return !side.has(path)
         || other.files().pathsUnder(InstalledLayout.DIST_INFO).stream()
@@ -100,7 +104,8 @@ record WheelFileComparer(
             .isPresent();
   }
 
-  /// Each build bundles other versions of a library. So only their names are compared.
+  /// Returns true for a shared library that was copied into the wheel, such as OpenSSL. Its version
+  /// differs between builds, so its content is not compared.
   private boolean isBundledLibrary(String path) {
     return BundledLibrary.fromPath(path).isPresent()
         && Stream.of(published, built)
@@ -123,8 +128,8 @@ record WheelFileComparer(
     }
     Optional<FindingType> type =
         published.findHarmlessType(path).flatMap(_ -> built.findHarmlessType(path));
-    // Keep reporting a `.py` file unless only its line ends differ. The rules let a generated
-    // module have other variables and values, which an importer may need.
+    // For a `.py` file, accept only a difference in line ends. The rules also accept a generated
+    // module with different variables or values, but other code may depend on those.
     boolean isHarmless =
         type.isPresent() && (type.get() == FindingType.LINE_ENDS || !path.endsWith(".py"));
     return isHarmless
@@ -132,8 +137,9 @@ record WheelFileComparer(
         : Optional.of(describe(path, type.isPresent() || isMinorChange(path)));
   }
 
-  /// Returns true if a script has another `#!` line. A carriage return at its end is enough to keep
-  /// the script from starting. Installers replace the line `#!python`.
+  /// Returns true if a script's `#!` line differs from that in the published wheel. Even a trailing
+  /// carriage return keeps a script from starting. `#!python` is ignored, because installers
+  /// replace it.
   private boolean hasOtherInterpreter(String path) {
     if (!path.startsWith(InstalledLayout.SCRIPTS) && !built.files().isExecutable(path)) {
       return false;
@@ -151,8 +157,8 @@ record WheelFileComparer(
         .split("\n", 2)[0];
   }
 
-  /// Compares the ZIP checksums, so that equal files need not be decompressed. A publisher could
-  /// forge one, but that would not change what asaman installs.
+  /// Returns true if the file has the same CRC and size in both wheels, so that it need not be
+  /// decompressed. A publisher could forge the CRC, but asaman installs the built wheel anyway.
   private boolean hasSameChecksum(String path) {
     return published.has(path)
         && built.has(path)
@@ -160,8 +166,8 @@ record WheelFileComparer(
         && published.member(path).size() == built.member(path).size();
   }
 
-  /// Whether both version files state the same version. Their text may differ, because the template
-  /// of a tool such as setuptools-scm changes between its releases.
+  /// Returns true if `path` is a generated version file with the same version in both wheels. Its
+  /// text may differ, because tools such as setuptools-scm change their template between releases.
   private boolean statesSameVersion(String path) {
     Optional<byte[]> publishedContent = published.files().readBytes(path, MAX_VERSION_FILE_BYTES);
     Optional<byte[]> builtContent = built.files().readBytes(path, MAX_VERSION_FILE_BYTES);
@@ -172,7 +178,8 @@ record WheelFileComparer(
             builtContent.get(), publishedContent.get(), wheel.source().version());
   }
 
-  /// Returns true for machine code from this build. It always depends on the compiler.
+  /// Returns true for machine code that this build compiled, as opposed to a binary copied from the
+  /// sdist. Its bytes depend on the compiler, so they are expected to differ.
   private boolean isCompiled(String path) {
     return built.files().isMachineCode(path)
         && !wheel.prebuiltBinaries().contains(built.files().originalPath(path));
@@ -183,8 +190,9 @@ record WheelFileComparer(
     ComparedWheel other = built.has(path) ? published : built;
     Supplier<Optional<FindingType>> type = new Lazy<>(() -> other.findHarmlessType(path));
     String topDirectory = ArchiveMemberPaths.topLevelDirectory(path);
-    // Treat an `UNUSED_FILE` as a minor difference only inside a test suite. That type also covers
-    // a namespace package's `__init__.py`, which can break other wheels in the namespace.
+    // A file that the rules classify as `UNUSED_FILE` is minor only inside a test suite. Elsewhere
+    // it could be the `__init__.py` of a namespace package, which can break other packages in that
+    // namespace.
     return isAuxiliary(owner, path)
         || (TestFiles.isTestOrSample(topDirectory) && !other.files().hasDirectory(topDirectory))
         || (isInTestSuite(owner, path) && type.get().equals(Optional.of(FindingType.UNUSED_FILE)))
@@ -192,9 +200,10 @@ record WheelFileComparer(
         || (built.has(path) && isCompiled(path));
   }
 
-  /// Returns true if the built wheel lacks the whole directory, and nothing in it refers to it.
+  /// Returns true if `path` is in a directory such as `docs` or `examples` that the built wheel
+  /// omits entirely, and whose name the built wheel's code never mentions.
   ///
-  /// @param mentions caches whether the built wheel mentions a name
+  /// @param mentions caches the results of [#isMentioned]
   private boolean isUnusedDocumentation(String path, Map<String, Boolean> mentions) {
     Matcher matcher = DOCUMENTATION_PATTERN.matcher(path);
     return matcher.find()
@@ -210,7 +219,8 @@ record WheelFileComparer(
         .anyMatch(path -> pattern.matcher(built.files().readText(path)).find());
   }
 
-  /// A directory `test` without tests may be part of the package's interface, as in `django.test`.
+  /// Returns true if `path` is part of a test suite. A directory named `test` must contain test
+  /// files to qualify, because it may be public API, as in `django.test`.
   private static boolean isInTestSuite(ComparedWheel side, String path) {
     return TestFiles.findTestModuleName(path)
         .filter(name ->
@@ -221,8 +231,8 @@ record WheelFileComparer(
   }
 
   private boolean isMinorChange(String path) {
-    // A build with machine code records its compilers and paths in generated files, and a patch can
-    // reach a generated file indirectly.
+    // Generated files are expected to differ in two cases: a build that compiles writes its
+    // compilers and paths into them, and a patch can change them indirectly.
     boolean expectsOtherOutput = !wheel.pure() || source.isPatched();
     return isAuxiliary(built, path)
         || hasSameCode(path)
@@ -231,8 +241,8 @@ record WheelFileComparer(
             && source.isGenerated(path, built.files()));
   }
 
-  /// Returns true for a file such as `py.typed`, a C file or cached bytecode. A hidden file inside
-  /// a package does not count, because it may be data.
+  /// Returns true for a file that is not needed at run time, such as `py.typed`, a C source or
+  /// cached bytecode. Returns false for a hidden file inside a package, because it may be data.
   private static boolean isAuxiliary(ComparedWheel side, String path) {
     return !WheelContents.isModuleOrData(side.files().originalPath(path))
         && !path.contains("/.")
@@ -245,7 +255,8 @@ record WheelFileComparer(
     Optional<String> publishedCode = readCode(published, path);
     Function<String, Optional<List<PythonToken>>> tokenize =
         text -> ExceptionTranslator.tryParse(() -> PythonTokenizer.tokenize(text));
-    // The text is compared too, because a token lacks the prefix of a string such as `b"a"`.
+    // Compare the text as well as the tokens, because tokens omit string prefixes such as the `b`
+    // in `b"a"`.
     Function<String, String> compact =
         text -> COMMENT_OR_SPACE_PATTERN.matcher(text).replaceAll("");
     return code.map(compact).equals(publishedCode.map(compact))
@@ -269,7 +280,8 @@ record WheelFileComparer(
         : new WheelDifference(MISSING_FILE, published.displayPath(path), isMinor);
   }
 
-  /// Finds a file such as `demo-1.0-py3.9-nspkg.pth` whose name has another Python version.
+  /// Returns a difference if a `.pth` file has different names in the two wheels. For example,
+  /// `demo-1.0-py3.9-nspkg.pth` contains the version of the Python that built it.
   private Optional<WheelDifference> compareName(String path) {
     if (!published.has(path) || !built.has(path) || !FileKind.isPthOrStartFile(path)) {
       return Optional.empty();

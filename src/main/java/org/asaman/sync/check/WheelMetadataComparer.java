@@ -22,17 +22,20 @@ import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.check.rules.RequirementAndEntryPointComparer;
 import org.asaman.proof.check.rules.RequirementAndEntryPointComparer.MetadataMismatch;
 
-/// Lists the requirements, extras and entry points in which a built wheel differs from the
-/// published wheel. Their order and spelling do not count, and neither do descriptions such as
-/// `Summary`.
+/// Lists the requirements, extras and entry points that differ between a built wheel and the
+/// published wheel. Ignores their order and formatting, and descriptive fields such as `Summary`.
 record WheelMetadataComparer(ComparedWheel published, ComparedWheel built) {
   private static final String METADATA = InstalledLayout.DIST_INFO + "METADATA";
   private static final String ENTRY_POINTS = InstalledLayout.DIST_INFO + "entry_points.txt";
 
-  /// Longer lists are compared as text, because comparing their meaning would take minutes.
+  /// A wheel with more requirements than this has them compared as plain text, because a semantic
+  /// comparison would take minutes.
   private static final int MAX_REQUIREMENTS = 1000;
 
-  /// @param lostPackages the packages that only the published wheel requires for this Python
+  /// Returns the differences in entry points, requirements and extras.
+  ///
+  /// @param lostPackages the packages that the published wheel requires on this Python, but the
+  ///   built wheel does not
   List<WheelDifference> findDifferences(Set<ProjectName> lostPackages) {
     return Stream.of(
             compareEntryPoints(),
@@ -74,8 +77,9 @@ record WheelMetadataComparer(ComparedWheel published, ComparedWheel built) {
         .orElseGet(() -> Stream.of(new WheelDifference(CHANGED_FILE, ENTRY_POINTS, false)));
   }
 
-  /// Compares the requirements. Only a dropped package gets a warning, because
-  /// [LockedDependencyCheck] checks the built wheel's other requirements against the lock.
+  /// Compares the requirements of the two wheels. Only a dependency that the built wheel drops is a
+  /// significant difference. Other changes are minor, because [LockedDependencyCheck] checks them
+  /// against the application's lock.
   private Stream<WheelDifference> compareRequirements(Set<ProjectName> lostPackages) {
     if (Stream.of(published, built)
         .anyMatch(side -> readField(side, "Requires-Dist").size() > MAX_REQUIREMENTS)) {
@@ -101,7 +105,8 @@ record WheelMetadataComparer(ComparedWheel published, ComparedWheel built) {
         added.get().stream().map(text -> new WheelDifference(ADDED_REQUIREMENT, text, true)));
   }
 
-  /// Returns what only this wheel requires, or empty if its metadata cannot be compared.
+  /// Returns the requirements that `side` has and the other wheel lacks, or empty if the metadata
+  /// cannot be compared.
   private static Optional<List<String>> findOwnRequirements(ComparedWheel side) {
     return tryCompare(
             () -> RequirementAndEntryPointComparer.compareRequirements(side.ruleInput(), METADATA))

@@ -16,8 +16,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.jspecify.annotations.Nullable;
 
-/// The source of a built wheel, which explains some differences from the published wheel. The sdist
-/// is read only when a difference needs it.
+/// The source files of a built wheel, used to tell whether a difference from the published wheel
+/// comes from a patch or a generated file. The sdist is read lazily.
 final class WheelSourceFiles implements AutoCloseable {
   private final SourcePackage source;
   private final DiskCacheStore store;
@@ -26,7 +26,8 @@ final class WheelSourceFiles implements AutoCloseable {
   private final Supplier<Set<String>> hashes = new Lazy<>(this::findHashes);
   private @Nullable SdistFileTree sdist;
 
-  /// A file that the user's patches have changed. A hash is empty if the file does not exist.
+  /// A file that the user's patches have changed. `oldHash` is empty for a new file, and `newHash`
+  /// for a deleted one.
   private record FileEdit(String fileName, String oldHash, String newHash) {}
 
   WheelSourceFiles(SourcePackage source, DiskCacheStore store) {

@@ -49,7 +49,8 @@ public record PlannedWheel(
     return action == Action.DOWNLOAD || action == Action.BUILD;
   }
 
-  /// Whether the requirement names a release on an index, and not a URL, a path or a git commit.
+  /// Returns true if the package comes from an index, rather than from a URL, a path or a git
+  /// commit.
   public boolean isFromIndex() {
     return line.target() instanceof RequirementTarget.Named;
   }
@@ -99,7 +100,8 @@ public record PlannedWheel(
     return expectedRelease().map(Release::toString).orElse(line.target().toString());
   }
 
-  /// Like [#release], but falls back to the version that the application's lock pins.
+  /// Returns the package's name and version from the build lock. If that lacks the package, returns
+  /// the version that the application's lock pins, if any.
   public Optional<Release> expectedRelease() {
     return release()
         .or(() -> DependencyToVerify.of(line).map(DependencyToVerify::release))
@@ -163,8 +165,9 @@ public record PlannedWheel(
     return entry().isPresent() ? config().patches() : List.of();
   }
 
-  /// Whether a patch claims to fix advisories, but the lock entry does not yet require the wheel to
-  /// contain that patch. No earlier sync or verification of the wheel can then confirm the fixes.
+  /// Returns true if a patch claims to fix security advisories, but the build lock does not yet
+  /// require a check that the wheel contains the patch. An earlier sync or verification of the
+  /// wheel then does not confirm those fixes.
   public boolean hasUncheckedFixes() {
     return patches().stream()
         .anyMatch(patch -> !patch.fixes().isEmpty() && !patch.isCheckedByLock());

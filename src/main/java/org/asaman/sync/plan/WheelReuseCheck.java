@@ -28,12 +28,14 @@ import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
-/// Decides whether an existing wheel can be reused instead of building it again.
+/// Decides whether an existing wheel can be reused instead of being built again.
 ///
-/// The verified file must list its hash, with a `# wheel:` comment that ties that hash to asaman's
-/// lock. Only in a file without such comments does the wheel's build record take their place. Both
-/// are claims, which `asaman verify wheels` checks with a rebuild. A sync that may build also
-/// rebuilds or downloads a wheel whose record is wrong.
+/// The verified file must list the wheel's hash, and its `# wheel:` comment must match the current
+/// build lock. If the verified file has no such comments, the wheel's build record is compared with
+/// the build lock instead. Neither is proof: only `asaman verify wheels` confirms them, with a
+/// rebuild.
+///
+/// If the build record is wrong, a sync that is allowed to build gets the wheel again.
 public final class WheelReuseCheck {
   private final SyncProject project;
   private final VerifiedFileIndex listed;

@@ -131,9 +131,9 @@ public record CommandLineOptions(
     };
   }
 
-  /// Returns the lock options of the sync table in the settings. A table without `build-rules`
-  /// normally means the old build rules. But a project that was never synced has no wheels to keep
-  /// valid, so it gets the newest rules.
+  /// Returns the lock options from the `[tool.asaman.sync]` table. If the table omits
+  /// `build-rules`, an existing project uses the old build rules, so that its wheels stay valid. A
+  /// project that was never synced gets the newest rules.
   private BuildLockOptions tableKind() {
     BuildLockOptions kind = request.build().packages().syncSettings().orElseThrow().lockOptions();
     boolean statesRules =
@@ -218,8 +218,8 @@ public record CommandLineOptions(
             python -> warnOfOtherPython(PythonPreference.of(python), python.minor(), minors));
   }
 
-  /// Warns if a file such as a `Dockerfile` names a Python version that the settings lack. There is
-  /// no warning if a `.python-version` exists, because that file takes precedence.
+  /// Warns if a file such as a `Dockerfile` uses a Python version that the wheels are not built
+  /// for. Does nothing if a `.python-version` exists, because that file takes precedence.
   private void warnOfDeclaredPython(List<String> minors) {
     if (requestedByFiles(minors).findAny().isEmpty()) {
       ProjectPythonFinder.findDeclaredPreference(request.input())

@@ -14,11 +14,12 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Finds the entries of asaman's lock whose conda packages are too new for an earlier
-/// `exclude-newer`. The lock has no dates for them, so this check asks their channel. It runs only
-/// in a sync that could pin those entries again.
+/// Finds the build lock entries whose conda packages are newer than `exclude-newer`, as after the
+/// user has moved that date back. The lock stores no upload dates for conda packages, so this asks
+/// the conda channel. It runs only in a sync that is allowed to update the lock.
 public record CondaDateCheck(SyncProject project, BuildPlanner planner) {
-  /// Returns the project with these entries marked as outdated.
+  /// Returns a copy of the project in which the entries with too new conda packages are marked as
+  /// outdated.
   public SyncProject run() {
     SyncRequest request = project.request();
     if (!request.kind().hermetic()

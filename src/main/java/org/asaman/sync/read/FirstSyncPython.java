@@ -33,9 +33,9 @@ record FirstSyncPython(PythonFinder pythons, Supplier<Optional<Path>> environmen
         .minor();
   }
 
-  /// Chooses the version of the project's environment or `.python-version`. Falls back to the
-  /// version in a file such as a `Dockerfile`, and then to this machine's. Reports to `listener`
-  /// which file it used.
+  /// Returns the Python version of the project's virtual environment or `.python-version`. Falls
+  /// back to the version in a file such as a `Dockerfile`, and then to this machine's Python.
+  /// Prints a note that says which file was used.
   String chooseHermetic(ProgressListener listener) {
     Optional<RequestedPythonVersion> requested = findRequested();
     if (requested.isPresent() && !requested.get().isRange()) {
@@ -80,8 +80,9 @@ record FirstSyncPython(PythonFinder pythons, Supplier<Optional<Path>> environmen
     return requested;
   }
 
-  /// Returns a version that `preference` accepts. If the sync would fail with that version, warns
-  /// and returns this machine's version instead.
+  /// Returns a Python version that satisfies `preference`. If asaman cannot build with any such
+  /// version, or none is installed for the virtual environment, warns and returns this machine's
+  /// version.
   private String follow(PythonPreference preference, ProgressListener listener) {
     List<String> minors = preference.hermeticMinors();
     if (minors.isEmpty()) {

@@ -11,10 +11,12 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
-/// Guides the first sync of a project whose requirements files were compiled without hashes.
+/// Chooses the requirements file for a first sync, in a project where some of them were compiled
+/// without hashes.
 ///
-/// Asking the user to choose a file would only lead to a second error about the missing hashes. So
-/// a single error gives the command that adds hashes to one file, and the next sync uses that file.
+/// If the likely file has no hashes, asking the user to choose would only lead to a second error
+/// about that. So this class throws one error, with the command that adds the hashes. The next sync
+/// then finds them and uses that file.
 ///
 /// @param files the project's requirements files, of which there are several
 record HashedFileSelector(List<Path> files, Map<String, String> environment) {
@@ -27,7 +29,8 @@ record HashedFileSelector(List<Path> files, Map<String, String> environment) {
           "(?!.*\\b(dev|develop|development|tests?|testing|docs?|lint|quality|ci|pip|tox"
               + "|tools?|build|release|mypy|typing)\\b).*");
 
-  /// Returns the likely production file if it is the only one with hashes, and others lack them.
+  /// Returns the file that most likely has the production dependencies, if no other candidate for
+  /// production has hashes. Returns empty if the user must choose.
   ///
   /// @throws AsamanException if the most likely file was compiled without hashes
   Optional<Path> select() {
@@ -43,7 +46,8 @@ record HashedFileSelector(List<Path> files, Map<String, String> environment) {
     if (unhashed.isEmpty()) {
       return Optional.empty();
     }
-    // Hashes in a file for tools or documentation must not make it win over the production file.
+    // Guess by file name, so that a file such as `docs.txt` is not chosen just because it has
+    // hashes.
     Path file = guessProductionFile(hashed.isEmpty() ? unhashed : files);
     if (!unhashed.contains(file)) {
       return Optional.of(file)
@@ -67,8 +71,8 @@ record HashedFileSelector(List<Path> files, Map<String, String> environment) {
                 new PipCompileCommand(file)
                     .hintsToAddHashes(
                         new ProjectPythonFinder(List.of(), environment).findStatedPython(file)))
-            // Once all files have hashes, a sync cannot guess which to use. So suggest passing its
-            // name.
+            // If this is the last file without hashes, the next sync cannot use hashes to choose a
+            // file. So suggest a command that passes the file's name.
             .withHints(
                 unhashed.size() == 1
                     ? List.of(Hint.command("then run", List.of("asaman", "sync", file.toString())))

@@ -24,7 +24,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.RequirementsFile;
 
 /// Finds the user's changes that are temporarily missing from the working tree while a git hook
-/// runs. A sync in that hook would install from an older lock file than the user has afterwards.
+/// runs. A sync in that hook would install from an outdated lock file.
 ///
 /// pre-commit stashes all unstaged changes, and `--autostash` makes git do the same. A rebase
 /// starts by checking out a commit that lacks the user's own commits.
@@ -69,17 +69,19 @@ public record HiddenChanges(
         Stream.of(input, BuildLockFile.pathFor(input), layout.verifiedFile()), includes.stream());
   }
 
-  /// Returns the file's path in the repository. git quotes a path with special characters here in
-  /// the same way as in a diff.
+  /// Returns the file's path relative to the repository root, or empty if git fails. Git quotes
+  /// special characters as it does in a diff, so the result can be compared with the paths in a
+  /// stash.
   private Optional<String> findGitName(Path file) {
     return git.runOptional(
         "ls-files", "--full-name", "--", ":(literal)" + PathCanonicalizer.of(file));
   }
 
-  /// Returns the files that pre-commit has stashed. pre-commit does not pass its stash to a hook,
-  /// so this looks for a file `patchTIME-PID` in its cache, with the PID of a parent process.
+  /// Returns the files whose changes pre-commit has stashed. pre-commit does not tell a hook about
+  /// its stash. So this searches pre-commit's cache for a file named `patchTIME-PID`, where PID is
+  /// an ancestor of this process.
   private Stream<String> listStashedByPreCommit() {
-    // pre-commit uses the Linux cache directory on every operating system.
+    // pre-commit uses the Linux location, `~/.cache`, on every operating system.
     Optional<Path> cache =
         Optional.ofNullable(environment.get("PRE_COMMIT_HOME"))
             .filter(folder -> !folder.isEmpty())

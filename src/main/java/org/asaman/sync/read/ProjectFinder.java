@@ -34,12 +34,14 @@ public final class ProjectFinder {
     return find(start, _ -> Optional.empty());
   }
 
-  /// Like [#find(Path)], for a sync that needs hashes.
+  /// Like [#find(Path)], but if there are several requirements files, prefers the one with hashes.
   public static ProjectLayout findWithHashes(Path start, Map<String, String> environment) {
     return find(start, files -> new HashedFileSelector(files, environment).select());
   }
 
-  /// @param tieBreaker may choose among several files, none of which has been synced
+  /// Searches `start` and its parent folders for the file to sync.
+  ///
+  /// @param tieBreaker may choose among several candidate files, if none of them was synced before
   private static ProjectLayout find(Path start, Function<List<Path>, Optional<Path>> tieBreaker) {
     List<Path> folders = ProjectRootFinder.ancestorsInRepository(start);
     // As in uv, the search ends at the first project, unless that is a member of a workspace.
@@ -84,8 +86,9 @@ public final class ProjectFinder {
         Hint.of("if the project has no lock file, create one, for example with `uv lock`"));
   }
 
-  /// Returns the file that a command uses when it has no argument, and throws if there are several
-  /// candidates. Files that the settings name take precedence over files with a standard name.
+  /// Returns the lock or requirements file to use when the command line gives none. Prefers files
+  /// that have a `[tool.asaman.sync]` table to files with a standard name. Throws if several
+  /// candidates remain.
   private static Optional<Path> choose(List<Path> usual, List<ProjectLayout> known) {
     List<Path> tables =
         known.stream().filter(ProjectLayout::hasTable).map(ProjectLayout::input).toList();
@@ -98,9 +101,9 @@ public final class ProjectFinder {
     return files.stream().findFirst();
   }
 
-  /// Returns a note if a command picked `chosen` only because of its name or hashes, although the
-  /// project has other requirements files. There is no note if `chosen` is the only file that the
-  /// user has synced or locked.
+  /// Returns a note that says which file was used, if the project has other requirements files
+  /// besides `chosen`. Returns empty if `chosen` is the only file that the user has synced or
+  /// locked, because the choice is then no guess.
   public static Optional<Message> describeChoice(Path chosen) {
     Path folder = ProjectDependencyFiles.projectFolderOf(chosen);
     List<Path> known = in(folder).stream().map(ProjectLayout::input).toList();

@@ -54,7 +54,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
     return rules;
   }
 
-  /// Whether the repository's attributes send this file to Git LFS.
+  /// Returns true if `.gitattributes` makes git store this file in Git LFS.
   public boolean usesLfs(Path file) {
     String path = PathCanonicalizer.resolveParent(file).toString();
     return ExceptionTranslator.tryGet(() -> git().run("check-attr", "filter", "--", path))
@@ -67,12 +67,12 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   /// @param untracked those of them that git neither tracks nor ignores
   public record Unstaged(Set<Path> files, Set<Path> untracked) {}
 
-  /// Returns the unstaged changes by their absolute paths, or empty if git cannot tell, as outside
-  /// a repository. This method hashes the files itself, because git would run the repository's
-  /// filter commands.
+  /// Returns the absolute paths of the files with unstaged changes, or empty if git fails, as it
+  /// does outside a repository. This hashes the files itself, because `git status` would run the
+  /// repository's filter commands.
   ///
   /// @param paths the files and folders in which to look for new and deleted files
-  /// @param suspects the files whose content to compare
+  /// @param suspects the files to check for changed content
   public Optional<Unstaged> unstaged(Collection<Path> paths, Collection<Path> suspects) {
     return ExceptionTranslator.tryGet(() -> {
       Set<Path> untracked =

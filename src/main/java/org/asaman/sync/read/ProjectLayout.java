@@ -162,7 +162,7 @@ public record ProjectLayout(
     };
   }
 
-  /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
+  /// Old locks of asaman store no groups or extras, so this infers them from the locked packages.
   private DependencySelectionOptions choiceInLock() {
     DependencySelectionOptions recorded = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
     ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), recorded.selection());

@@ -184,7 +184,7 @@ public final class ProjectReader {
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
     DependencySelectionOptions recorded = lock.header().get().selection();
     DependencySelectionOptions chosen = request.build().packages();
-    // Compare the groups and extras only if the lock records them, which the oldest locks do not.
+    // Compare the groups and extras only if the lock stores them, which the oldest locks do not.
     if ((recorded.isSynced() || !recorded.options().isEmpty())
         && (!recorded.selection().equals(chosen.selection())
             || (!request.usesTable()

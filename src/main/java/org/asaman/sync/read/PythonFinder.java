@@ -44,7 +44,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
     return selector().withFullVersions(request, pythons);
   }
 
-  /// Like [#requested()], but narrows each range to one version, a `preferred` one if possible.
+  /// Returns the Python versions that `UV_PYTHON` and files such as `.python-version` request. A
+  /// range such as `>=3.11` becomes a single version, one of `preferred` if possible.
   public Stream<RequestedPythonVersion> requested(List<String> preferred) {
     return requested().map(python -> python.narrowedTo(preferred));
   }
@@ -146,7 +147,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 minors.stream())
             .distinct()
             .toList();
-    // Try the patch releases that a requested range excludes only as a last resort.
+    // Prefer a Python within the requested range, such as `>=3.12.4`. Otherwise accept any patch
+    // release that the project's `requires-python` allows.
     VersionSpecifierSet range =
         requested()
             .map(RequestedPythonVersion::range)

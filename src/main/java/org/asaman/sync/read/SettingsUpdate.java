@@ -172,9 +172,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     set("strip", wanted.repair().strip(), stated.repair().strip());
   }
 
-  /// Returns the new values of `exclude-newer` and `toolchain`, where the command line overrides
-  /// the settings. `verify wheels` checks the locked versions against these settings, so the
-  /// settings must change too.
+  /// Returns the command line's `exclude-newer` and `toolchain`, if they differ from the values in
+  /// the settings. They must be saved, because `asaman verify wheels` checks the build lock against
+  /// the settings.
   private static Map<String, String> overriddenLimits(SyncRequest request) {
     ProjectConfig root = request.layout().rootSettings();
     BuildSettings wanted = request.build().settings();
@@ -182,8 +182,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     if (!request.layout().settings().file().equals(root.file())) {
       return limits;
     }
-    // A duration such as `7 days` does not parse here. Leave that setting unchanged, because a
-    // duration never fails verification.
+    // Only a fixed date is replaced. A duration such as `7 days` fails to parse here and stays as
+    // it is, because it can never make `asaman verify wheels` fail.
     root.option("--exclude-newer")
         .flatMap(text -> ExceptionTranslator.tryParse(() -> ExcludeNewerCutoff.parse(text)))
         .flatMap(stated -> wanted.cutoff().filter(cutoff -> !cutoff.equals(stated)))

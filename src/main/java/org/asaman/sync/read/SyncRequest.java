@@ -137,8 +137,8 @@ public record SyncRequest(
     return sources.hasWheelhouse() && startsProject() && !layout.rootSettings().hasAutoBuildTag();
   }
 
-  /// Whether this sync saves `check-updates = true`. Only a first sync does, so that the exit codes
-  /// of an existing project do not change.
+  /// Returns true if this sync adds `check-updates = true` to the settings. Only a project's first
+  /// sync does, so that syncs of an existing project do not suddenly start to fail.
   boolean addsUpdateCheck() {
     return startsProject() && layout.rootSettings().verify().omitsUpdateCheck();
   }

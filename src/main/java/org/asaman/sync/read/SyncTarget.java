@@ -37,7 +37,7 @@ public record SyncTarget(
     return status.orElseThrow().lock();
   }
 
-  /// Returns the seal of a wheel that is built with the current pins.
+  /// Returns the digests that tie a wheel's hash to the inputs that the build lock now pins for it.
   public WheelSeal seal(Release release, Hash wheel, SyncRequest request) {
     return new WheelSeal(
         digestPins(

@@ -34,8 +34,9 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
     }
   }
 
-  /// Warns if this sync overrides uv's `exclude-newer` with a later date. asaman's own
-  /// `exclude-newer` needs no check, because [SettingsUpdate] saves the new date.
+  /// Warns if an option or environment variable overrides the project's uv setting `exclude-newer`
+  /// with a later date. asaman's own `exclude-newer` setting needs no warning, because
+  /// [SettingsUpdate] saves the new date there.
   private void checkCutoff() {
     SyncRequest request = project.request();
     ProjectConfig settings = request.layout().settings();
@@ -98,8 +99,9 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Warns about options such as `--index-url` that the settings lack. A sync never saves these
-  /// URLs and paths, because they may contain credentials or exist only on this machine.
+  /// Warns if the command line has options such as `--index-url` that are not in the settings. A
+  /// sync never saves these URLs and paths, because they may contain credentials or exist only on
+  /// this machine.
   private void checkLocations() {
     BuildRequest build = project.request().build();
     CommandLineIndexOptions index = build.index();

@@ -110,11 +110,12 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     return !isOn("UV_NO_EDITABLE");
   }
 
-  /// Names each setting with which `uv sync` would install other packages than this run, or
-  /// elsewhere.
+  /// Returns a warning for each uv setting that asaman ignores, if `uv sync` would install
+  /// different packages or use a different location because of it.
   ///
   /// @param lines the requirements to install
-  /// @param newPython the executable that this run chooses for a new environment, without symlinks
+  /// @param newPython the Python that this run chooses for a new environment, with symlinks
+  ///   resolved
   public List<Message> warnings(
       DependencyFileReader.ParsedFile lock,
       PackageInstallFilter part,
@@ -177,11 +178,13 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     return Stream.concat(unapplied.warnings().stream(), isolationWarning().stream()).toList();
   }
 
-  /// Warns of each setting with which uv would not have chosen this Python.
+  /// Warns about each uv setting, such as `python-preference`, under which uv would have chosen a
+  /// different Python.
   private void checkPython(Path python, UnsupportedSettingDetector unapplied) {
     Hint instead = Hint.of("to let uv choose the Python, run `uv venv --clear` and sync again");
     boolean isManaged = MANAGED_PYTHON.matcher(python.toString()).find();
-    // `managed` is uv's default, so it changes nothing.
+    // Collect the values of `python-preference` that this Python violates. `managed` is never one
+    // of them, because it is uv's default.
     Set<String> unmet = isManaged ? Set.of("system", "only-system") : Set.of("only-managed");
     Stream.of(
             Optional.of(isManaged ? "UV_NO_MANAGED_PYTHON" : "UV_MANAGED_PYTHON")

@@ -33,7 +33,8 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 /// @param hashes the wheel hashes, by name and public version
 /// @param inputs the digests in the `# inputs:` comments, by package name
 /// @param wheelComments the `# wheel:` comments, with each built wheel's file name and size
-/// @param assumedSeals in-memory substitutes for those comments, for files that lack them
+/// @param assumedSeals for an old file without `# wheel:` comments, the seals that its wheels would
+///   have if they were built from the current build lock
 /// @param checkComments the results of the update check, by name and public version
 public record VerifiedFileIndex(
     String text,
@@ -106,8 +107,10 @@ public record VerifiedFileIndex(
     return wheelComments.getOrDefault(release.withoutLocal(), List.of());
   }
 
-  /// Returns the listed seal that still holds for a wheel whose seal would now be `current`. An
-  /// older asaman version may have written it.
+  /// Returns the seal in the release's `# wheel:` comments that matches `current`, if any. It may
+  /// lack the digest of tool files, if an older asaman version wrote it.
+  ///
+  /// @param current the seal computed from the current build lock
   public Optional<WheelSeal> findSeal(Release release, WheelSeal current) {
     return wheelCommentsOf(release).stream()
         .filter(comment -> comment.matches(current))
@@ -140,8 +143,8 @@ public record VerifiedFileIndex(
         .anyMatch(comment -> comment.fileName().equals(wheel.fileName()));
   }
 
-  /// Whether this file lists the wheel, but the build record beside it has another hash, or other
-  /// inputs than the wheel's `# wheel:` comment.
+  /// Returns true if this verified file lists the wheel, but the build record beside the wheel
+  /// disagrees: it is for another hash, or its inputs differ from those in the `# wheel:` comment.
   boolean contradictsRecordOf(WheelFile wheel) {
     List<WheelComment> comments = wheelCommentsOf(wheel.release());
     return wheel.hasRecordFile()

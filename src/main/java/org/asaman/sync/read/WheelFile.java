@@ -25,10 +25,10 @@ import org.asaman.proof.input.AvailableWheelInventory;
 
 /// A wheel in the output folder or in the cache.
 ///
-/// @param record the build record beside the wheel, if it names the wheel's hash
-/// @param inputs a digest of its sdist, build tools and settings; empty if these are unknown, as
-///   for a published wheel
-/// @param hasRecordFile whether that JSON file exists, valid or not
+/// @param record the build record beside the wheel, if its hash matches the wheel
+/// @param inputs a digest of the wheel's sdist, build tools and settings; empty if these are
+///   unknown, as for a published wheel
+/// @param hasRecordFile whether a build record file exists beside the wheel, even an invalid one
 public record WheelFile(
     Path file,
     Digest digest,

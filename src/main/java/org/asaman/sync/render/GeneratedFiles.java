@@ -35,12 +35,12 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
 public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
-  /// Renders the files of a plan that has a wheel for each requirement. The check comments stay as
-  /// they are.
+  /// Renders the generated files, reusing the check comments of the existing verified file. The
+  /// plan must have a wheel for each requirement.
   public static GeneratedFiles render(SyncPlan plan) {
     Map<Release, CheckComment> comments = new HashMap<>(plan.project().listed().checkComments());
-    // Nothing confirms a check comment for a dependency from git, a URL or a path, so it must have
-    // none.
+    // Drop the check comments of dependencies from git, a URL or a path. The update check skips
+    // those, so a forged comment would go unnoticed.
     comments
         .keySet()
         .retainAll(
@@ -58,9 +58,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         () -> verified(plan, checkComments, OutputFormat.PYLOCK));
   }
 
-  /// Throws unless the verified requirements file lists exactly the wheels of this plan. If the
-  /// file had another hash, an installer could use a wheel that a description of the plan, such as
-  /// an SBOM, omits.
+  /// Throws unless the verified file lists exactly the wheels of this plan. An extra hash would let
+  /// an installer use a wheel that is not in the SBOM or other report made from the plan.
   public static void requireCurrentVerifiedFile(SyncPlan plan) {
     String _ = render(plan).verified().requireSameMeaning("asaman sync", _ -> {});
   }

@@ -10,13 +10,16 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Collects the input of [HiddenRequirementFinder], which checks the project's new packages.
+/// Creates the [HiddenRequirementFinder] that checks the packages which an update adds to a
+/// project.
 final class AddedPackages {
   private AddedPackages() {}
 
-  /// @param previousNames the packages that the project has had wheels of; empty for a new project
-  /// @param isKnown must select exactly the releases that this run does not check, or their
-  ///   findings get lost
+  /// Returns a finder for all wheels of the plan.
+  ///
+  /// @param previousNames the packages that the project has used before; empty for a new project
+  /// @param isKnown must be true for exactly the releases that this run does not check. Findings
+  ///   attributed to an unchecked release would never be reported
   static HiddenRequirementFinder createFinder(
       ProjectUpdateCheck check, Set<ProjectName> previousNames, Predicate<PlannedWheel> isKnown) {
     SyncPlan plan = check.plan();

@@ -23,8 +23,8 @@ import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.CheckComment.Scope;
 import org.asaman.sync.verifiedfile.CheckComment.Status;
 
-/// Creates the check comment that the verified file gets for a new release. Each method takes the
-/// planned wheels of one release.
+/// Creates the `# checked:` or `# unchecked:` comment that the verified file gets for a new
+/// release. Each method takes the planned wheels of one release.
 record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   CheckComment ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
     Optional<SourceRevision> source = result.changes().source();
@@ -48,8 +48,8 @@ record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
     };
   }
 
-  /// Returns the comment for a release that a sync could not or must not check. This needs no
-  /// network.
+  /// Returns the comment for a release whose update check is skipped, because the sync is offline
+  /// or the check is turned off. This makes no network request.
   CheckComment ofSkipped(List<PlannedWheel> wheels) {
     Release release = releaseOf(wheels);
     return check
@@ -63,8 +63,9 @@ record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
                 .withSource(baseline.findPendingRepository(release.name()), Optional.empty()));
   }
 
-  /// Returns the comment for a release that a first sync trusts. It names the release's repository,
-  /// which an uploader could otherwise hide by deleting the release.
+  /// Returns the comment for a release that a project's first sync accepts without a check. The
+  /// comment stores the release's repository URL, so that later updates can be compared with it
+  /// even if an attacker deletes this release from the index.
   CheckComment ofFirstSync(List<PlannedWheel> wheels) {
     PlannedWheel planned = wheels.getFirst();
     ProjectName name = planned.lockedRelease().name();

@@ -17,16 +17,17 @@ import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.CheckComment.Status;
 import org.asaman.sync.verifiedfile.CheckCommentFormat;
 
-/// Checks the updates since a revision, and confirms each check comment of the verified file that
-/// differs from that revision's. Later runs trust the comments, so none may claim more than this
-/// run finds.
+/// Runs the update check on the releases that changed since a base revision, and verifies their
+/// check comments in the verified file. Later runs trust these comments, so a comment must not
+/// claim more than this run can confirm.
 ///
 /// @param errors receives each release whose comment is wrong, or cannot be confirmed
 public record CheckCommentVerifier(
     ProjectUpdateCheck check, UpdateBaseline baseline, BiConsumer<Release, Message> errors) {
-  /// Returns the result for each release that was checked.
+  /// Checks the changed releases, and returns the result for each.
   ///
-  /// @param retried the unchanged pending releases that this run has already checked
+  /// @param retried the releases to skip, because this run has already retried their unfinished
+  ///   check
   public Map<Release, UpdateCheckResult> run(Set<Release> retried) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(check.plan());
     releases.keySet().removeAll(retried);
@@ -70,8 +71,8 @@ public record CheckCommentVerifier(
         .isPresent();
   }
 
-  /// Whether the project's syncs write check comments. They do not if only `--check-updates` asks
-  /// for the check.
+  /// Returns true if the project's settings have `check-updates`, so that its syncs write check
+  /// comments. Returns false if only the command line has `--check-updates`.
   private boolean writesComments() {
     return check
         .plan()
@@ -87,8 +88,8 @@ public record CheckCommentVerifier(
       return comment.previous().equals(baseline.findPrevious(comment.release()))
           && (comment.previous().isPresent() || comment.repository().equals(expected.repository()));
     }
-    // The user may have named the repository after the sync. The setting then overrules the
-    // comment.
+    // The user may have configured the package's repository after the sync that wrote the comment.
+    // In that case, the comment's status and repository need not match this run's result.
     boolean isOverruled =
         comment.status() != Status.COMPARED
             && !expected.isPending()
@@ -99,8 +100,9 @@ public record CheckCommentVerifier(
             : comment.equals(expected.withScope(comment.scope())));
   }
 
-  /// Whether the release may have no comment, or only that of a first sync. Later runs trust such a
-  /// release, with every wheel that its sdist gives.
+  /// Returns true if it is acceptable that the verified file has no check result for this release:
+  /// it has no comment, or only a `first-sync` comment. This must be strict, because later runs
+  /// trust such a release and every wheel built from its sdist.
   private boolean mayLackResult(CheckComment expected, List<PlannedWheel> wheels) {
     Optional<CheckComment> comment = findComment(expected.release());
     List<SyncRevision> base = baseline.history().revisions().get();
@@ -108,12 +110,14 @@ public record CheckCommentVerifier(
       return true;
     }
     if (comment.isPresent()) {
-      // One pull request has both the project's first sync and an update of its lock file.
+      // Accept a `first-sync` comment if the base revision was never synced. One pull request can
+      // contain both the project's first sync and an update of its lock file.
       return base.isEmpty()
           && wheels.stream().allMatch(check.files()::isOld)
           && comment.get().equals(comments().ofFirstSync(wheels));
     }
-    // An asaman that writes no check comments has synced the project.
+    // Accept a release without a comment if the base revision has no comments either, as in a
+    // project that an older asaman version syncs.
     return base.stream().allMatch(revision -> revision.listed().checkComments().isEmpty())
         && (!expected.isPending() || !writesComments());
   }

@@ -16,22 +16,24 @@ import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 
-/// The releases that the application's lock pinned at its first sync, in all groups and for all
-/// Pythons and platforms. When a later sync first builds such a release, it does not count as an
-/// update.
+/// The releases that the application's lock pinned at the project's first sync, in all groups and
+/// for all Pythons and platforms. If a later sync builds one of them for the first time, as after
+/// adding a group, it is not treated as an update.
 ///
-/// The pins come from [git][SyncRevision#listFirstSyncs], or from the cache if no commit has the
-/// verified file. If both sources exist, a release must be in both.
+/// The pins come from [git history][SyncRevision#listFirstSyncs] and from a copy in the cache. If
+/// both are available, a release must be in both.
 final class FirstSyncPins {
   private final Supplier<List<List<Pin>>> sources;
 
-  /// @param hashes the hashes of the release's locked files
+  /// A release and the hashes that the application's lock had for it.
   record Pin(String release, List<String> hashes) {}
 
   record Pins(List<Pin> pins) {}
 
-  /// @param revision supplies the commit whose history has the first sync
-  /// @param usesCache false for a verification, which trusts only git
+  /// Loads the pins lazily.
+  ///
+  /// @param revision supplies the commit whose history is searched for the first sync
+  /// @param usesCache false to ignore the cache, as `asaman verify wheels` must
   FirstSyncPins(
       SyncProject project,
       DiskCacheStore store,
@@ -53,7 +55,7 @@ final class FirstSyncPins {
         });
   }
 
-  /// Saves the pins of a project whose first sync is under way.
+  /// Saves the pins of the application's lock in the cache. Call this during the first sync.
   static void save(SyncProject project, DiskCacheStore store) {
     JsonCache.put(store, cacheKey(project), new Pins(toPins(project.buildableLines())));
   }
@@ -75,8 +77,9 @@ final class FirstSyncPins {
         .toList();
   }
 
-  /// Whether the lock had the hash of a wheel's sdist, or of the published wheel itself. Without a
-  /// hash, the file may have been uploaded since.
+  /// Returns true if the application's lock at the first sync had the hash of this wheel's sdist,
+  /// or of the published wheel itself. A matching version is not enough, because files can be added
+  /// to a release later.
   boolean contains(PlannedWheel planned) {
     String release = planned.lockedRelease().withoutLocal().toString();
     List<String> hashes =

@@ -15,8 +15,9 @@ import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 
-/// Looks up the files of planned wheels on the index. Unlike the build lock, the index has their
-/// attestations, and upload times that a pull request cannot edit.
+/// Looks up the sdists and published wheels of a plan on the package index. The index is used
+/// instead of the build lock because it has attestations, and upload times that a pull request
+/// cannot forge.
 final class IndexFileFinder {
   private final SyncProject project;
   private final Supplier<PackageIndexClient> index;
@@ -46,7 +47,8 @@ final class IndexFileFinder {
         .map(file -> locked.sha256().map(Hash::sha256).map(file::withHash).orElse(file));
   }
 
-  /// Returns the locked sdist or published wheel. It has no upload time if the index lacks it.
+  /// Returns the index's entry for the locked sdist or published wheel. If the index does not list
+  /// the file, returns the build lock's entry without its upload time.
   DistributionFile findLocked(PlannedWheel planned) {
     DistributionFile locked = UpdateBaseline.lockedFile(planned);
     return findOnIndex(planned)
@@ -64,9 +66,11 @@ final class IndexFileFinder {
         .orElseGet(() -> findLocked(planned));
   }
 
-  /// Whether the locked file is on the index, and was not uploaded in the last two weeks.
+  /// Returns true if the index lists the locked sdist or published wheel, and it was not uploaded
+  /// in the last two weeks.
   boolean isOld(PlannedWheel planned) {
-    // If no build lock exists yet, the pin has just come from the index, so it needs no lookup.
+    // Without an existing build lock, this run has just taken the file's upload time from the
+    // index, so no lookup is needed.
     Optional<DistributionFile> file =
         project.committedLock().isEmpty()
             ? Optional.of(UpdateBaseline.lockedFile(planned))

@@ -19,7 +19,8 @@ import org.asaman.sync.build.ComparisonBuildRunner;
 import org.asaman.sync.build.SdistPrefetcher;
 import org.asaman.sync.plan.PlannedWheel;
 
-/// Gives the update check access to the build of a planned wheel.
+/// Lets the update check rebuild a wheel from modified source code, and tells it which files the
+/// user has patched.
 final class PlannedUpdateBuild implements UpdateBuild {
   private final ProjectUpdateCheck check;
   private final PlannedWheel planned;
@@ -43,7 +44,8 @@ final class PlannedUpdateBuild implements UpdateBuild {
     if (!check.mayBuild()) {
       return reportSkippedBuild(Message.of("this run builds nothing"));
     }
-    // Updates are checked concurrently, but each build may use all processors.
+    // Run one build at a time. Updates are checked concurrently, but each build may use all
+    // processors.
     synchronized (check) {
       try {
         return new ComparisonBuildRunner(check.engine(), check.planner(), check.plan())
@@ -57,8 +59,8 @@ final class PlannedUpdateBuild implements UpdateBuild {
 
   private Optional<ComparisonBuild.Result> compare(ComparisonBuild build, SourceTree tree)
       throws InterruptedException {
-    // Reverting a patched file may restore harmful build code that the patch had removed. So that
-    // requires a sandbox without a network.
+    // If the change reverts a patched file, build only in a sandbox without a network. The user's
+    // patch may have removed harmful build code.
     return build.isConfined()
             || Collections.disjoint(tree.changesFrom(build.source()), patchedFiles().keySet())
         ? Optional.of(build.compare(tree))

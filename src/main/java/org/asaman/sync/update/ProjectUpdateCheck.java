@@ -47,9 +47,10 @@ public record ProjectUpdateCheck(
     this(engine, planner, plan, settings, mayBuild, new IndexFileFinder(plan.project(), planner));
   }
 
-  /// Checks again the releases whose check comment in the working tree is pending.
+  /// Retries the update check for the releases whose check comment says that it could not run, as
+  /// when the code host was down.
   ///
-  /// @param filter must accept all wheels of a release for it to be checked
+  /// @param filter a release is checked only if this accepts all its wheels
   public Map<Release, UpdateCheckResult> runPending(
       UpdateBaseline baseline, Predicate<PlannedWheel> filter) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(plan);
@@ -67,7 +68,8 @@ public record ProjectUpdateCheck(
     return run(releases, baseline, _ -> true);
   }
 
-  /// Returns a check comment for each of these releases that a first sync trusts without a check.
+  /// Returns a `first-sync` comment for each release that needs no update check: it was already
+  /// locked at the project's first sync, and was not uploaded in the last two weeks.
   Map<Release, CheckComment> findTrusted(
       Map<Release, List<PlannedWheel>> releases, UpdateBaseline baseline)
       throws InterruptedException {
@@ -84,9 +86,10 @@ public record ProjectUpdateCheck(
         .collect(Collectors.toMap(CheckComment::release, comment -> comment));
   }
 
-  /// Returns one result for each release. The keys have no local version label.
+  /// Runs the update check, and returns one result for each release. The keys have no local version
+  /// label, such as `+cpu`.
   ///
-  /// @param writesComment tests whether the verified file gets a comment with the release's result
+  /// @param writesComment tests whether a release's result will be saved in the verified file
   Map<Release, UpdateCheckResult> run(
       Map<Release, List<PlannedWheel>> releases,
       UpdateBaseline baseline,
@@ -150,9 +153,10 @@ public record ProjectUpdateCheck(
     return openSessions.getLast();
   }
 
-  /// Describes the release's other files. The verified file lets an installer take only the
-  /// project's own wheels, so usually none matter. A published wheel is compared with its sdist
-  /// only if it replaces another release. Otherwise the sync merely warns about a difference.
+  /// Tells the update check which of the release's other files to examine. The release's other
+  /// wheels never matter, because the verified file allows only the project's own. For an
+  /// `only-binary` package that replaces no other version, the sdist is ignored too: the sync only
+  /// warns if it differs from the wheel.
   private static PackageUpdate.OtherFiles describeOtherFiles(
       PlannedWheel planned, PackageHistory history) {
     return planned.entry().isPresent()

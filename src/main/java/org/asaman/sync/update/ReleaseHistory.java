@@ -32,15 +32,17 @@ import org.asaman.sync.verifiedfile.CheckComment.Status;
 import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
-/// Finds the sdists and wheels of the releases that a project has used, in its files and in git.
+/// Finds the sdists and wheels of the releases that a project has used before, in the working tree
+/// and in git history.
 ///
-/// @param revisions supplies the committed files of this lock file, and then of the project's
-///   others
+/// @param revisions supplies the committed state of this lock file, followed by that of the
+///   project's other lock files
 record ReleaseHistory(
     SyncProject project, DiskCacheStore store, Supplier<List<SyncRevision>> revisions) {
-  /// Returns a package's releases in a verified file.
+  /// Returns the releases of one package that a verified file lists.
   ///
-  /// @param sdistFinder returns the sdists that a release without a check comment was built from
+  /// @param sdistFinder finds the sdist hashes of a release that has no check comment to supply
+  ///   them
   static List<ListedRelease> list(
       VerifiedFileIndex listed, ProjectName name, Function<Release, Set<Hash>> sdistFinder) {
     return listed.hashes().entrySet().stream()
@@ -57,7 +59,8 @@ record ReleaseHistory(
         .toList();
   }
 
-  /// Returns a package's releases in the first committed verified file that has the package.
+  /// Returns the committed releases of a package, from the first of `revisions` whose verified file
+  /// lists the package.
   List<ListedRelease> listCommitted(ProjectName name) {
     return revisions.get().stream()
         .map(revision ->
@@ -70,8 +73,9 @@ record ReleaseHistory(
         .orElse(List.of());
   }
 
-  /// Whether an earlier commit had the same wheel, inputs and check comment for this release as the
-  /// working tree has. That is so after a revert, and on a branch that is behind.
+  /// Returns true if an earlier commit listed this release with the same wheel, build inputs and
+  /// check comment as the working tree does. This happens after a revert, or on a branch that is
+  /// behind its base.
   boolean wasCommitted(Release release) {
     VerifiedFileIndex current = project.listed();
     return current.hashesOf(release).stream()
@@ -82,9 +86,9 @@ record ReleaseHistory(
                 && old.findCheckComment(release).equals(current.findCheckComment(release)));
   }
 
-  /// Returns the sdists that the listed wheels of a release were built from. A failed sync or
-  /// `asaman lock` may have pinned another sdist since, so a pin counts only if it matches a
-  /// wheel's seal.
+  /// Returns the hashes of the sdists that a release's wheels in the verified file were built from.
+  /// A failed sync or `asaman lock` may have changed the build lock since. So an sdist is taken
+  /// from a build lock only if that lock matches the digest in the wheel's `# wheel:` comment.
   Set<Hash> findSdists(
       Release release, VerifiedFileIndex listed, Supplier<Optional<MultiTargetBuildLock>> lock) {
     if (!listed.wheelComments().isEmpty() && listed.wheelCommentsOf(release).isEmpty()) {
@@ -107,8 +111,9 @@ record ReleaseHistory(
         .orElse(Set.of());
   }
 
-  /// Whether the wheel's seal matches the pins of `lock`. A seal also covers options that may have
-  /// changed since, so this tries their defaults too. The oldest verified files have no seals.
+  /// Returns true if the digest in the release's `# wheel:` comment matches the pins of `lock`, or
+  /// if the verified file is too old to have one. The digest also includes the repair and timestamp
+  /// options. Those may have changed since, so their defaults are tried too.
   private boolean isSealed(Release release, BuildLock lock, VerifiedFileIndex listed) {
     Set<String> seals =
         listed.wheelCommentsOf(release).stream()
@@ -136,7 +141,8 @@ record ReleaseHistory(
         .findFirst();
   }
 
-  /// Describes an old release as the baseline that an update is compared with.
+  /// Collects the hashes, wheel files and repository of an old release, so that its update can be
+  /// compared with it.
   Replaced describe(ListedRelease old) {
     CheckComment comment = old.comment();
     Supplier<Optional<SyncRevision>> addition = new Lazy<>(() -> findAddition(old.wheels()));
@@ -170,8 +176,8 @@ record ReleaseHistory(
         });
   }
 
-  /// Returns all hashes that the application's lock had for a release whose published wheel was
-  /// used. Only that lock names the sdist of such a wheel.
+  /// Returns the sdist hashes that the application's lock had for an `only-binary` release. The
+  /// build lock and the verified file list only the wheel of such a release.
   private static List<Hash> findLockedHashes(ListedRelease old, SyncRevision revision) {
     return revision.listPins().stream()
         .filter(pin -> !Collections.disjoint(pin.wheelHashes(), old.wheels()))

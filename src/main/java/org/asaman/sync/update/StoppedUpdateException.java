@@ -19,7 +19,7 @@ public final class StoppedUpdateException extends RuntimeException {
     return policy;
   }
 
-  /// Returns all updates of the sync, including those that have passed.
+  /// Returns the results for all updates in the sync, including those that passed.
   public VerificationRunResult updates() {
     return updates;
   }

@@ -11,9 +11,11 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.ProjectGit;
 
-/// Remembers which updates a sync has stopped in this clone, so that they do not pass as unchecked
-/// when their code host is down. A stopped sync changes no project file, so each release gets an
-/// empty file in git's own directory. Outside a git repository, nothing is remembered.
+/// Remembers the updates that failed the update check in this git clone. Otherwise the next sync
+/// could let one pass as unchecked while its code host is down.
+///
+/// A stopped sync must not change the project's files, so each release gets an empty marker file
+/// under `.git`. Outside a git repository, nothing is remembered.
 final class StoppedUpdates {
   private final Supplier<Optional<Path>> directory;
 

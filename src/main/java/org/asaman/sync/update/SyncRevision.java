@@ -38,7 +38,8 @@ import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.WheelComment;
 
-/// The files of one synced lock file, as a git commit has them. An unreadable file counts as empty.
+/// A project's lock file, build lock and verified file as they are in one git commit. An unreadable
+/// file is treated as empty.
 public final class SyncRevision {
   private static final int MAX_FIRST_SYNCS = 8;
 
@@ -48,6 +49,8 @@ public final class SyncRevision {
   private final Supplier<List<RequirementLine>> lines = new Lazy<>(this::readLines);
   private final Supplier<Optional<MultiTargetBuildLock>> lock = new Lazy<>(this::readLock);
 
+  /// Extracts the build lock and the verified file from the commit of `snapshot`.
+  ///
   /// @param snapshot the extracted lock file, which must stay on disk while this object is in use
   public SyncRevision(LockFileBaseline.FileSnapshot snapshot, SyncRequest request) {
     this.snapshot = snapshot;
@@ -121,7 +124,7 @@ public final class SyncRevision {
             request.lockFile().toAbsolutePath().resolveSibling("")));
   }
 
-  /// Returns the settings of the project's root, with the accepted findings.
+  /// Returns asaman's settings and accepted findings as they are in this commit.
   public Optional<ProjectConfig> readSettings() {
     return tryRead(() ->
         snapshot.readSettingsBeside(
@@ -132,8 +135,8 @@ public final class SyncRevision {
     return Files.exists(snapshot.file());
   }
 
-  /// Whether the working tree lacks one of this commit's verified files, as after a project has
-  /// moved to another directory, or to another lock file.
+  /// Returns true if this commit has a verified file that no longer exists in the working tree.
+  /// That happens when a project moves to another directory, or switches to another lock file.
   boolean hasLostVerifiedFile() {
     GitRunner git = git().git();
     return Stream.of(git.run("ls-tree", "-r", "-z", "--name-only", git().commit()).split("\0"))
@@ -142,11 +145,11 @@ public final class SyncRevision {
             ExceptionTranslator.tryParse(() -> git.folder().resolve(path))
                 .filter(Files::exists)
                 .isEmpty())
-        // Git tags a file with `S` if a sparse checkout leaves it out.
+        // Ignore a file that is absent only because of a sparse checkout, which git tags with `S`.
         .anyMatch(path -> !git.run("ls-files", "-t", "--", ":(literal)" + path).startsWith("S"));
   }
 
-  /// Returns what the application's lock pins, for all Pythons and platforms.
+  /// Returns the releases and hashes in the application's lock, for all Pythons and platforms.
   List<Replaced> listPins() {
     return lines().stream()
         .flatMap(line ->
@@ -158,7 +161,8 @@ public final class SyncRevision {
         .toList();
   }
 
-  /// Returns the other lock files that the project has synced in this commit.
+  /// Returns a revision for each of the project's other lock files that has a verified file in this
+  /// commit.
   List<SyncRevision> siblings() {
     return readSettings().stream()
         .flatMap(settings -> settings.syncConfigs().stream())
@@ -179,18 +183,18 @@ public final class SyncRevision {
         : Optional.of(this);
   }
 
-  /// Returns the latest revision whose verified file gained this wheel.
+  /// Returns the latest commit that added this wheel's hash to the verified file.
   Optional<SyncRevision> findAdditionOf(Hash wheel, DiskCacheStore store) {
     return findChanges(wheel.toString(), store)
         .filter(old -> old.listed.allHashes().contains(wheel))
         .findFirst();
   }
 
-  /// Returns the revisions that must all pin a release for it to date from the first sync: each
-  /// commit that added the verified file, and its parent if that has the application's lock.
+  /// Returns the commits that show what the project had locked at its first sync. These are each
+  /// commit that added the verified file, and its parent if the application's lock exists there.
   ///
-  /// Returns none if the project had lost a verified file by then, as the lock file may replace one
-  /// that was synced earlier.
+  /// Returns an empty list if any verified file had been deleted by then. The project may then have
+  /// switched lock files, so this was not really its first sync.
   List<SyncRevision> listFirstSyncs(DiskCacheStore store) {
     List<LocalGitRevision> additions =
         git().findAdditions(snapshot.root().relativize(verifiedFile()));
@@ -210,8 +214,8 @@ public final class SyncRevision {
         .toList();
   }
 
-  /// Returns the last two commits that added or removed a line with `text` in the verified file. If
-  /// the later one removed it, the earlier one has it.
+  /// Returns the last two commits that added or removed a line containing `text` in the verified
+  /// file. Two are needed because the latest one may have removed the line.
   private Stream<SyncRevision> findChanges(String text, DiskCacheStore store) {
     return git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2).stream()
         .map(commit -> extract(commit, store));
@@ -225,7 +229,7 @@ public final class SyncRevision {
         request);
   }
 
-  /// Returns the committed wheels of a release that have the expected hashes.
+  /// Extracts a release's wheels from this commit, and returns those whose hashes `release` lists.
   List<Path> extractWheels(ListedRelease release) {
     Path folder =
         snapshot

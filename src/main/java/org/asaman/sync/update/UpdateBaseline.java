@@ -30,15 +30,18 @@ import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.ListedRelease;
 
-/// The releases that a project has used so far. A planned wheel of any other release is an update.
+/// The releases that a project has used so far. The update check runs on every planned wheel of any
+/// other release.
 ///
-/// Only a verified file can make a release known, because a sync writes that file after the check.
+/// Only releases in a verified file are part of the baseline, because a sync writes that file after
+/// the update check has passed.
 public final class UpdateBaseline {
   private final ReleaseHistory history;
   private final Function<ProjectName, List<ListedRelease>> releaseFinder;
   private final Map<ProjectName, List<ListedRelease>> releasesByName = new HashMap<>();
 
-  /// Tests whether the first sync trusts a wheel. Empty if the lock file was synced before.
+  /// Present only during a project's first sync. It tests whether a wheel's release was already
+  /// locked before this sync.
   private final Optional<Predicate<PlannedWheel>> firstSync;
 
   private final FirstSyncPins firstPins;
@@ -59,15 +62,17 @@ public final class UpdateBaseline {
     this.pinned = pinned;
   }
 
-  /// Returns the releases in the working tree's verified file. Releases that the file has lost are
-  /// taken from git.
+  /// Returns the baseline for a sync: the releases in the working tree's verified file. If a
+  /// package or its check comment was removed from that file, the committed version is used
+  /// instead.
   public static UpdateBaseline ofWorkingTree(SyncPlan plan, DiskCacheStore store) {
     SyncProject project = plan.project();
     VerifiedFileIndex index = project.listed();
     Supplier<Optional<SyncRevision>> head = new Lazy<>(() -> SyncRevision.ofHead(project, store));
     FirstSyncPins firstPins = new FirstSyncPins(project, store, head, /* usesCache= */ true);
     if (index.text().isEmpty()) {
-      // A failed first sync leaves an uncommitted build lock and no wheels.
+      // Detect a first sync that failed earlier, which leaves an uncommitted build lock and no
+      // wheels. Replacing a pin in that build lock is not an update.
       Supplier<Boolean> hasFailed =
           new Lazy<>(() ->
               project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
@@ -116,8 +121,9 @@ public final class UpdateBaseline {
         .count();
   }
 
-  /// Returns the sdists that a release's listed wheels were built from. A wheel's digest of inputs
-  /// covers its sdist, so this works even if the build lock is gone.
+  /// Returns the hashes of the sdists that a release's wheels in the verified file were built from.
+  /// If a planned wheel has the same digest of inputs, it has the same sdist, so this works even if
+  /// the old build lock is gone.
   private static Set<Hash> findSdists(Release release, SyncPlan plan, ReleaseHistory history) {
     VerifiedFileIndex index = plan.project().listed();
     Set<Hash> sdists =
@@ -152,7 +158,7 @@ public final class UpdateBaseline {
         && files.stream().noneMatch(file -> file.hasAnyHash(lockedFile(planned).hashes()));
   }
 
-  /// Returns the releases of the revision that `--since` names.
+  /// Returns the baseline for `asaman verify wheels --since`: the releases in the given commit.
   public static UpdateBaseline ofRevision(
       SyncRevision base, SyncProject project, DiskCacheStore store) {
     List<Replaced> pinned = base.listPins();
@@ -174,8 +180,8 @@ public final class UpdateBaseline {
         pinned);
   }
 
-  /// Returns the releases of a revision. The lock file's sync counts as a first sync only if the
-  /// file was never synced, and replaces no other lock file.
+  /// Returns the baseline of the releases in a commit. This run is treated as a first sync only if
+  /// the lock file was never synced, and no other lock file's verified file has disappeared.
   private static UpdateBaseline ofRevision(
       SyncRevision revision,
       SyncProject project,
@@ -196,14 +202,16 @@ public final class UpdateBaseline {
         lastSynced.isEmpty() ? pinned : List.of());
   }
 
-  /// Returns the wheels that come from an index, by name and public version.
+  /// Groups the plan's existing wheels by release, without local version labels. Omits dependencies
+  /// from git, a URL or a path.
   static Map<Release, List<PlannedWheel>> groupByRelease(SyncPlan plan) {
     return plan.wheels().stream()
         .filter(planned ->
             planned.action() != PlannedWheel.Action.SHARE
                 && planned.isFromIndex()
                 && planned.wheel().filter(WheelFile::exists).isPresent())
-        // Skip a modified copy of a published wheel. It fails anyway, and may be unreadable.
+        // Skip a published wheel whose hash differs from the build lock. It fails another check
+        // anyway, and may be unreadable.
         .filter(planned ->
             planned.published().stream()
                 .allMatch(file -> file.mayHaveAnyHash(List.of(planned.chosenWheel().hash()))))
@@ -219,7 +227,8 @@ public final class UpdateBaseline {
     return planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist());
   }
 
-  /// Returns the check comment that covers a wheel, or empty if the wheel is an update.
+  /// Returns the check comment of the wheel's release, if the baseline includes this wheel or its
+  /// sdist. Returns empty if the wheel is an update.
   Optional<CheckComment> findComment(PlannedWheel planned) {
     Release release = planned.lockedRelease().withoutLocal();
     return listTrusted(release.name())
@@ -240,13 +249,15 @@ public final class UpdateBaseline {
     return findComment(planned).isPresent();
   }
 
-  /// Whether the wheel is known, and the working tree has the same comment for it.
+  /// Returns true if the baseline includes the wheel, and its check comment in the working tree is
+  /// the same as in the baseline.
   boolean isUnchanged(PlannedWheel planned) {
     return isKnown(planned)
         && findComment(planned).filter(CheckComment::isInFile).equals(findCurrentComment(planned));
   }
 
-  /// Whether the working tree changes a wheel's check comment, or has a new wheel.
+  /// Returns true if the wheel's check comment must be verified, because the wheel is new or its
+  /// comment differs from the baseline.
   public boolean needsConfirmation(PlannedWheel planned) {
     boolean isStillPending =
         findCurrentComment(planned)
@@ -271,8 +282,8 @@ public final class UpdateBaseline {
     }
   }
 
-  /// Whether the application's lock already had this release when the project was first synced, so
-  /// that it is no update. False if it replaces another version of the package.
+  /// Returns true if the application's lock already had this release at the project's first sync,
+  /// so that it needs no update check. Returns false if it replaces another version of the package.
   boolean isFirstSync(PlannedWheel planned) {
     Release release = planned.lockedRelease().withoutLocal();
     List<ListedRelease> listed = list(release.name());
@@ -287,8 +298,8 @@ public final class UpdateBaseline {
         && firstPins.contains(planned);
   }
 
-  /// Whether this wheel inherits the trust that a first sync gave `old`. Trust in a published wheel
-  /// does not cover a build of the release's sdist.
+  /// Returns true if the first sync accepted `old`, and that also applies to this wheel of the same
+  /// release. It does not if `old` was a published wheel and this one is built from the sdist.
   private static boolean extendsFirstSync(PlannedWheel planned, ListedRelease old) {
     return old.comment().status() == CheckComment.Status.FIRST_SYNC
         && (planned.published().isPresent() || covers(old, planned));
@@ -304,7 +315,8 @@ public final class UpdateBaseline {
     return releasesByName.computeIfAbsent(name, releaseFinder);
   }
 
-  /// Lists a package's releases. A release whose check is pending is replaced by its predecessor.
+  /// Returns the releases of a package that the baseline trusts. If a release's update check has
+  /// not run yet, this returns the release before it instead.
   private Stream<ListedRelease> listTrusted(ProjectName name) {
     return list(name).stream()
         .flatMap(
@@ -315,8 +327,8 @@ public final class UpdateBaseline {
     return history;
   }
 
-  /// Returns the planned packages that the project has used before. A new package whose check is
-  /// still pending does not count.
+  /// Returns the packages in the plan that the project has used before. Omits a newly added package
+  /// whose update check has not run yet.
   Set<ProjectName> findUsedPackages(SyncPlan plan) {
     return plan.wheels().stream()
         .map(planned -> planned.lockedRelease().name())
@@ -324,13 +336,14 @@ public final class UpdateBaseline {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the release that an update replaces.
+  /// Returns the older release of the same package that `release` replaces, if any.
   Optional<ListedRelease> findPrevious(Release release) {
     return LockFileChangeDetector.selectReplaced(
         listTrusted(release.name()), ListedRelease::release, release);
   }
 
-  /// Returns the repository of a new package whose check is pending.
+  /// Returns the repository URL that was saved for a newly added package whose update check has not
+  /// run yet.
   Optional<String> findPendingRepository(ProjectName name) {
     return list(name).stream()
         .filter(_ -> listTrusted(name).findAny().isEmpty())
@@ -338,7 +351,10 @@ public final class UpdateBaseline {
         .findFirst();
   }
 
-  /// @param writesComment whether the verified file gets a comment with the result of the check
+  /// Returns what the update check needs to know about the package's past, such as the release that
+  /// `release` replaces.
+  ///
+  /// @param writesComment whether the check's result will be saved in the verified file
   PackageHistory describe(Release release, boolean writesComment) {
     return new PackageHistory(
         findPrevious(release)

@@ -42,7 +42,8 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.CheckComment;
 
-/// The step of `asaman sync` that stops a suspicious update before its wheel leaves the cache.
+/// Runs the update check in `asaman sync`. It stops the sync if an update looks suspicious, before
+/// the new wheel is written to the project or installed.
 public final class UpdateStep {
   private final WheelBuildService engine;
   private final SyncLog log;
@@ -53,7 +54,7 @@ public final class UpdateStep {
     this.log = log;
   }
 
-  /// Returns the check comments that the last [#run] has made for the verified file.
+  /// Returns the check comments to write into the verified file, as computed by the last [#run].
   public Map<Release, CheckComment> checkComments() {
     return Map.copyOf(checkComments);
   }
@@ -184,7 +185,8 @@ public final class UpdateStep {
       SyncProject project) {
     StoppedUpdates earlierStops =
         new StoppedUpdates(new ProjectGit(project.request().root(), engine.environment()));
-    // An update that an earlier sync has stopped must not pass because its code host is down.
+    // Use `--strict` for an update that an earlier sync stopped. Otherwise it would pass as
+    // unchecked whenever its code host is down.
     VerificationPolicy strictPolicy =
         VerificationPolicy.of(
             Optional.empty(), policy.config().withFlagIf(BooleanVerificationSetting.STRICT, true));

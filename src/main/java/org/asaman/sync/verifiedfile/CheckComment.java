@@ -11,7 +11,7 @@ import org.asaman.formats.requirements.Release;
 /// @param release the release, without a local version label
 /// @param repository the URL without credentials, or the name of a local repository's directory
 /// @param sdists the hashes of the release's locked sdists
-/// @param previous the last release that was not pending; present only in a pending comment
+/// @param previous the earlier release to compare with; present only while the check has yet to run
 public record CheckComment(
     Release release,
     Status status,
@@ -20,16 +20,19 @@ public record CheckComment(
     Set<Hash> sdists,
     Scope scope,
     Optional<ListedRelease> previous) {
-  /// Whether the release was compared with a commit, or why not. Verified files store these names.
+  /// Whether the release was compared with a commit of its repository, and if not, why. Do not
+  /// rename these constants: they are written into verified files.
   public enum Status {
     COMPARED,
     /// The code host did not answer.
     UNREACHABLE,
     /// The sync ran offline, or with the check turned off.
     SKIPPED,
-    /// The release was older than two weeks at the project's first sync.
+    /// The release was not checked, because it was already locked and more than two weeks old at
+    /// the project's first sync.
     FIRST_SYNC,
-    /// The project got the release before it had check comments.
+    /// The verified file has no comment for the release, because it was added before the project
+    /// used the update check.
     UNRECORDED,
     NO_REPOSITORY,
     NEW_REPOSITORY,
@@ -47,25 +50,26 @@ public record CheckComment(
 
   /// Which wheels of the release need no further check.
   public enum Scope {
-    /// The listed wheels, and any other that is built from the same sdist.
+    /// The wheels in the verified file, and any other wheel that is built from the same sdist.
     SDIST,
-    /// Only the listed wheels: they are published ones, or the sdist differs from its commit.
+    /// Only the wheels in the verified file. This is used for published wheels, and if the sdist
+    /// differs from its commit.
     WHEELS
   }
 
-  /// Creates a comment that names no repository.
+  /// Creates a comment without a repository or a commit.
   public static CheckComment of(Release release, Status status, Set<Hash> sdists) {
     return new CheckComment(
         release, status, Optional.empty(), Optional.empty(), sdists, Scope.SDIST, Optional.empty());
   }
 
-  /// Whether the check has yet to run, so that each later sync tries again.
+  /// Returns true if the update check could not run yet, so that each later sync tries it again.
   public boolean isPending() {
     return status == Status.UNREACHABLE || status == Status.SKIPPED;
   }
 
-  /// Whether the verified file has this comment. For a release without one, asaman uses a
-  /// placeholder with the status [Status#UNRECORDED].
+  /// Returns false if this is only a placeholder for a release that has no comment in the verified
+  /// file.
   public boolean isInFile() {
     return status != Status.UNRECORDED;
   }

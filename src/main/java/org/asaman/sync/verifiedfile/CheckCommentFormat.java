@@ -91,7 +91,8 @@ public final class CheckCommentFormat {
   }
 
   /// Parses the check comments of a verified file, and skips malformed ones. If the two sides of a
-  /// merge conflict disagree about a release, the pending comment wins.
+  /// merge conflict disagree about a release, an unfinished check wins, so that the release is
+  /// checked again.
   public static Map<Release, CheckComment> parse(String text) {
     Map<Release, CheckComment> comments = new HashMap<>();
     for (String side : GitMergeConflictParser.splitSides(text)) {

@@ -9,14 +9,17 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
-/// Completes the seals of older asaman versions, which do not cover the files of build tools.
+/// Upgrades the seals in a verified file that an older asaman version wrote. Those seals lack the
+/// digest of the build tools' files.
 ///
-/// An old seal is assumed to cover the tool files in the current build lock. Just before the lock
-/// gets other tool files, the seal gains the digest of the old ones. Its wheel then counts as
-/// outdated, even if a later lock returns to the old versions with new files.
+/// An old seal is assumed to match the tool files in the existing build lock. So before a new lock
+/// changes those files, this class adds the digest of the old files to the seal. The wheel is then
+/// detected as outdated, even if a later lock returns to the old tool versions with different
+/// files.
 public record SealMigration(MultiTargetBuildLock oldLock, MultiTargetBuildLock newLock) {
-  /// Updates a verified file, and returns true if it has changed. Call this before the new lock is
-  /// written, because only the old lock knows the old files.
+  /// Upgrades the seals in a verified file, and returns true if the file changed. Call this before
+  /// the new build lock is written, because afterwards the old tool files are no longer listed
+  /// anywhere.
   public boolean updateFile(Path file) {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       return false;
@@ -30,7 +33,7 @@ public record SealMigration(MultiTargetBuildLock oldLock, MultiTargetBuildLock n
     return true;
   }
 
-  /// Returns the text of a verified file with the completed seals.
+  /// Returns the text of a verified file with its seals upgraded.
   public String update(String text) {
     return VerifiedComments.addToolFiles(text, this::findReplacedToolFiles);
   }

@@ -26,8 +26,8 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.AvailableWheelInventory;
 
-/// Reads and writes the comments in which a verified file lists its options, build inputs and
-/// wheels. A file without these comments still counts as up to date.
+/// Reads and writes the `# Options:`, `# inputs:` and `# wheel:` comments of a verified file. They
+/// are optional: a file without them is not considered outdated.
 public final class VerifiedComments {
   /// The value in an `# inputs:` comment for a wheel whose build inputs are not known.
   public static final String UNKNOWN = "unknown";
@@ -123,8 +123,8 @@ public final class VerifiedComments {
     return comments;
   }
 
-  /// Adds a digest of tool files to each seal that has none, if `digestFinder` has one for its
-  /// wheel.
+  /// Appends the digest of the build tools' files to each `# wheel:` comment that lacks it. Leaves
+  /// a comment unchanged if `digestFinder` returns empty for its wheel.
   static String addToolFiles(String text, Function<WheelName, Optional<String>> digestFinder) {
     return WHEEL_PATTERN
         .matcher(text)

@@ -154,7 +154,7 @@ public record VerifiedFile(
     return new VerifiedFile(options, pinned, selection, wheelComments, checkComments);
   }
 
-  /// Returns the file as a sync writes it, with the comments on its wheels and releases.
+  /// Returns a copy with the wheel comments and check comments that `asaman sync` writes.
   public VerifiedFile withComments(
       Map<String, WheelComment> newWheelComments, Map<Release, CheckComment> newCheckComments) {
     return new VerifiedFile(
@@ -197,7 +197,8 @@ public record VerifiedFile(
             .collect(Collectors.joining(wheelComments.isPresent() ? "\n" : ""));
   }
 
-  /// Renders a release's check comment below the first of its requirements.
+  /// Renders the check comment that goes below `line`. If a release has several lines with
+  /// different markers, only the first gets the comment.
   private String formatCheckComment(Line line) {
     Release release = line.release().withoutLocal();
     SortedSet<Line> earlier = lines.headSet(line);

@@ -7,7 +7,8 @@ import java.util.Optional;
 /// @param inputs a digest of the wheel's sdist, build tools and settings
 /// @param seal empty if it is unknown which pins the wheel was built with
 public record WheelComment(String fileName, long size, String inputs, Optional<WheelSeal> seal) {
-  /// Whether this comment still holds for a wheel whose seal would now be `current`.
+  /// Returns true if this comment's seal matches `current`, the seal computed from the current
+  /// build lock.
   public boolean matches(WheelSeal current) {
     return seal.filter(listed -> listed.matches(current)).isPresent();
   }

@@ -2,21 +2,23 @@ package org.asaman.sync.verifiedfile;
 
 import java.util.Optional;
 
-/// Ties a wheel in the verified file to the pins in asaman's lock that it was built with.
+/// Digests that tie a wheel in the verified file to the build lock entry that it was built from.
 ///
-/// The two digests are separate, so that a sync can tell another tool file from another wheel hash.
+/// There are two, so that a sync can tell whether only the files of a build tool have changed.
 ///
-/// @param wheelAndPins a digest of the wheel's hash, sdist and settings, and its tools' versions
-/// @param toolFiles a digest of the names and hashes of its tools' files; empty if an older asaman
-///   version wrote the seal
+/// @param wheelAndPins a digest of the wheel's hash, its sdist, its settings and the versions of
+///   its build tools
+/// @param toolFiles a digest of the names and hashes of its build tools' files; empty if an older
+///   asaman version wrote the seal
 public record WheelSeal(String wheelAndPins, Optional<String> toolFiles) {
-  /// Whether this listed seal still holds for a wheel whose seal would now be `current`.
+  /// Returns true if this seal from the verified file matches `current`, which is computed from the
+  /// current build lock. An old seal without `toolFiles` matches any tool files.
   public boolean matches(WheelSeal current) {
     return wheelAndPins.equals(current.wheelAndPins)
         && (toolFiles.isEmpty() || toolFiles.equals(current.toolFiles));
   }
 
-  /// Returns the seal as the verified file has it.
+  /// Returns the seal in the format of a `# wheel:` comment.
   @Override
   public String toString() {
     return wheelAndPins + toolFiles.map("-"::concat).orElse("");

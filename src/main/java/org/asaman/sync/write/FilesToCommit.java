@@ -104,8 +104,9 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
                 ignored));
   }
 
-  /// Returns the `absolutePaths` that equal one of `paths` or are inside one. Each result starts
-  /// with that entry of `paths`, so it is relative if the entry is.
+  /// Returns the `absolutePaths` that equal one of `paths` or are inside one, rewritten to start
+  /// with that path. For example, `/app/wheels/a.whl` becomes `wheels/a.whl` if `paths` contains
+  /// `wheels`.
   private static List<Path> select(List<Path> paths, Set<Path> absolutePaths) {
     List<Path> selected = new ArrayList<>();
     for (Path path : paths) {

@@ -108,7 +108,8 @@ record WheelFolderUpdate(
     }
   }
 
-  /// Deletes these wheels. Each build record goes first, so an interrupted run leaves no orphan.
+  /// Deletes these wheels and their build records. The build record is deleted first, so that an
+  /// interrupted run never leaves one without its wheel.
   void remove(List<WheelFile> outdated) {
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());
@@ -213,7 +214,8 @@ record WheelFolderUpdate(
   }
 
   private void warnOfReplacing(WheelFile old, WheelFile wheel) {
-    // `ReproducibilityCheck` has already checked a wheel that replaces one in the verified file.
+    // Do not warn if a new wheel replaces one that asaman built and the verified file lists.
+    // `ReproducibilityCheck` has already checked that case.
     boolean isUpdate = old.isOwn() && project.listed().has(old) && !project.listed().has(wheel);
     if ((old.inputs().equals(wheel.inputs()) && !isUpdate && (old.isOwn() || !ownership.wrote(old)))
         || (old.record().isEmpty() && old.hasRecordFile() && !wasInterrupted(old, wheel))) {

@@ -93,7 +93,7 @@ public final class WheelOwnership {
             || (!changed && otherVerifiedFile(old).isEmpty()));
   }
 
-  /// Whether `old` is a wheel that asaman did not write and that the index did not publish.
+  /// Returns true if `old` is neither a wheel that asaman wrote nor the package's published wheel.
   boolean isForeign(WheelFile old, PlannedWheel planned) {
     boolean published =
         old.record().isEmpty()
@@ -103,9 +103,8 @@ public final class WheelOwnership {
     return !published && !isOurs(old);
   }
 
-  /// Records in the cache which wheels asaman wrote. It leaves out copies of local files, as the
-  /// original may be gone by the next run. Earlier wheels stay recorded while they are in the
-  /// folder.
+  /// Stores in the cache which wheels asaman wrote. It leaves out copies of local files, as the
+  /// original may be gone by the next run. Earlier wheels stay listed while they are in the folder.
   void remember(Stream<WheelFile> wheels) {
     store.putValue(
         key,
@@ -122,8 +121,8 @@ public final class WheelOwnership {
             .collect(Collectors.joining("\n")));
   }
 
-  /// Records the published wheels in the folder. Only asaman's lock shows that they were
-  /// downloaded, so call this before that lock is replaced.
+  /// Stores in the cache which wheels in the folder are published ones. Only asaman's lock shows
+  /// that they were downloaded, so call this before that lock is replaced.
   void rememberDownloads() {
     Stream<String> downloads =
         project.allWheels().stream().filter(this::isDownload).map(WheelOwnership::identity);

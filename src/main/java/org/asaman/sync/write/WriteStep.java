@@ -113,8 +113,8 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
         ownership.outdated(plan).stream().map(WheelFile::file).toList());
   }
 
-  /// Throws if a file that asaman did not write has the name of a wheel that is still missing.
-  /// Before the build, that name is known only from the verified requirements file.
+  /// Throws if a wheel that has yet to be built would overwrite a file that asaman did not write.
+  /// Before the build, the wheel's file name is known only if the verified file lists it.
   public static void requireFreeNames(SyncPlan plan, WheelBuildService engine) {
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
     AsamanException.throwIfAny(
@@ -134,9 +134,9 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             .toList());
   }
 
-  /// Whether the verified requirements file lists another hash for this file's name. Returns false
-  /// for a wheel that matches its build record: the listed hash may be the wrong one, so only a
-  /// real sync can decide.
+  /// Returns true if the verified file lists a different hash for the file name of `old`. Returns
+  /// false if `old` has a matching build record, because the listed hash may then be the wrong one,
+  /// and only a real sync can find out.
   private static boolean isInTheWay(WheelFile old, List<WheelhouseClient.WheelRequest> listed) {
     return old.record().isEmpty()
         && listed.stream()

@@ -19,7 +19,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.requirements.Release;
 
-/// Records which build tools each package in a build lock needs, so that the tools can be built
+/// Describes which build tools each package in a build lock needs, so that the tools can be built
 /// first. A tool that is downloaded as a wheel (`--allow-binary`) needs no build tools itself.
 ///
 /// Two tools A and B may need each other. The user can break that cycle with the option `--seed A`.

@@ -195,8 +195,8 @@ public record BuildLock(
 
   /// Returns the pinned build tools to install in a package's build environment.
   ///
-  /// For a tool with its own `exclude-newer-package` date, this omits the wheels that are newer
-  /// than that date, unless no usable wheel would remain.
+  /// If `exclude-newer-package` sets a date for a tool, the tool's wheels from after that date are
+  /// omitted. The date is ignored if it would leave no installable wheel.
   public List<PinnedBuildRequirement> toolPins(LockedPackage entry) {
     return listedToolPins(entry).stream()
         .map(pin ->
@@ -209,8 +209,8 @@ public record BuildLock(
         .toList();
   }
 
-  /// Returns a package's build tools with the files that the lock file lists for it. Unlike
-  /// [#toolPins], this keeps the files that are newer than a tool's own date.
+  /// Returns a package's build tools with all the files that the lock file lists for them. Unlike
+  /// [#toolPins], this does not filter by a tool's `exclude-newer-package` date.
   List<PinnedBuildRequirement> listedToolPins(LockedPackage entry) {
     return entry.buildRequirements().stream()
         .map(release -> {
@@ -377,8 +377,9 @@ public record BuildLock(
     return pin.isFromProject() || (pin.isSourceOnly() && releases().contains(tool));
   }
 
-  /// Returns the files from which a package's build can take its tools. That leaves out the wheels
-  /// for other systems, and the sdist of a tool that is installed from a wheel.
+  /// Returns the wheels and sdists of build tools that this package's build could install. Omits
+  /// the wheels for other platforms or Pythons, and the sdist of a tool that is installed from a
+  /// wheel.
   public Stream<DistributionFile> usableToolFiles(LockedPackage entry) {
     return toolPins(entry).stream()
         .flatMap(pin -> {
@@ -390,15 +391,15 @@ public record BuildLock(
         });
   }
 
-  /// Returns true for a wheel that the Python which runs the build tools might install.
+  /// Returns true if `file` is a wheel whose tags match the Python that runs the build tools.
   boolean fitsToolPython(DistributionFile file) {
     return WheelName.tryParse(file.filename()).stream()
         .flatMap(name -> name.tags().stream())
         .anyMatch(toolPython()::matchesIgnoringThreading);
   }
 
-  /// Returns a digest of the tool files that can affect a package's wheel. It adds to
-  /// [#canonicalPinsText], which has only the tools' versions.
+  /// Returns a digest of the names and hashes of the build tool files that can affect a package's
+  /// wheel. [#canonicalPinsText] includes only the tools' versions, and not their files.
   ///
   /// Never change the formula. `asaman sync` stores this digest in the verified file.
   public String toolFilesDigest(Release release) {

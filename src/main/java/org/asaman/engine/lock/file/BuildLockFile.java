@@ -104,7 +104,7 @@ public final class BuildLockFile {
             : sides.getFirst());
   }
 
-  /// Returns the `--extra`, `--group` and `--only-binary` options recorded in a build lock. Returns
+  /// Returns the `--extra`, `--group` and `--only-binary` options stored in a build lock. Returns
   /// the defaults if the file does not exist.
   public static DependencySelectionOptions readSelection(Path file) {
     return Files.exists(file)

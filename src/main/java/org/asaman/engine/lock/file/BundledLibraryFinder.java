@@ -39,7 +39,7 @@ public final class BundledLibraryFinder {
               .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // If the SBOM names no libraries, record the wheel only if its file list confirms that it
+      // If the SBOM names no libraries, include the wheel only if its file list confirms that it
       // bundles none. The wheel could instead be damaged, or have an incomplete SBOM.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)

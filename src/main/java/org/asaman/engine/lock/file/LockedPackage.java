@@ -37,8 +37,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param pins the compilers, libraries and other native inputs pinned for this package; empty
 ///   without `--hermetic`
 /// @param installer the user's uv or pip settings at the time of locking. Builds use these instead
-///   of the current settings. In a synced project, their `exclude-newer` limits may outlive the
-///   settings that they came from
+///   of the current settings. In a synced project, an `exclude-newer` limit can remain here after
+///   the user has removed it
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
@@ -97,8 +97,9 @@ public record LockedPackage(
     return cutoff.filter(ExcludeNewerCutoff::isExplicit);
   }
 
-  /// Returns the date that a tool with an `exclude-newer-package` limit was pinned with. asaman's
-  /// own date overrides that limit. Returns empty for a duration, and for any other tool.
+  /// Returns the latest upload time allowed for a build tool that has an `exclude-newer-package`
+  /// limit. asaman's `--exclude-newer` overrides that limit. Returns empty if the tool has no
+  /// limit, or if the limit is a duration rather than a date.
   Optional<Instant> findFixedToolCutoff(ProjectName tool) {
     return Optional.ofNullable(installer.excludeNewerByTool().get(tool))
         .filter(_ -> !undatedTools.contains(tool))

@@ -19,7 +19,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// trusted settings in its cache. This avoids a false alarm if the user later removes a setting
 /// from the configuration.
 public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsFile file) {
-  /// Records in the cache that the uv or pip settings saved in a build lock file are trusted. Call
+  /// Stores in the cache that the uv or pip settings saved in a build lock file are trusted. Call
   /// this only if that file was just created from the user's own configuration.
   public void markTrusted(BuildLock lock) {
     lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));

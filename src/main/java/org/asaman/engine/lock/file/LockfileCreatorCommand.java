@@ -2,8 +2,8 @@ package org.asaman.engine.lock.file;
 
 import java.util.stream.Stream;
 
-/// The command that wrote a build lock file, as recorded in the file's `created-by` key. asaman
-/// also uses this value to decide where to look for saved options such as `--extra`.
+/// The command that wrote a build lock file, as stored in the file's `created-by` key. asaman also
+/// uses this value to decide where to look for saved options such as `--extra`.
 
 public enum LockfileCreatorCommand {
   LOCK("asaman"),

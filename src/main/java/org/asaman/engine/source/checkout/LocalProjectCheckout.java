@@ -54,7 +54,7 @@ public final class LocalProjectCheckout {
   /// Copies a project and its enclosing git repository into the cache. Skips the wheels and sdists
   /// in `outputFolder`.
   ///
-  /// @param detachHead true to detach `HEAD` in the copy. Otherwise setuptools-scm records the
+  /// @param detachHead true to detach `HEAD` in the copy. Otherwise setuptools-scm embeds the
   ///   branch name, and two clones of one commit could build different files
   public static LocalProjectCheckout read(
       Path folder,

@@ -63,7 +63,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   /// Creates a new `.git/index`, so that git in the sandbox does not report unchanged files as
   /// modified.
   ///
-  /// The user's index cannot be reused. It records file sizes, which change when asaman converts
+  /// The user's index cannot be reused. It stores file sizes, which change when asaman converts
   /// CRLF to LF.
   ///
   /// The new index marks symlinks as `--assume-unchanged`, because asaman may replace them with

@@ -7,7 +7,7 @@
 ///
 /// Cargo does the download, because only Cargo knows its registries ([CrateFetcher]).
 /// [GitCrateVendorer] checks out the crates that come from git. [LockedCrates] is what the build
-/// lock records, and [OtherCrateFinder] adds the crates from git and the crates vendored in the
+/// lock stores, and [OtherCrateFinder] adds the crates from git and the crates vendored in the
 /// sdist, for the SBOM.
 ///
 /// For `--upgrade CRATE`, [CrateUpdater] has Cargo update a crate, and returns a [CrateUpdate] with

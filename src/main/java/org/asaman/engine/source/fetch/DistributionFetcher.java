@@ -19,13 +19,15 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Fetches one known sdist or wheel into the cache, and decides when a cached copy may be used.
+/// Fetches one sdist or wheel into the cache, given its URL or path. Decides when a cached copy may
+/// be used instead of a download.
 public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index) {
-  /// Fetches the file that was chosen for a requirement, usually by the build lock.
+  /// Fetches the sdist or wheel that was chosen for a requirement, usually by the build lock.
   ///
-  /// Nobody reviews the build lock, and a tampered lock could name the hash of any cached file. So
-  /// if the requirement is a URL or path without a hash, the file must come from that URL or path.
-  /// An offline run cannot check a URL, which the caller reports.
+  /// Nobody reviews the build lock, so an attacker could put the hash of any cached file there. For
+  /// a URL or path requirement without a hash, this therefore fetches from that URL or path,
+  /// instead of looking the hash up in the cache. An offline run cannot fetch a URL, so it uses the
+  /// cache, and the caller reports the skipped check.
   ///
   /// @param hashes the requirement's hashes that apply to this file
   public Digest fetch(RequirementLine line, DistributionFile chosenFile, List<Hash> hashes) {
@@ -70,10 +72,11 @@ public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index
         });
   }
 
-  /// Returns the cached file with this hash, wherever it came from, or else downloads the file.
+  /// Returns a cached file with the hash of `file`, whichever URL it came from. Downloads `file` on
+  /// a cache miss.
   ///
-  /// @param hashes the requirement's hashes, which are checked in addition to the file's own hash
-  /// @param project the project whose index page is searched for a copy if the file's URL fails
+  /// @param hashes the requirement's hashes, which are checked in addition to the hash in `file`
+  /// @param project if the file's URL fails, this project's index page is searched for another URL
   Digest fetchByHash(DistributionFile file, List<Hash> hashes, Optional<ProjectName> project) {
     Digest digest =
         file.digest()

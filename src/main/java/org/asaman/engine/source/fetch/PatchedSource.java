@@ -20,8 +20,9 @@ import org.asaman.formats.problem.Message;
 public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, List<Step> steps) {
   /// The result of applying one patch.
   ///
-  /// @param misreading present if the patch was applied with the lenient rules of older build
-  ///   locks, and the strict rules reject it or give a different result
+  /// @param misreading a warning that the patch was probably misapplied. It is present if an older
+  ///   build lock required the lenient patch rules, and the strict rules would reject the patch or
+  ///   produce different files
   public record Step(
       Patch patch,
       SourceTree before,
@@ -77,8 +78,9 @@ public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, Li
     return steps.isEmpty() ? unpatched : steps.getLast().after();
   }
 
-  /// Returns one report for each patch. A report lists the files whose changes were skipped, with
-  /// their digests after all patches. An earlier digest could be outdated by a later change.
+  /// Returns one report for each patch. Each report lists the files whose changes were skipped,
+  /// with their final digests. The digests are taken after the last patch, because a later patch
+  /// may change those files.
   public List<PatchReport> reports() {
     return steps.stream().map(step -> step.report().withContentsOf(tree())).toList();
   }

@@ -29,8 +29,10 @@ public sealed interface SdistFetchRequest {
     return this instanceof FromRequirement request ? request.line().project() : Optional.empty();
   }
 
-  /// Returns a copy whose patches follow the rules in `lockLines`, which come from a build lock.
-  /// For example, an older lock applies its patches leniently.
+  /// Returns a copy of this request that applies its patches the way the build lock specifies. For
+  /// example, a lock from an older asaman version requires lenient patch rules.
+  ///
+  /// @param lockLines the `settings` lines of the package's entry in the build lock
   default SdistFetchRequest withPatchesAsLockedIn(List<String> lockLines) {
     return switch (this) {
       case FromRequirement(RequirementLine line, ProjectConfig config, var lockedSdist) ->

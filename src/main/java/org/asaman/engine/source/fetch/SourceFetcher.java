@@ -180,8 +180,8 @@ public record SourceFetcher(
     return unpacker().inputDirectory(source);
   }
 
-  /// Returns the relative modification times of the files in a package's sdist. Patched files count
-  /// as the newest.
+  /// Returns the order of the modification times of the files in a package's sdist. Patched files
+  /// are treated as the newest.
   public SourceFileTimes fileTimes(SourcePackage source) {
     return unpacker().loadFileTimes(source);
   }

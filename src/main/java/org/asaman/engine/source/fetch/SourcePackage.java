@@ -75,8 +75,8 @@ public record SourcePackage(
   /// Stands in for a project folder's name and version until the build backend reports them.
   public static final Release PLACEHOLDER_RELEASE = Release.parse("project==0");
 
-  /// Returns a copy with the sdist's upload time, as recorded in the application's lock file (such
-  /// as `uv.lock`).
+  /// Returns a copy with the sdist's upload time, as listed in the application's lock file (such as
+  /// `uv.lock`).
   SourcePackage withUploadTimeFrom(List<LockedFile> files) {
     Hash hash = Hash.sha256(sdist.digest().hash());
     Optional<Instant> lockedUpload =
@@ -128,7 +128,7 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Returns a copy with the source tree and build metadata of `metadata`.
+  /// Returns a copy of this package that uses the source tree and build system in `metadata`.
   SourcePackage with(SdistMetadata metadata) {
     return new SourcePackage(
         name,
@@ -147,8 +147,8 @@ public record SourcePackage(
         installer);
   }
 
-  /// Returns true if the build first regenerates the C files whose Cython sources were patched. The
-  /// build does this only if Cython is installed.
+  /// Returns true if a patch changed a Cython source, so that the build must first regenerate the C
+  /// files from it. The build does so only if Cython is installed.
   public boolean regeneratesCythonFiles() {
     return !cythonFiles.outputs().isEmpty() && !config.readsPatchesLeniently();
   }

@@ -44,7 +44,8 @@ public final class CachedGitClone implements AutoCloseable {
       new LinkedHashMap<>(64, 0.75f, true);
   private int cachedEntryCount;
 
-  /// The objects that this instance has fetched or found. Asking git again would start a process.
+  /// The ids of the git objects that this instance has already fetched or found in the clone. This
+  /// avoids starting a git process to check for them again.
   private final Set<String> fetchedIds = new HashSet<>();
 
   CachedGitClone(GitCloneCache cache, GitRemote remote) {
@@ -91,7 +92,8 @@ public final class CachedGitClone implements AutoCloseable {
     return client.listRefs();
   }
 
-  /// Asks the repository's server how it relates to `other`.
+  /// Asks this repository's server whether `other` is the same repository, as after a rename, or
+  /// has the same owner.
   public RepositoryRelation relateTo(GitRemote other) {
     return client.relateTo(other);
   }

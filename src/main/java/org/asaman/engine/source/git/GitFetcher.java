@@ -115,7 +115,8 @@ final class GitFetcher {
     boolean isContended = THREAD_LOCKS.forKey(folder).isLocked();
     Set<String> missingIds = findMissing(ids);
     if (!missingIds.isEmpty()) {
-      // Check again under the lock if another thread may have fetched the objects meanwhile.
+      // If another thread was fetching, it may have got these objects. In that case, check again
+      // which are missing once the lock is held.
       boolean mayBeOutdated = isContended || THREAD_LOCKS.forKey(folder).isLocked();
       withFetchLock(
           () -> fetchWithoutNegotiation(mayBeOutdated ? findMissing(ids) : missingIds, 0));

@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 
-/// Records which git servers and repositories were unreachable in this run, so that no later
-/// request waits for them again. Nothing is saved to disk. This class is thread-safe.
+/// Tracks which git servers and repositories were unreachable in this run, so that no later request
+/// waits for them again. Nothing is saved to disk. This class is thread-safe.
 final class GitOutageTracker {
-  /// A server counts as down once this many of its repositories fail consecutively, even if the
-  /// server still responds to other requests.
+  /// A server is treated as down once this many of its repositories fail in a row, even if it still
+  /// answers other requests.
   private static final int MAX_CONSECUTIVE_FAILURES = 3;
 
   private final Map<String, AsamanException> errorsByUrl = new HashMap<>();
@@ -34,8 +34,9 @@ final class GitOutageTracker {
     }
   }
 
-  /// Like [#throwIfUnreachable(String)], for a repository that has no clone yet. The user's
-  /// `insteadOf` rules are loaded at most once, and only after an outage.
+  /// Throws if `remote` or its server was unreachable earlier in this run. Applies the user's
+  /// `insteadOf` rules to the URL first. Loading those rules starts git, so it happens at most
+  /// once, and only after an outage.
   synchronized void throwIfUnreachable(GitRemote remote, Supplier<GitUrlRewriteRules> rulesLoader) {
     if (errorsByUrl.isEmpty()) {
       return;

@@ -56,8 +56,8 @@ public record GitRemote(String url, boolean fromUser) {
         .toLowerCase(Locale.ROOT);
   }
 
-  /// Creates an error about this repository. The terminal shows the full message. Reports show only
-  /// `reason`, which is hashed into SARIF fingerprints.
+  /// Creates an error about this repository. The terminal shows a full message with the hint.
+  /// Reports show only `reason`, and SARIF fingerprints hash it, so do not reword it.
   AsamanException error(String reason, Hint hint) {
     return AsamanException.badFile(
         this,

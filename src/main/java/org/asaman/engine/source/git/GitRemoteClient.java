@@ -102,8 +102,9 @@ final class GitRemoteClient implements AutoCloseable {
         isUserClone);
   }
 
-  /// Asks the repository's server where the repository is now. This never contacts `other`, whose
-  /// owner could redirect it anywhere.
+  /// Returns whether `other` is the same repository as this remote, or has the same owner. Only
+  /// this remote's server is asked for redirects, because the owner of `other` could redirect it
+  /// anywhere.
   RepositoryRelation relateTo(GitRemote other) {
     String target = normalizeLocation(applyInsteadOf(other.url()));
     String original = normalizeLocation(applyInsteadOf(remote.url()));
@@ -115,13 +116,15 @@ final class GitRemoteClient implements AutoCloseable {
     if (current.equals(target)) {
       return RepositoryRelation.SAME;
     }
-    // If the repository has moved to another owner, anybody may have taken the old owner's name.
+    // If the repository has moved to another owner, anybody may have registered the old owner's
+    // name. A matching owner in the two URLs then proves nothing.
     return RepositoryRelation.findOwner(current).equals(RepositoryRelation.findOwner(original))
         ? RepositoryRelation.ofNames(remote, other)
         : RepositoryRelation.UNRELATED;
   }
 
-  /// GitHub and GitLab serve git under a repository's former name, and redirect only its web page.
+  /// Returns the URL that the repository's web page redirects to, if any. After a rename, GitHub
+  /// and GitLab redirect the web page, but still answer git requests at the old URL.
   private Optional<String> findPageRedirect() {
     GitServerResponse response = fetchPage(remoteUrl.replaceFirst("(\\.git)?/?$", "/"));
     if (response.kind() == Kind.THROTTLED || response.kind() == Kind.BUSY) {
@@ -133,8 +136,8 @@ final class GitRemoteClient implements AutoCloseable {
         .map(url -> url.replaceFirst("/?(\\?.*)?$", ""))
         .map(url -> url.matches("/[^/].*") ? serverUrl() + url.substring(1) : url)
         .filter(url -> url.matches("https?://.*"))
-        // A mirror responds with its own URL. The real host responds with a URL that `insteadOf`
-        // may rewrite.
+        // Apply `insteadOf` only to a URL on another server. A redirect within this server, such as
+        // a mirror, is already in its rewritten form.
         .map(url -> normalizeLocation(url.startsWith(serverUrl()) ? url : applyInsteadOf(url)));
   }
 
@@ -350,8 +353,8 @@ final class GitRemoteClient implements AutoCloseable {
           remote.error(
               "does not exist, or needs a login",
               Hint.of("check the URL, and whether the repository is private"));
-      // If the visibility check failed, status 401 may have meant a rate limit, so do not record
-      // the repository as missing.
+      // Report "not found" only if the visibility request got an answer. Otherwise the status 401
+      // may have meant a rate limit.
       throw visibility == Kind.BUSY || visibility == Kind.FAILED
           ? recordUnreachable(error)
           : remote.asNotFoundError(error);
@@ -468,8 +471,8 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Downloads `url` with the `get` command of gitremote-helpers(7), which requires git 2.38.
   private GitServerResponse download(GitRunner git, String url, Path file) {
-    // Use only half of the remaining time. If this download fails, the caller needs the rest to
-    // load the repository's web page.
+    // Use only half of the time left before the deadline. If this API request fails, the caller
+    // needs the other half to load the repository's web page instead.
     GitRunner timedGit =
         watchdog == null ? git : git.withTimeout(watchdog.remainingTime().dividedBy(2));
     return new GitServerResponse(

@@ -95,8 +95,8 @@ final class GitRequestWatchdog implements AutoCloseable {
       if (!isSilent(traceFile)) {
         throw e;
       }
-      // SSH and the git protocol connect before they name a repository. So if no packet arrives,
-      // the whole server is at fault.
+      // Over SSH and the git protocol, the connection does not depend on the repository. So if no
+      // packet arrives, the whole server is down.
       throw giveUpOnServer();
     }
   }
@@ -119,8 +119,8 @@ final class GitRequestWatchdog implements AutoCloseable {
         && BACKOFF.awaitRetry(retryCount++, 1, retryAfter);
   }
 
-  /// Records the repository as unreachable, and also its server if the control request fails.
-  /// Returns `error` for the caller to throw.
+  /// Marks the repository as unreachable, and also its server if the control request fails. Returns
+  /// `error` for the caller to throw.
   AsamanException giveUp(AsamanException error) {
     startControlRequest();
     if (controlSession != null && !isServerUp(controlSession)) {
@@ -129,13 +129,14 @@ final class GitRequestWatchdog implements AutoCloseable {
     return giveUpOnRepository(error);
   }
 
-  /// Like [#giveUp], but records only the repository, without waiting for a control request.
+  /// Marks only the repository as unreachable, and returns `error` for the caller to throw. Unlike
+  /// [#giveUp], this does not test whether the whole server is down.
   AsamanException giveUpOnRepository(AsamanException error) {
     outages.recordRepositoryFailure(url.get(), error);
     return error;
   }
 
-  /// Records that the server itself did not answer in time. Returns the error to throw.
+  /// Marks the whole server as unreachable after a timeout. Returns the error to throw.
   private AsamanException giveUpOnServer() {
     AsamanException error = timeoutError();
     outages.recordServerFailure(GitRemote.toServerUrl(url.get()), error);

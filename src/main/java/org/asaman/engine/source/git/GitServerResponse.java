@@ -40,8 +40,8 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
         || hasErrorMatching("rate limited by|remote error: .*temporarily limiting")) {
       return Kind.THROTTLED;
     }
-    // A password prompt counts only if the server has responded. Before that, git may be asking for
-    // a proxy's password.
+    // Treat a password prompt as "unauthorized" only if the server has responded. Before that, git
+    // may be asking for a proxy's password.
     if (status == 401
         || (serverStatus() != 0
             && hasErrorMatching("terminal prompts disabled|Authentication failed for"))) {

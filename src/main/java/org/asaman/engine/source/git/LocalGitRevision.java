@@ -34,10 +34,12 @@ public record LocalGitRevision(GitRunner git, String commit) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long MAX_OUTPUT_BYTES = 256L << 20;
 
-  /// Leaves out a virtual environment that is neither committed nor ignored.
+  /// The `git ls-files` option that skips a virtual environment which the user has neither
+  /// committed nor put in `.gitignore`.
   private static final String EXCLUDE_ENVIRONMENTS = "--exclude=site-packages";
 
-  /// Matches a regular file of the index, unless a sparse checkout has left it out.
+  /// Matches a line of `git ls-files -t --stage` for a regular file, except for files that a sparse
+  /// checkout omits (tag `S`). The groups are the blob id and the path.
   private static final Pattern CHECKED_OUT_FILE_PATTERN =
       Pattern.compile("(?s)[^S] 100\\d{3} (\\p{XDigit}+) \\d\t(.*)");
 
@@ -166,8 +168,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
     return path;
   }
 
-  /// Returns the latest commits, up to this one, that added or removed a matching line in a file. A
-  /// merge counts as one change of the branch that it was merged into.
+  /// Returns the latest commits, up to this one, that added or removed a line matching `pattern` in
+  /// `file`. Follows only first parents, so a merged branch appears as its merge commit.
   ///
   /// @param file the path relative to the repository root
   /// @param pattern a POSIX regular expression
@@ -176,8 +178,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
         "-" + maxCount, "--first-parent", "-m", "-G" + pattern, commit, "--", toPathspec(file));
   }
 
-  /// Returns the commits that added a file, on all sides of each merge. Returns none in a shallow
-  /// clone, whose oldest commit seems to add every file.
+  /// Returns the commits that added `file`, including commits on merged branches. Returns an empty
+  /// list for a shallow clone, because its oldest commit appears to add every file.
   public List<LocalGitRevision> findAdditions(Path file) {
     return isShallow(git) ? List.of() : findCommits("A", toPathspec(file));
   }
@@ -340,7 +342,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
     return files;
   }
 
-  /// A checkout may have turned the line endings into CRLF.
+  /// Returns true if `file` has the content of the git blob, either exactly or after converting
+  /// CRLF to LF. Git may have converted the line endings on checkout.
   private static boolean hasContent(Path file, String blobId) {
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_OUTPUT_BYTES) {

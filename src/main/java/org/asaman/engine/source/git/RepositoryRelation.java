@@ -1,16 +1,19 @@
 package org.asaman.engine.source.git;
 
-/// How two repository URLs are related, according to the host of the first.
+/// Whether two repository URLs refer to the same repository, to repositories of the same owner, or
+/// to unrelated ones.
 public enum RepositoryRelation {
-  /// Both lead to one repository, as after a rename.
+  /// Both URLs lead to the same repository, as after a rename.
   SAME,
   SAME_OWNER,
   UNRELATED;
 
-  /// Judges by the URLs alone. The owner is the host with all but the last part of the path.
+  /// Compares the owners in two URLs, without contacting a server. The owner of
+  /// `https://host/group/name` is `https://host/group`.
   public static RepositoryRelation ofNames(GitRemote first, GitRemote second) {
     String owner = findOwner(first.canonicalUrl());
-    // A wiki does not count as its owner's repository, because anybody may be allowed to edit it.
+    // Treat a wiki as unrelated even if it has the same owner, because anybody may be allowed to
+    // edit it.
     return owner.matches("https://[^/]+/.+")
             && !second.canonicalUrl().endsWith(".wiki")
             && owner.equals(findOwner(second.canonicalUrl()))

@@ -6,7 +6,7 @@
 /// Start at [GitCloneCache] for remote repositories, and at [LocalGitRevision] for the user's own.
 ///
 /// [GitRetryPolicy] says how long to wait for a server. To fail fast, [GitRequestWatchdog] times
-/// each request, and [GitOutageTracker] records what is down.
+/// each request, and [GitOutageTracker] tracks what is down.
 ///
 /// In a run with `--bundle`, [GitObjectImporter] fills the clones from the bundle.
 package org.asaman.engine.source.git;

@@ -36,7 +36,7 @@ public final class AuxiliaryFiles {
 
   private AuxiliaryFiles() {}
 
-  /// Returns true if this file usually has no effect on the wheel. This covers changelogs,
+  /// Returns true if this file usually has no effect on the wheel. These are changelogs,
   /// documentation and tests, and also development files such as CI settings and lock files.
   public static boolean isOutsideWheels(String path) {
     String name = ArchiveMemberPaths.fileName(path);

@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.Hint;
 
-/// Separates the diffs of a patch from its commit messages, which may quote other diffs.
+/// Separates the diffs in a patch file from its commit messages, which may quote other diffs.
 ///
-/// `git show` and `git log` indent a message. A mail, as from `git format-patch`, does not, so its
-/// message is taken to end at the [Diffstat], or else at the first diff. The patch is rejected if
-/// that first diff could be a quotation.
+/// `git show` and `git log` indent each message, so its end is clear. A mail from
+/// `git format-patch` does not. There, the message is assumed to end at the [Diffstat], or at the
+/// first diff if there is no diffstat. The patch is rejected if that diff could be part of the
+/// message.
 final class CommitDiffFinder {
   private static final Pattern MAIL_START_PATTERN =
       Pattern.compile(
@@ -39,7 +40,8 @@ final class CommitDiffFinder {
 
   /// Returns the diffs of a patch, without its commit messages.
   ///
-  /// @throws PatchException if a commit lacks changes, or if the end of a message is uncertain
+  /// @throws PatchException if a commit has no diff, or if it is unclear where a commit message
+  ///   ends
   static List<PatchSection> find(List<String> lines) {
     List<PatchSection> diffs = new ArrayList<>();
     for (Commit commit : split(PatchSection.of(lines))) {
@@ -77,8 +79,9 @@ final class CommitDiffFinder {
         && header(rest).contains(i -> patch.line(i).startsWith("Subject: "));
   }
 
-  /// Returns true if a commit header after `commit` starts a new commit. In a mail that has no diff
-  /// yet, the header is only a quotation in the message.
+  /// Returns true if `commit` may end here, so that the header which follows starts a new commit.
+  /// Returns false for a mail that has no diff yet, because its message is then only quoting a
+  /// header.
   private static boolean isComplete(Commit commit) {
     PatchSection text = commit.text();
     if (commit.format() != Format.MAIL) {
@@ -133,8 +136,8 @@ final class CommitDiffFinder {
     return text.find(index -> text.startsDiff(index) || UnreadLineCheck.startsChange(text, index));
   }
 
-  /// Returns the diffstats that follow a `---` line. Text such as git notes may come between the
-  /// two, but a diff may not.
+  /// Returns the diffstats that follow a `---` line. Other text, such as git notes, may come
+  /// between the `---` and the diffstat, but a diff may not.
   private static List<Diffstat> findDiffstats(PatchSection text) {
     List<Diffstat> diffstats = new ArrayList<>();
     boolean isAfterDashes = false;
@@ -160,8 +163,9 @@ final class CommitDiffFinder {
       if (line.startsWith("diff -") || (text.isFileHeader(index) && !isInHeader)) {
         boolean isSeparate = text.line(index - 1).matches("(---)?\r?\n") && !isBinary;
         if (files++ >= certainFiles && isSeparate && line.startsWith("diff -")) {
-          // Accept a diff that was appended after the mail's signature. If another signature
-          // follows, the first one may be part of a quotation.
+          // The second diff is safe if it was appended after the mail's `-- ` signature. That does
+          // not hold if another signature follows, because the first signature may then be quoted
+          // text.
           boolean isAppended =
               text.until(index).contains(text::isSignature)
                   && !text.from(index).contains(text::isSignature);
@@ -178,8 +182,8 @@ final class CommitDiffFinder {
     }
   }
 
-  /// Throws if a diff precedes a diffstat in a patch that is not a mail. That diff may be a
-  /// quotation in a commit message whose mail header was removed.
+  /// Throws if a patch without mail headers has a diff before a diffstat. Somebody may have removed
+  /// the headers, and that diff may be a quotation in the commit message.
   private static PatchSection requireNoDiffBeforeDiffstat(PatchSection text) {
     findDiffstats(text).forEach(diffstat -> requireNoDiff(text.until(diffstat.end())));
     return text;

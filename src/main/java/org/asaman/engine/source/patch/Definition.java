@@ -89,7 +89,8 @@ record Definition(Kind kind, String name, String text, int index) {
       return Optional.empty();
     }
 
-    /// Returns the definitions that would enclose `line` if it were at `index`, innermost first.
+    /// Returns the functions and classes that would enclose `line` if it were inserted into `lines`
+    /// at `index`, innermost first. Nesting is judged by indentation.
     List<Definition> findEnclosing(List<String> lines, int index, String line) {
       List<Definition> definitions = new ArrayList<>();
       int depth = showsNesting(line) ? indentation(line) : Integer.MAX_VALUE;

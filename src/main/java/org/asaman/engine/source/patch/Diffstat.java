@@ -16,7 +16,9 @@ record Diffstat(List<File> files, int end) {
       Pattern.compile("(?s) (\\S.{0,4096}) \\| +(?:(\\d{1,9})|Bin)\\b.*");
   private static final Pattern TOTAL_PATTERN = Pattern.compile(" \\d+ files? changed");
 
-  /// @param pathEnd a suffix of the file's new path, because git abbreviates long paths
+  /// One file's line in the diffstat.
+  ///
+  /// @param pathEnd the end of the file's new path. Git cuts off the start of a long path
   record File(int lineIndex, String pathEnd, int changedLines) {}
 
   /// Returns the diffstat that ends with the line at `index`, if there is one.
@@ -35,14 +37,15 @@ record Diffstat(List<File> files, int end) {
               file.group(1).strip().replaceAll("^\\.\\.\\./?|^.* => |[\"}]", ""),
               file.group(2) == null ? 0 : Integer.parseInt(file.group(2))));
     }
-    // A real diffstat follows `---` or a blank line. Otherwise these are context lines of a hunk.
+    // A real diffstat follows `---` or a blank line. Otherwise the matched lines only look like a
+    // diffstat, and are context lines of a hunk.
     boolean isSeparate = commit.line(previous).matches("(---)?\r?\n");
     return isSeparate ? Optional.of(new Diffstat(files, index + 1)) : Optional.empty();
   }
 
-  /// Throws if `diff` is truncated, which means that it ends before all code changes that this
-  /// diffstat lists. Changes that are missing before the diff's last file are allowed, because
-  /// users remove parts of a patch on purpose.
+  /// Throws if `diff` is truncated: this diffstat lists code changes that come after the end of the
+  /// diff. Earlier files may be absent from the diff, because users remove parts of a patch on
+  /// purpose.
   void requireEndOf(PatchSection diff) {
     int header = diff.indexes().filter(diff::isGitHeader).max().orElse(diff.end());
     String names = diff.line(header).strip().replace("\"", "");

@@ -15,8 +15,9 @@ record FileHeaderReader(SourceTree source) {
   private static final Pattern DATE_SEPARATOR_PATTERN =
       Pattern.compile("\t| (?=\\d{4}-\\d\\d-\\d\\d \\d\\d:|\\w{3} \\w{3} [ \\d]\\d \\d\\d:)");
 
-  /// Matches the markers of a missing file: the Unix epoch in any time zone, which `diff -N`
-  /// writes, and Subversion's `(nonexistent)` and `(revision 0)`.
+  /// Matches the text after a file name that marks the file as nonexistent. `diff -N` writes the
+  /// date 1970-01-01 in the local time zone, and Subversion writes `(nonexistent)` or
+  /// `(revision 0)`.
   private static final Pattern MISSING_FILE_PATTERN =
       Pattern.compile(
           "(1970-01-01|1969-12-31) |(Thu Jan [ 0]1|Wed Dec 31) \\S+ 19(70|69)|\\((nonexistent|revision 0)\\)");
@@ -33,9 +34,10 @@ record FileHeaderReader(SourceTree source) {
 
   /// A `---` or `+++` line.
   ///
-  /// @param name the whole name, with forward slashes
-  /// @param mayBeMissing true if the line has the date that marks a missing file, the Unix epoch.
-  ///   This is not proof, because some sdists give all their files that date
+  /// @param name the file name including any `a/` prefix, with forward slashes
+  /// @param mayBeMissing true if the line has the date 1970-01-01, which `diff -N` writes for a
+  ///   nonexistent file. The file may still exist, because some sdists give all their files that
+  ///   date
   private record Header(String name, boolean mayBeMissing) {
     static Header parse(String line) {
       String[] parts = DATE_SEPARATOR_PATTERN.split(line.substring(4), 2);
@@ -49,7 +51,8 @@ record FileHeaderReader(SourceTree source) {
     }
   }
 
-  /// Returns true if a `---` or `+++` line marks a missing file by its date, not by `/dev/null`.
+  /// Returns true if a `---` or `+++` line marks a file as nonexistent with the date 1970-01-01,
+  /// rather than with `/dev/null`.
   static boolean hasDateOfMissingFile(String line) {
     Header header = Header.parse(line);
     return header.mayBeMissing() && !header.isNull();
@@ -95,8 +98,9 @@ record FileHeaderReader(SourceTree source) {
             .map(path -> PatchPaths.requireInsideSource(path, newName)));
   }
 
-  /// Removes the first directory of `name`, as `patch -p1` does. Keeps it if it is a real directory
-  /// of the source, as in the output of `git diff --no-prefix`.
+  /// Converts a file name in the patch to a path in the source by removing its first directory, as
+  /// `patch -p1` does. The directory stays if it exists in the source, as with
+  /// `git diff --no-prefix`.
   String toPath(String name) {
     String path = withoutTopDirectory(name);
     String top = ArchiveMemberPaths.topLevelDirectory(name);

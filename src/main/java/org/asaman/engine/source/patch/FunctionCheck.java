@@ -10,12 +10,13 @@ import org.asaman.engine.source.patch.Definition.Language;
 
 /// Checks whether the lines that a hunk matches are in the function that the hunk was written for.
 ///
-/// A hunk names its function in its first context lines, or else in its heading, the text after the
-/// second `@@`. By default, the heading is the nearest earlier line that starts with a letter, `_`
-/// or `$`, so for a Python method it names the class. With a git diff driver, such as
-/// `diff=python`, it is the nearest earlier definition at any depth. In both cases, that definition
-/// may end before the changed lines. Only names are compared, because signatures change between
-/// versions.
+/// That function comes from a definition in the hunk's leading context lines, or else from its
+/// heading, the text after the second `@@`. Only function names are compared, because signatures
+/// change between versions.
+///
+/// The heading is weak evidence. By default, git uses the nearest earlier unindented line, which
+/// for a Python method is its class. With a diff driver such as `diff=python`, git uses the nearest
+/// earlier definition at any depth. Either way, that definition may end before the changed lines.
 final class FunctionCheck {
   /// A hunk heading of this length may be truncated. `diff -p` truncates at 40 bytes and git at 80,
   /// and both then strip trailing white space.
@@ -33,8 +34,10 @@ final class FunctionCheck {
   /// The hunk names no function, or its change lies outside of functions.
   record Unknown() implements Verdict {}
 
-  /// @param expected the function or class that the hunk names
-  /// @param actual the function or class that encloses the matched lines
+  /// The matched lines are in a different function or class than the hunk was written for.
+  ///
+  /// @param expected the name in the hunk's heading or context lines
+  /// @param actual the name of the function or class that encloses the matched lines
   record Contradicted(String expected, String actual) implements Verdict {
     static Contradicted of(Definition expected, Definition actual) {
       return new Contradicted(Hunk.decodeUtf8(expected.name()), Hunk.decodeUtf8(actual.name()));
@@ -88,8 +91,8 @@ final class FunctionCheck {
     Optional<Definition> enclosingClass =
         enclosing.stream().filter(definition -> definition.kind() == Kind.CLASS).findFirst();
     if (heading.get().kind() == Kind.CLASS && isInSource && enclosingClass.isPresent()) {
-      // Another class may have a method of the same name, so a matching method proves nothing.
-      // Compare the enclosing class with the heading instead.
+      // The hunk's heading is a class. Check that the match is in that class, because another class
+      // may have a method of the same name.
       Definition actual = enclosingClass.get();
       return actual.index() >= start || between(actual.index(), start).stream().anyMatch(isHeading)
           ? new Unknown()
@@ -129,9 +132,10 @@ final class FunctionCheck {
             || (!exists && other.name().replace("_", "").equals(expected.name().replace("_", "")));
   }
 
-  /// Returns true if a git diff driver would write this heading for a hunk at `start`, because it
-  /// recognizes no later definition before the hunk. If the hunk has moved, the definition must
-  /// also be indented, which proves that a driver wrote the heading.
+  /// Returns true if a git diff driver could have written the heading for a hunk at `start`. That
+  /// is so if the heading is the last definition before the hunk that drivers recognize. For a hunk
+  /// that has moved, the definition must also be indented, because git's default never picks an
+  /// indented line.
   private boolean isHeadingOfDriver(Predicate<Definition> isHeading, int start, boolean hasMoved) {
     return between(-1, start).reversed().stream()
         .filter(definition -> !UNKNOWN_TO_DRIVERS_PATTERN.matcher(definition.text()).lookingAt())

@@ -14,14 +14,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Replaces `oldLines` with `newLines`. Lines include their line ends, and are decoded as
-/// ISO-8859-1, so each character stands for one byte.
+/// One `@@` block of a diff, which replaces `oldLines` with `newLines`. Lines include their line
+/// ends, and are decoded as ISO-8859-1, so each character is one byte.
 ///
-/// @param oldStart the 1-based number of the first line before the change
+/// @param oldStart the 1-based number of the hunk's first line in the old file
 /// @param markers the first character of each of the hunk's lines in the patch: a space, `-` or `+`
-/// @param heading the text after the second `@@`, which may name a function
-/// @param mayBeCutOff true if the patch may be truncated in this hunk. The parser added the missing
-///   final newline or blank lines, assuming that an editor had stripped them
+/// @param heading the text after the second `@@`, usually the start of the enclosing function
+/// @param mayBeCutOff true if the parser had to add a final newline or blank lines to complete this
+///   hunk. Either an editor stripped them, or the patch is truncated
 record Hunk(
     int oldStart,
     int newStart,
@@ -79,8 +79,8 @@ record Hunk(
         mayBeCutOff);
   }
 
-  /// Returns the replacement for `matchedLines`. Context lines are copied from `matchedLines`, so
-  /// that they keep the file's white space.
+  /// Returns the lines that replace `matchedLines` in the file. Context lines are copied from the
+  /// file rather than from the patch, so that their white space does not change.
   List<String> replace(List<String> matchedLines) {
     List<String> result = new ArrayList<>();
     int oldIndex = 0;

@@ -17,9 +17,10 @@ import org.asaman.formats.problem.Message;
 
 /// Applies the hunks for one text file.
 ///
-/// If a hunk has moved, the nearest match is used. If its outer context lines have changed, its
-/// other lines must match at exactly one position. The removed lines and their neighbors must
-/// always match. A match is rejected if it is outside the function that the hunk names.
+/// If a hunk does not match at its line number, the nearest match is used. Its outermost context
+/// lines may differ from the file, but the rest must then match at exactly one position. The
+/// removed lines and their direct neighbors must always match. A match is rejected if it is in a
+/// different function than the hunk was written for.
 final class HunkApplier {
   /// The number of context lines on each side that may differ, as in GNU patch.
   private static final int MAX_FUZZ = 2;
@@ -124,8 +125,8 @@ final class HunkApplier {
     return result;
   }
 
-  /// Checks whether a match at `index` is in the function that the hunk names. Uses the unpatched
-  /// file, because the hunk's `@@` heading describes that file.
+  /// Checks whether a match at `index` is in the function that the hunk was written for. Looks at
+  /// the unpatched file, because the hunk's `@@` heading describes that version.
   private Verdict judge(Hunk hunk, int index) {
     return functionCheck
         .map(check -> check.judge(hunk, index - addedLineCount()))

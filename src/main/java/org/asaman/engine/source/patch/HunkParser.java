@@ -104,8 +104,9 @@ final class HunkParser {
         isPadded || (gotFinalNewline && position == text.lines().size()));
   }
 
-  /// Returns true at the end of the diff or at the next file's header. `---` and `+++` lines could
-  /// also be a removed and an added line, so they count only if a hunk header follows.
+  /// Returns true at the end of the diff, or at the next file's header. A `---` and `+++` pair is
+  /// taken as a file header only if an `@@` line follows, because it could also be a removed and an
+  /// added line.
   private boolean atNextPart() {
     return line().isEmpty()
         || line().startsWith("diff -")

@@ -71,8 +71,8 @@ public record OutdatedCythonFiles(
     }
     byte[] content = store.read(file.content());
     String text = new String(content, ISO_8859_1);
-    // The generated file names each `.pyx` file that it includes. It need not name `.pxd` or `.pxi`
-    // files, so any change to one of those counts.
+    // A generated C file mentions each `.pyx` file that went into it, but not always the `.pxd` and
+    // `.pxi` files. So assume that it depends on every changed `.pxd` and `.pxi` file.
     List<String> changedSources =
         changedPaths.stream()
             .filter(changed ->

@@ -170,8 +170,8 @@ public final class PatchApplier {
   private void applyChange(FileChange change) {
     Optional<String> locatedPath = change.oldPath().map(this::locate);
     Optional<String> newPath = change.newPath().map(this::locate);
-    // `diff -N` marks a missing file with the date 1970. A patch that seems to create a file may
-    // therefore edit an empty file that really has this date.
+    // A patch that appears to create a file may really edit an existing empty file. `diff -N` marks
+    // a new file with the date 1970, but an empty file can have that date too.
     Optional<String> oldPath =
         locatedPath.or(
             () -> newPath.filter(path -> !change.hunks().isEmpty() && isReplaceable(path)));

@@ -76,9 +76,9 @@ final class PatchParser {
     return readLines;
   }
 
-  /// Returns the files that the patch seems to delete, but may only empty. `diff -N` marks a
-  /// deleted file with the date 1970, which is ambiguous if files in the new tree really have that
-  /// date.
+  /// Returns the files that the patch appears to delete, but might only make empty. `diff -N` marks
+  /// a deleted file with the date 1970. That is ambiguous if other files in the patch really have
+  /// this date.
   List<String> uncertainDeletions() {
     return isNewTreeDated1970 ? filesDeletedByDate : List.of();
   }
@@ -157,8 +157,8 @@ final class PatchParser {
     if (fields.containsKey("index")) {
       return EMPTY_INDEX_PATTERN.matcher(fields.get("index")).matches();
     }
-    // Mercurial writes no `index` line, so accept a header without one. At the very end of the
-    // patch, however, the line may be missing because the patch is truncated.
+    // Accept a new or deleted file without an `index` line, because Mercurial writes none. The
+    // exception is a header at the very end of the patch, which may have been truncated.
     if (fields.containsKey("new file mode") || fields.containsKey("deleted file mode")) {
       return position < text.lines().size();
     }

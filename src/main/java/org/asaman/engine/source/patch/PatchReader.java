@@ -22,8 +22,8 @@ record PatchReader(SourceTree source, DiskCacheStore store) {
 
   /// @throws PatchException with the line number, if the patch is malformed
   Contents read(byte[] patch, Strictness strictness) {
-    // The build lock pins the hash of these normalized bytes, so the result must not depend on the
-    // original line ends.
+    // Normalize the line ends first. The build lock pins the hash of the normalized bytes, so two
+    // patches with the same hash must give the same result.
     byte[] pinnedBytes = PackageBuildConfig.Patch.withoutConvertedLineEnds(patch);
     boolean isStrict = strictness == Strictness.STRICT;
     PatchDecoder.Text text =
@@ -58,8 +58,8 @@ record PatchReader(SourceTree source, DiskCacheStore store) {
         doubts.stream().limit(MAX_DOUBTS).toList());
   }
 
-  /// Treats a change that fills an empty file as creating the file, if the source lacks it.
-  /// Handwritten patches often show new files this way.
+  /// Turns a change that adds lines to an empty file into one that creates the file, if the source
+  /// has no such file. Handwritten patches often show new files this way.
   private List<FileChange> createMissingFiles(List<FileChange> changes) {
     if (changes.stream().noneMatch(FileChange::fillsEmptyFile)) {
       return changes;

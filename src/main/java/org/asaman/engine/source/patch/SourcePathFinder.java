@@ -96,8 +96,9 @@ final class SourcePathFinder {
     }
   }
 
-  /// Whether `candidate` only resembles `path`, as a vendored copy does. This is assumed if the
-  /// sdist has the directory or package of `path`, because the file has then not moved.
+  /// Returns true if `candidate` is probably a different file with a similar path, such as a
+  /// vendored copy. This is assumed if the sdist has the directory or package of `path`, because
+  /// the file would be there if the sdist included it.
   private boolean isLookAlike(String path, String candidate) {
     String directory = ArchiveMemberPaths.parent(path);
     if (directory.isEmpty()) {

@@ -5,8 +5,8 @@ enum Strictness {
   /// Applies every change where it belongs, or rejects the patch.
   STRICT,
 
-  /// Behaves like earlier versions of asaman, which ignored lines that they could not parse and
-  /// took the nearest match for each hunk and path. Their build locks pin the patched files, so
-  /// this behavior must never change.
+  /// Behaves like earlier versions of asaman: ignores lines that it cannot parse, and takes the
+  /// nearest match for each hunk and path. This must never change, because build locks from those
+  /// versions depend on the patched files.
   LENIENT
 }

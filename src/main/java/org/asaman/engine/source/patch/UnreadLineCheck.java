@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 
-/// Rejects a patch if the lines that [PatchParser] skipped describe a change, which would be lost.
+/// Checks the lines that [PatchParser] skipped, and rejects the patch if they describe a change.
+/// That change would otherwise be dropped silently.
 final class UnreadLineCheck {
   private static final Hint UNIFIED_HINT =
       Hint.of("create the patch again, with `git diff` or `diff -ruN`");
@@ -64,8 +65,8 @@ final class UnreadLineCheck {
               "a patch cannot change a symbolic link or a git submodule",
               NO_SUCH_CHANGE_HINT));
 
-  /// Rules for fragments of a damaged unified diff. A commit message may also contain such lines,
-  /// so [#startsChange] does not use these rules.
+  /// Rules that detect fragments of a damaged unified diff. [#startsChange] does not use them,
+  /// because a commit message may contain similar lines.
   private static final List<Rule> DAMAGE_RULES =
       List.of(
           new Rule(
@@ -117,10 +118,10 @@ final class UnreadLineCheck {
         || ONLY_IN_PATTERN.matcher(text.line(index)).matches();
   }
 
-  /// Returns the paths of tests and documents that appear only in an `Only in` line, so that the
-  /// patch lacks their content.
+  /// Checks the skipped lines. Returns the tests and documents that the patch mentions only in an
+  /// `Only in` line of `diff -r`, without their content.
   ///
-  /// @throws PatchException if any other change would be lost
+  /// @throws PatchException if a skipped line describes any other change
   List<String> run() {
     for (List<Rule> rules : List.of(FORMAT_RULES, DAMAGE_RULES)) {
       for (int index : unreadLines) {

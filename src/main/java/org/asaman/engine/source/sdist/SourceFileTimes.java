@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /// The order in which the files of an sdist were last modified. Tools such as `make` and Cython
 /// compare modification times to decide what to regenerate.
 ///
-/// Build locks with version 4 of the build rules depend on this computation, so it must not change.
-/// Do not rename the field: it is a JSON key in the cache.
+/// Build locks with `build-rules = 4` depend on this computation, so it must not change. Do not
+/// rename the field: it is a JSON key in the cache.
 ///
 /// @param ages maps each path to the file's age in microseconds, counted back from [#newestSecond].
 ///   A file without an entry, such as a patched one, has age 0 and is therefore the newest
