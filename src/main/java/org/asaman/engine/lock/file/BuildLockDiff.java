@@ -74,13 +74,12 @@ public record BuildLockDiff(
           .filter(oldBuilder -> oldBuilder.python().equals(builder.python()))
           .forEach(oldBuilder -> diff.diffTarget(oldBuilder, builder, bundledLibraries));
     }
-    oldLock
-        .map(BuildLockOptions::of)
-        .ifPresent(oldOptions -> {
-          diff.diffOption("Python", oldOptions.pythons(), BuildLockOptions.of(newLock).pythons());
-          diff.diffOption(
-              "platform", oldOptions.platforms(), BuildLockOptions.of(newLock).platforms());
-        });
+    if (oldLock.isPresent()) {
+      BuildLockOptions oldOptions = BuildLockOptions.of(oldLock.get());
+      BuildLockOptions newOptions = BuildLockOptions.of(newLock);
+      diff.diffOption("Python", oldOptions.pythons(), newOptions.pythons());
+      diff.diffOption("platform", oldOptions.platforms(), newOptions.platforms());
+    }
     return diff;
   }
 

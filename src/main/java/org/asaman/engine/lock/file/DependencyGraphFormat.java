@@ -137,15 +137,14 @@ public enum DependencyGraphFormat {
     SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>(target.requirements());
     target
         .builders()
-        .forEach((release, builder) ->
-            builder
-                .sourceBuildEntries(release)
-                .forEach(entry -> {
-                  packages.putIfAbsent(entry.release(), entry);
-                  entry
-                      .buildRequirements()
-                      .forEach(tool -> tools.putIfAbsent(tool, builder.requirement(tool)));
-                }));
+        .forEach((release, builder) -> {
+          for (LockedPackage entry : builder.sourceBuildEntries(release).toList()) {
+            packages.putIfAbsent(entry.release(), entry);
+            entry
+                .buildRequirements()
+                .forEach(tool -> tools.putIfAbsent(tool, builder.requirement(tool)));
+          }
+        });
     return new BuildLock(target.interpreter(), target.fromSource(), packages, tools);
   }
 

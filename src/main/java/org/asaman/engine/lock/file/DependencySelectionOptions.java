@@ -141,12 +141,11 @@ public record DependencySelectionOptions(
               .anyMatch(lock ->
                   binaryTargets.stream()
                       .noneMatch(other -> other.target().platform() == lock.target().platform()));
-      binaryTargets.forEach(lock ->
-          names.add(
-              new OnlyBinaryOptionValue(
-                  requirement.project().orElseThrow(),
-                  Optional.of(lock.target().platform().toString())
-                      .filter(_ -> isBuiltOnOtherPlatform))));
+      for (BuildLock lock : binaryTargets) {
+        Optional<String> platform =
+            Optional.of(lock.target().platform().toString()).filter(_ -> isBuiltOnOtherPlatform);
+        names.add(new OnlyBinaryOptionValue(requirement.project().orElseThrow(), platform));
+      }
     }
     return with(selection, names);
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.lock.file;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -37,16 +36,12 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
   /// Returns the locks of the Pythons that only build wheels for the targets, as `build-python`
   /// asks.
   public List<BuildLock> buildPythons() {
-    List<BuildLock> found = new ArrayList<>();
-    for (BuildLock target : locks) {
-      for (BuildLock builder : target.builders().values()) {
-        if (!locks.contains(builder) && !found.contains(builder)) {
-          found.add(builder);
-        }
-      }
-    }
-    found.sort(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST));
-    return found;
+    return locks.stream()
+        .flatMap(target -> target.builders().values().stream())
+        .filter(builder -> !locks.contains(builder))
+        .distinct()
+        .sorted(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST))
+        .toList();
   }
 
   /// Returns the locks of [#buildPythons], followed by those of the targets.
@@ -91,7 +86,7 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
         .flatMap(buildRecord ->
             find(
                 new PythonBuildTarget(
-                    recordedPython(buildRecord.inputs()), matchByTags.target().platform())))
+                    pythonOf(buildRecord.inputs()), matchByTags.target().platform())))
         .filter(lock -> lock.interpreter().matchesAbiAndPlatform(wheel))
         .orElse(matchByTags);
   }
@@ -99,7 +94,7 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
   /// Returns the Python version that a wheel was built with, such as `3.14t`. Reads it from the
   /// pinned toolchain if possible, because `inputs.python()` omits the `t` that marks a
   /// free-threaded Python.
-  private static String recordedPython(BuildRecord.Inputs inputs) {
+  private static String pythonOf(BuildRecord.Inputs inputs) {
     return ToolchainSpec.recordedIn(inputs)
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)

@@ -7,9 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;
@@ -29,7 +28,7 @@ record CheckoutFileSelector(
     Path project,
     Path outputFolder,
     boolean versionFromGit,
-    Consumer<ProgressEvent> listener) {
+    ProgressListener listener) {
 
   private static final Pattern BUILD_OUTPUT_PATTERN =
       Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
@@ -96,7 +95,7 @@ record CheckoutFileSelector(
       if (forRelease) {
         throw spellingError;
       }
-      listener.accept(new ProgressEvent.Warning(ProblemFormatter.message(spellingError.problem())));
+      listener.warn(ProblemFormatter.message(spellingError.problem()));
     }
     return realPath.equals(folder);
   }
@@ -141,10 +140,9 @@ record CheckoutFileSelector(
   private boolean checkReadable(Path path) {
     boolean readable = Files.isReadable(path);
     if (!readable && Files.exists(path)) {
-      listener.accept(
-          new ProgressEvent.Warning(
-              collector.relativePath(path) + " cannot be read, so the build does not see it",
-              Hint.of("if the build needs it, fix its permissions")));
+      listener.warn(
+          collector.relativePath(path) + " cannot be read, so the build does not see it",
+          Hint.of("if the build needs it, fix its permissions"));
     }
     return readable;
   }
@@ -191,12 +189,11 @@ record CheckoutFileSelector(
     } else {
 
       if (link.startsWith(project)) {
-        listener.accept(
-            new ProgressEvent.Warning(
-                Message.of(
-                        "the build does not see the symlink " + collector.relativePath(link),
-                        Hint.of("if the build needs it, copy the target into the project"))
-                    .withCause("it links to " + target + ", which the build may not read")));
+        listener.warn(
+            Message.of(
+                    "the build does not see the symlink " + collector.relativePath(link),
+                    Hint.of("if the build needs it, copy the target into the project"))
+                .withCause("it links to " + target + ", which the build may not read"));
       }
     }
   }

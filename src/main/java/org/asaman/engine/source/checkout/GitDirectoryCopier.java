@@ -5,9 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.DirectoryLister;
@@ -18,7 +17,7 @@ import org.asaman.formats.requirements.PortablePath;
 ///
 /// Copies only safe files, such as objects and refs. Skips reflogs, hooks and `FETCH_HEAD`, because
 /// they can contain credentials.
-record GitDirectoryCopier(CheckoutFileCollector collector, Consumer<ProgressEvent> listener) {
+record GitDirectoryCopier(CheckoutFileCollector collector, ProgressListener listener) {
   private static final Pattern ALLOWED_FOLDERS =
       Pattern.compile("(objects|refs|modules|worktrees)(/.*)?|info");
   private static final Pattern ALLOWED_FILES =
@@ -85,14 +84,13 @@ record GitDirectoryCopier(CheckoutFileCollector collector, Consumer<ProgressEven
 
   void copy(Path gitDirectory) throws IOException {
     if (Files.exists(gitDirectory.resolve("reftable"))) {
-      listener.accept(
-          new ProgressEvent.Warning(
-              Message.of(
-                      "the build does not see " + collector.relativePath(gitDirectory),
-                      Hint.of(
-                          "if the build needs git, clone again with `git clone --ref-format=files`"))
-                  .withCause(
-                      "the repository uses git's reftable format, which can contain credentials")));
+      listener.warn(
+          Message.of(
+                  "the build does not see " + collector.relativePath(gitDirectory),
+                  Hint.of(
+                      "if the build needs git, clone again with `git clone --ref-format=files`"))
+              .withCause(
+                  "the repository uses git's reftable format, which can contain credentials"));
       return;
     }
     collector.addFolder(gitDirectory.resolve("refs"));

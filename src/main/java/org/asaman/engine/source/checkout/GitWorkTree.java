@@ -2,9 +2,7 @@ package org.asaman.engine.source.checkout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,9 +143,8 @@ record GitWorkTree(
           && openSubmodule(file).head().equals(Optional.of(entry.id()));
     }
     if (Files.isSymbolicLink(file)) {
-      return matchesBlob(
-          entry,
-          CheckoutFileCollector.formatSymlinkTarget(Files.readSymbolicLink(file)).getBytes(UTF_8));
+      String target = CheckoutFileCollector.formatSymlinkTarget(Files.readSymbolicLink(file));
+      return GitBlobId.matches(entry.id(), target.getBytes(UTF_8));
     }
     String mode =
         normalizer.isPresent()
@@ -159,16 +156,9 @@ record GitWorkTree(
     if (normalizer.isPresent() && normalizer.get().matchesAfterNormalizing(path, entry)) {
       return true;
     }
-    long size = Files.size(file);
-    try (InputStream content = Files.newInputStream(file)) {
-      return GitBlobId.matches(entry.id(), size, content)
-          || (size < 16 << 20
-              && git.run("check-attr", "eol", "--", path).endsWith(": crlf")
-              && matchesBlob(entry, WindowsCheckoutNormalizer.readWithLfEndings(file)));
-    }
-  }
-
-  static boolean matchesBlob(Entry entry, byte[] content) throws IOException {
-    return GitBlobId.matches(entry.id(), content.length, new ByteArrayInputStream(content));
+    return GitBlobId.matches(entry.id(), file)
+        || (Files.size(file) < 16 << 20
+            && git.run("check-attr", "eol", "--", path).endsWith(": crlf")
+            && GitBlobId.matches(entry.id(), WindowsCheckoutNormalizer.readWithLfEndings(file)));
   }
 }

@@ -92,17 +92,12 @@ public final class LocalProjectCheckout {
         }
         if (!collector.isTooLarge()) {
           if (workTree.isPresent() && scope != Scope.TRACKED_AND_PROJECT_FOLDER) {
-            events.add(
-                new ProgressEvent.Warning(
-                    Message.of(
-                            "the build sees only "
-                                + (withGit
-                                    ? "the files that git tracks"
-                                    : folder + ", without git"),
-                            SHRINK_HINT)
-                        .withCause(
-                            "the checkout has more than "
-                                + CheckoutFileCollector.LIMITS_DESCRIPTION)));
+            String visible = withGit ? "the files that git tracks" : folder + ", without git";
+            Message warning =
+                Message.of("the build sees only " + visible, SHRINK_HINT)
+                    .withCause(
+                        "the checkout has more than " + CheckoutFileCollector.LIMITS_DESCRIPTION);
+            events.add(new ProgressEvent.Warning(warning));
           }
           events.forEach(listener::onEvent);
           return new LocalProjectCheckout(collector, project, workTrees);
@@ -158,12 +153,10 @@ public final class LocalProjectCheckout {
     List<String> changedPaths = new ArrayList<>();
     try {
       for (GitWorkTree workTree : workTrees) {
-        workTree
-            .findChangedPaths()
-            .forEach(path ->
-                changedPaths.add(
-                    PortablePath.relativize(
-                        root.resolve(subdirectory), workTree.root().resolve(path))));
+        for (String path : workTree.findChangedPaths()) {
+          changedPaths.add(
+              PortablePath.relativize(root.resolve(subdirectory), workTree.root().resolve(path)));
+        }
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(root, e);
@@ -175,11 +168,9 @@ public final class LocalProjectCheckout {
   /// that the build generated are not reported.
   public List<String> findUntrackedFiles(SdistFileListing sdist) {
     Set<Path> trackedPaths = new HashSet<>();
-    workTrees.forEach(workTree ->
-        workTree
-            .indexEntries()
-            .keySet()
-            .forEach(path -> trackedPaths.add(workTree.root().resolve(path))));
+    for (GitWorkTree tree : workTrees) {
+      tree.indexEntries().keySet().forEach(path -> trackedPaths.add(tree.root().resolve(path)));
+    }
     SourceTree projectFiles = files.subtree(subdirectory);
     Stream<String> copiedPaths =
         sdist.files().entrySet().stream()

@@ -100,15 +100,11 @@ record SandboxGitDirectoryWriter(
   /// Reads `core.excludesFile` only from the global git config. A malicious repository could
   /// otherwise use that setting to get a secret file copied.
   private Path findGlobalExcludesFile() {
-    Map<String, String> environment = workTree.git().environment();
+    GitRunner git = workTree.git();
+    Map<String, String> environment = git.environment();
     Optional<Path> home = workTree.operatingSystem().home(environment);
-    Optional<String> configuredPath =
-        home.isPresent()
-            ? workTree
-                .git()
-                .runOptional("config", "--global", "--path", "--get", "core.excludesFile")
-            : Optional.empty();
-    return configuredPath
+    return home.flatMap(
+            _ -> git.runOptional("config", "--global", "--path", "--get", "core.excludesFile"))
         .map(Path::of)
         .orElse(
             Path.of(

@@ -1,15 +1,13 @@
 package org.asaman.engine.source.checkout;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitRunner;
 
 /// Makes a Windows checkout look like a Linux checkout to the build, by restoring LF line endings,
@@ -24,7 +22,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   static WindowsCheckoutNormalizer of(GitWorkTree workTree) {
     return new WindowsCheckoutNormalizer(
         workTree,
-        Stream.of(workTree.git().run("ls-files", "--eol", "-z").split("\0"))
+        workTree.git().runForEntries("ls-files", "--eol", "-z").stream()
             .map(line -> line.split("\t", 2))
             .filter(parts -> parts[0].matches("i/lf +w/crlf .*") && !parts[0].contains("eol=crlf"))
             .map(parts -> parts[1])
@@ -48,7 +46,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   /// Returns true if the file differs from its committed version only by git's CRLF conversion.
   boolean matchesAfterNormalizing(String path, GitWorkTree.Entry entry) throws IOException {
     return isConverted(path)
-        && GitWorkTree.matchesBlob(entry, readWithLfEndings(workTree.root().resolve(path)));
+        && GitBlobId.matches(entry.id(), readWithLfEndings(workTree.root().resolve(path)));
   }
 
   private boolean isConverted(String path) throws IOException {
@@ -57,7 +55,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   }
 
   static byte[] readWithLfEndings(Path file) throws IOException {
-    return Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
+    return GitBlobId.withLfEndings(Files.readAllBytes(file));
   }
 
   /// Creates a new `.git/index`, so that git in the sandbox does not report unchanged files as

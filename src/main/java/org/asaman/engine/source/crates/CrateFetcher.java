@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.conda.InstalledToolchain;
@@ -22,7 +21,6 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -36,14 +34,11 @@ import tools.jackson.databind.json.JsonMapper;
 /// Downloads crates by running Cargo in a sandbox with network access. Callers must treat the
 /// output as untrusted.
 ///
-/// @param environment the user's environment variables, used to find the proxy settings and the
-///   Cargo configuration. Both may contain passwords.
+/// The proxy settings and the Cargo configuration come from the user's environment variables. Both
+/// may contain passwords.
 record CrateFetcher(
-    DiskCacheStore store,
-    String python,
-    PythonLdLibraryPath libraryPath,
-    Map<String, String> environment,
-    Supplier<Optional<Path>> certificates,
+    CrateVendorer vendorer,
+    CrateVendorer.Request request,
     Optional<InstalledToolchain> rustToolchain) {
   private static final String WORK_DIRECTORY = "tmp/asaman-crates";
   private static final String OUTPUT_DIRECTORY = "out";
@@ -63,18 +58,10 @@ record CrateFetcher(
   ///
   /// @param manifestsToLock the `Cargo.toml` files to generate a `Cargo.lock` for. The result has
   ///   `0.lock` for the first one, `1.lock` for the second, and so on
-  /// @param constraints the crate versions to prefer when generating a `Cargo.lock`
-  BuildActionResult fetch(
-      LocalActionExecutor executor,
-      String subject,
-      Digest sourceTree,
-      List<String> manifests,
-      List<String> manifestsToLock,
-      CrateVersionConstraints constraints)
+  BuildActionResult fetch(Digest sourceTree, List<String> manifests, List<String> manifestsToLock)
       throws InterruptedException {
+    CrateVersionConstraints constraints = request.constraints();
     return run(
-        executor,
-        subject,
         sourceTree,
         "fetch.py",
         Map.of(
@@ -92,40 +79,24 @@ record CrateFetcher(
 
   /// Updates crates in the `Cargo.lock` files of these manifests. `update.py` describes the result.
   ///
-  /// @param cutoff releases that were published later are not used
-  BuildActionResult update(
-      LocalActionExecutor executor,
-      String subject,
-      Digest sourceTree,
-      List<String> manifests,
-      List<String> crates,
-      Optional<Instant> cutoff)
+  /// Releases that were published after the request's cutoff date are not used.
+  BuildActionResult update(List<String> manifests, List<String> crates)
       throws InterruptedException {
+    String cutoff = request.constraints().asOf().map(Instant::toString).orElse("");
     return run(
-        executor,
-        subject,
-        sourceTree,
+        vendorer.withGeneratedLocks(request.sourceTree(), request.generatedLocks()),
         "update.py",
-        Map.of(
-            "manifests",
-            manifests,
-            "crates",
-            crates,
-            "date",
-            cutoff.map(Instant::toString).orElse("")));
+        Map.of("manifests", manifests, "crates", crates, "date", cutoff));
   }
 
-  private BuildActionResult run(
-      LocalActionExecutor executor,
-      String subject,
-      Digest sourceTree,
-      String script,
-      Map<String, ?> request)
+  private BuildActionResult run(Digest sourceTree, String script, Map<String, ?> arguments)
       throws InterruptedException {
+    DiskCacheStore store = vendorer.store();
+    LocalActionExecutor executor = vendorer.executor().get();
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addDirectory(
         WORK_DIRECTORY + "/input",
-        new CargoWorkspaceSanitizer(store).sanitize(subject, sourceTree));
+        new CargoWorkspaceSanitizer(store).sanitize(request.subject(), sourceTree));
     for (String name : List.of("fetch.py", "update.py")) {
       inputRoot.addFile(
           WORK_DIRECTORY + "/" + name,
@@ -133,8 +104,8 @@ record CrateFetcher(
     }
     inputRoot.addFile(
         WORK_DIRECTORY + "/request.json",
-        store.put(JSON.writeValueAsBytes(new TreeMap<>(request))));
-    SortedMap<String, String> variables = libraryPath.addTo(baseVariables());
+        store.put(JSON.writeValueAsBytes(new TreeMap<>(arguments))));
+    SortedMap<String, String> variables = vendorer.libraryPath().addTo(baseVariables());
     rustToolchain.ifPresent(toolchain -> {
       toolchain.addTo(inputRoot, WORK_DIRECTORY);
       // Let the executor mount the installed Rust toolchain, instead of copying it for each run.
@@ -142,7 +113,8 @@ record CrateFetcher(
       variables.put(
           "PATH", InstalledToolchain.pathEntry(WORK_DIRECTORY) + ":" + variables.get("PATH"));
     });
-    certificates
+    vendorer
+        .certificates()
         .get()
         .filter(Files::isRegularFile)
         .ifPresent(file -> {
@@ -151,7 +123,10 @@ record CrateFetcher(
         });
     BuildActionCommand command =
         new BuildActionCommand(
-            List.of(python, script), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
+            List.of(vendorer.python(), script),
+            variables,
+            WORK_DIRECTORY,
+            List.of(OUTPUT_DIRECTORY));
     BuildActionResult result =
         executor.execute(
             new BuildAction(
@@ -167,7 +142,7 @@ record CrateFetcher(
                     "configuration",
                     readRegistryConfig().orElse(""))));
     if (result.exitCode() != 0) {
-      throw fetchError(subject, store.readText(result.log()));
+      throw fetchError(request.subject(), store.readText(result.log()));
     }
     return result;
   }
@@ -186,8 +161,8 @@ record CrateFetcher(
   /// Returns the registry and network settings of the user's Cargo configuration as TOML, without
   /// tokens and credential providers.
   private Optional<String> readRegistryConfig() {
-    String cargoHome = environment.getOrDefault("CARGO_HOME", "");
-    String userHome = environment.getOrDefault("HOME", "");
+    String cargoHome = vendorer.environment().getOrDefault("CARGO_HOME", "");
+    String userHome = vendorer.environment().getOrDefault("HOME", "");
     Path folder = cargoHome.isEmpty() ? Path.of(userHome, ".cargo") : Path.of(cargoHome);
     return Stream.of("config", "config.toml")
         .map(folder::resolve)
@@ -219,7 +194,7 @@ record CrateFetcher(
   }
 
   private SortedMap<String, String> proxyVariables() {
-    SortedMap<String, String> proxies = new TreeMap<>(environment);
+    SortedMap<String, String> proxies = new TreeMap<>(vendorer.environment());
     proxies.keySet().removeIf(name -> !PROXY_VARIABLES.contains(name.toLowerCase(Locale.ROOT)));
     return proxies;
   }

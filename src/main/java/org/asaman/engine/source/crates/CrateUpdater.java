@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -70,15 +70,8 @@ public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request
     List<String> paths = List.copyOf(oldLocks.keySet());
     BuildActionResult result =
         vendorer
-            .newFetcher()
-            .update(
-                vendorer.executor().get(),
-                request.subject(),
-                vendorer.withGeneratedLocks(request.sourceTree(), request.generatedLocks()),
-                paths.stream().map(CrateVendorer::manifestPathFor).toList(),
-                crates,
-                request.constraints().asOf());
-
+            .newFetcher(request)
+            .update(paths.stream().map(CrateVendorer::manifestPathFor).toList(), crates);
     CargoFileReader reader = new CargoFileReader(store, request.displayName());
     SortedMap<String, String> newLocks = new TreeMap<>(oldLocks);
     for (int i = 0; i < paths.size(); i++) {
@@ -94,19 +87,14 @@ public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request
                         HeldBackCrate[].class))
             .map(HeldBackCrate::describe);
     // If the source has no Cargo.lock, the patch creates each one.
-    String patch =
-        newLocks.equals(oldLocks)
-            ? ""
-            : newLocks.entrySet().stream()
-                .map(lock ->
-                    PatchWriter.diff(
-                        lock.getKey(),
-                        Optional.ofNullable(oldLocks.get(lock.getKey()))
-                            .filter(_ -> request.generatedLocks().isEmpty()),
-                        lock.getValue()))
-                .collect(Collectors.joining());
+    StringBuilder patch = new StringBuilder();
+    if (!newLocks.equals(oldLocks)) {
+      Map<String, String> sourceLocks = request.generatedLocks().isEmpty() ? oldLocks : Map.of();
+      newLocks.forEach((path, text) ->
+          patch.append(PatchWriter.diff(path, Optional.ofNullable(sourceLocks.get(path)), text)));
+    }
     return new CrateUpdate(
-        patch,
+        patch.toString(),
         changes(parseCrates(oldLocks), parseCrates(newLocks)),
         Stream.concat(heldBack.stream(), reasons).distinct().toList());
   }

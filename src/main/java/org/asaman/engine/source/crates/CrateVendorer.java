@@ -95,7 +95,10 @@ public record CrateVendorer(
             CargoLockParser.parseRegistryCrates(request.displayName() + ": " + path, text));
         gitCrates.addAll(CargoLockParser.parseGitCrates(request.displayName() + ": " + path, text));
       });
-      fetchIfMissing(request, crates, locks.keySet(), generatedLocks);
+      // Cargo runs only if a crate is not cached yet.
+      if (!crates.stream().allMatch(crate -> findCachedCrate(request, crate).isPresent())) {
+        fetch(request, locks.keySet(), generatedLocks);
+      }
     }
     MerkleTreeBuilder vendorTree = new MerkleTreeBuilder();
     Set<String> folderNames = new HashSet<>();
@@ -236,7 +239,7 @@ public record CrateVendorer(
               "cargo lock 2",
               request.sourceTree().toString(),
               path,
-              newFetcher().cacheKey(),
+              newFetcher(request).cacheKey(),
               systemFingerprint + request.constraints().cacheKey());
       Optional<Digest> lock = store.findDigest(key).filter(store::has);
       if (lock.isEmpty()) {
@@ -250,18 +253,6 @@ public record CrateVendorer(
       locks.put(path, lock.get());
     }
     return locks;
-  }
-
-  /// Runs Cargo to download the crates, unless all of them are already cached.
-  private void fetchIfMissing(
-      Request request,
-      Collection<RegistryCrate> crates,
-      Collection<String> lockPaths,
-      SortedMap<String, Digest> generatedLocks)
-      throws InterruptedException {
-    if (!crates.stream().allMatch(crate -> findCachedCrate(request, crate).isPresent())) {
-      fetch(request, lockPaths, generatedLocks);
-    }
   }
 
   /// Downloads crates again, bypassing the cache, and throws if the registry has deleted one.
@@ -300,15 +291,7 @@ public record CrateVendorer(
     if (offlineLocation.isPresent()) {
       throw vendoringError(request, "some of its Rust crates are not " + offlineLocation.get());
     }
-    BuildActionResult result =
-        newFetcher()
-            .fetch(
-                executor.get(),
-                request.subject(),
-                sourceTree,
-                manifests,
-                manifestsToLock,
-                request.constraints());
+    BuildActionResult result = newFetcher(request).fetch(sourceTree, manifests, manifestsToLock);
     result.outputs().stream()
         .filter(output -> output.path().endsWith(".crate"))
         .forEach(output -> {
@@ -320,9 +303,8 @@ public record CrateVendorer(
     return result;
   }
 
-  CrateFetcher newFetcher() {
-    return new CrateFetcher(
-        store, python, libraryPath, environment, certificates, rustToolchain.get());
+  CrateFetcher newFetcher(Request request) {
+    return new CrateFetcher(this, request, rustToolchain.get());
   }
 
   private AsamanException vendoringError(Request request, String message) {

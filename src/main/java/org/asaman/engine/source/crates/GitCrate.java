@@ -4,6 +4,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.source.git.GitHostAllowlist;
@@ -27,22 +28,20 @@ record GitCrate(
       throw new IllegalArgumentException(
           "the crate " + name + " is not locked to a full git commit hash");
     }
-    String repositoryUrl =
-        new GitHostAllowlist(List.of())
-            .toRepositoryUrl(matcher.group(1))
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    "the crate %s is not on a known git host, such as GitHub: %s"
-                        .formatted(
-                            name,
-                            DisplayTextSanitizer.truncate(
-                                GitRemote.withoutCredentials(matcher.group(1)), 200))));
+    Optional<String> repositoryUrl =
+        new GitHostAllowlist(List.of()).toRepositoryUrl(matcher.group(1));
+    if (repositoryUrl.isEmpty()) {
+      String url =
+          DisplayTextSanitizer.truncate(GitRemote.withoutCredentials(matcher.group(1)), 200);
+      throw new IllegalArgumentException(
+          "the crate %s is not on a known git host, such as GitHub: %s".formatted(name, url));
+    }
     return new GitCrate(
         name,
         version,
         matcher.group(1),
         URLDecoder.decode(Objects.requireNonNullElse(matcher.group(2), ""), StandardCharsets.UTF_8),
         matcher.group(3),
-        GitRemote.fromPackage(repositoryUrl));
+        GitRemote.fromPackage(repositoryUrl.get()));
   }
 }

@@ -123,11 +123,10 @@ record GitCrateVendorer(
   /// Returns the package name in a `Cargo.toml`. Returns an empty string for a workspace-only
   /// manifest or an invalid one, such as a test fixture or template.
   private static String parseCrateName(String manifest) {
-    return ExceptionTranslator.tryGet(() ->
+    return ExceptionTranslator.tryFind(() ->
             TomlTableReader.parse(MANIFEST, manifest)
                 .tableOrEmpty("package")
-                .optionalString("name")
-                .orElse(""))
+                .optionalString("name"))
         .orElse("");
   }
 

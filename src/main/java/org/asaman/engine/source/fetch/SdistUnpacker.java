@@ -191,8 +191,8 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
     Digest digest = extraSourceFetcher.apply(source);
     try {
       if (source.unpack()) {
-        editor.addTree(
-            source.destination(), readTree(SourceFetcher.safeFileName(source.url()), digest));
+        String name = SourceFetcher.safeFileName(source.url());
+        editor.addTree(source.destination(), SdistReader.read(name, name, digest, store));
       } else {
         editor.addFile(source.destination(), new SourceTree.Entry.File(digest));
       }
@@ -231,9 +231,5 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
     return AsamanException.badFile(
         settingsFile,
         Message.of("failed to apply " + description + " to " + sdist.fileName()).withCause(cause));
-  }
-
-  private SourceTree readTree(String fileName, Digest content) {
-    return SdistReader.read(fileName, fileName, content, store);
   }
 }

@@ -271,14 +271,13 @@ public record SourcePackage(
   public void readTextFiles(SourceTextFileReader reader, DiskCacheStore store) {
     if (isFolder() || config.changesSource()) {
       MerkleTreeStore treeStore = new MerkleTreeStore(store);
-      treeStore
-          .listFiles(tree, config.directory())
-          .forEach(path ->
-              reader.readFile(
-                  path,
-                  () ->
-                      store.verifiedPath(
-                          treeStore.findFile(tree, resolveProjectPath(path)).orElseThrow())));
+      for (String path : treeStore.listFiles(tree, config.directory())) {
+        reader.readFile(
+            path,
+            () ->
+                store.verifiedPath(
+                    treeStore.findFile(tree, resolveProjectPath(path)).orElseThrow()));
+      }
     } else {
       reader.readArchive(sdist.fileName(), sdist.digest(), store);
     }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
@@ -48,11 +47,7 @@ public final class CachedGitClone implements AutoCloseable {
   /// avoids starting a git process to check for them again.
   private final Set<String> fetchedIds = new HashSet<>();
 
-  CachedGitClone(GitCloneCache cache, GitRemote remote) {
-    this(cache, remote, /* isSubmodule= */ false);
-  }
-
-  private CachedGitClone(GitCloneCache cache, GitRemote remote, boolean isSubmodule) {
+  CachedGitClone(GitCloneCache cache, GitRemote remote, boolean isSubmodule) {
     this.cache = cache;
     this.remote = remote;
     this.isSubmodule = isSubmodule;
@@ -221,11 +216,8 @@ public final class CachedGitClone implements AutoCloseable {
       throw contentError("has a .gitmodules of more than 1 MiB");
     }
     Map<String, String> config = new LinkedHashMap<>();
-    Stream.of(
-            historyFor(blobId)
-                .git()
-                .run("config", "--no-includes", "--null", "--list", "--blob", blobId)
-                .split("\0"))
+    GitRunner git = historyFor(blobId).git();
+    git.runForEntries("config", "--no-includes", "--null", "--list", "--blob", blobId).stream()
         .map(line -> line.split("\n", 2))
         .filter(pair -> pair.length == 2)
         .forEach(pair -> config.put(pair[0], pair[1]));

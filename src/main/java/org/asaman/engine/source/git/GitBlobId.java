@@ -1,10 +1,14 @@
 package org.asaman.engine.source.git;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -17,6 +21,21 @@ public final class GitBlobId {
   /// Returns true if `content` hashes to the blob id `id`, which may be SHA-1 or SHA-256.
   public static boolean matches(String id, long size, InputStream content) throws IOException {
     return id.equals(compute(id, size, content));
+  }
+
+  public static boolean matches(String id, byte[] content) throws IOException {
+    return matches(id, content.length, new ByteArrayInputStream(content));
+  }
+
+  public static boolean matches(String id, Path file) throws IOException {
+    try (InputStream content = Files.newInputStream(file)) {
+      return matches(id, Files.size(file), content);
+    }
+  }
+
+  /// Converts CRLF to LF, as git does before it hashes a text file that was checked out on Windows.
+  public static byte[] withLfEndings(byte[] content) {
+    return new String(content, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
   }
 
   /// Returns the blob id of `content`.

@@ -146,13 +146,11 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
     // user's git config.
     new GitRunner(target, repository.cache().environment(), repository.cache().timeout(), 1 << 20)
         .withConfig(
-            List.of(
-                "index.skipHash=false",
-                "index.threads=1",
-                "core.untrackedCache=false",
-                "core.splitIndex=false",
-                "core.ignoreStat=false"),
-            repository.cache().environment())
+            "index.skipHash=false",
+            "index.threads=1",
+            "core.untrackedCache=false",
+            "core.splitIndex=false",
+            "core.ignoreStat=false")
         .runStreaming(
             indexInfo.toString(),
             _ -> {},

@@ -64,7 +64,7 @@ public record GitCloneCache(
   /// @throws AsamanException if the policy is to fail fast, and the server is known to be down
   public CachedGitClone open(GitRemote remote) {
     sharedState.outages.throwIfUnreachable(remote, this::readRewriteRules);
-    return new CachedGitClone(this, remote);
+    return new CachedGitClone(this, remote, /* isSubmodule= */ false);
   }
 
   private GitUrlRewriteRules readRewriteRules() {

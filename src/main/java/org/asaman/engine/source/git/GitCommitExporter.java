@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -24,20 +23,15 @@ import org.asaman.formats.problem.AsamanException;
 final class GitCommitExporter {
   private static final int BATCH_SIZE = 10_000;
   private static final int DISK_BLOCK_BYTES = 4096;
-  private final GitCommitTree tree;
-  private final Function<Entry, CachedGitClone> cloneForEntry;
+  private final LazyGitCommitTree tree;
   private final Path target;
   private final long maxBytes;
   private final List<Entry> batch = new ArrayList<>();
   private long bytesWritten;
 
-  GitCommitExporter(
-      GitCommitTree tree,
-      Function<Entry, CachedGitClone> cloneForEntry,
-      Path target,
-      long maxBytes) {
+  GitCommitExporter(LazyGitCommitTree tree, Path target, long maxBytes) {
     this.tree = tree;
-    this.cloneForEntry = cloneForEntry;
+
     this.target = target;
     this.maxBytes = maxBytes;
   }
@@ -68,8 +62,7 @@ final class GitCommitExporter {
             AsamanException.badFile(entry.path(), "cannot be exported", e),
             "failed to check out this file from git into " + target);
       } catch (InvalidPathException _) {
-        throw cloneForEntry
-            .apply(entry)
+        throw tree.cloneContaining(entry)
             .contentError("has an invalid name or link at " + entry.path());
       }
     }
@@ -98,8 +91,7 @@ final class GitCommitExporter {
       return;
     }
     try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
-      if (!cloneForEntry
-          .apply(entry)
+      if (!tree.cloneContaining(entry)
           .copyObject(entry.id(), "blob", maxBytes - bytesWritten, out)) {
         throw tooLargeError(entry);
       }
@@ -109,8 +101,7 @@ final class GitCommitExporter {
   }
 
   private AsamanException tooLargeError(Entry entry) {
-    return cloneForEntry
-        .apply(entry)
+    return tree.cloneContaining(entry)
         .remote()
         .limitError("is too large to export, at " + entry.path());
   }

@@ -164,7 +164,7 @@ final class GitFetcher {
       String tempIndex = ".git/objects/pack/tmp_idx_new";
       ChildProcess.ProcessResult indexResult =
           remoteGit
-              .withConfig(List.of("pack.writeReverseIndex=false"), remoteGit.environment())
+              .withConfig("pack.writeReverseIndex=false")
               .runAllowingFailure(
                   remote, "", "index-pack", "-o", tempIndex, packBasePath + ".pack");
       if (indexResult.exitCode() != 0) {
@@ -172,7 +172,9 @@ final class GitFetcher {
       }
       Files.move(folder.resolve(tempIndex), folder.resolve(packBasePath + ".idx"));
       return Optional.of(
-          depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().stdout()));
+          depth == 0
+              ? indexResult
+              : registerFetchedCommits(remoteGit, ids, response.get().stdout()));
     } catch (IOException e) {
       throw GitCloneCache.asCacheError(AsamanException.badFile(folder, "cannot be written", e));
     }
@@ -180,7 +182,7 @@ final class GitFetcher {
 
   /// Updates the repository after a shallow download, as `git fetch` would. Writes `.git/shallow`,
   /// checks that all commits arrived, and creates a ref for each requested commit.
-  private ChildProcess.ProcessResult recordFetchedCommits(
+  private ChildProcess.ProcessResult registerFetchedCommits(
       GitRunner remoteGit, Collection<String> ids, String response) throws IOException {
     List<String> shallowCommits =
         response
@@ -223,11 +225,6 @@ final class GitFetcher {
       Collection<String> refspecs,
       String negotiationAlgorithm,
       String... options) {
-    List<String> config =
-        List.of(
-            "fetch.negotiationAlgorithm=" + negotiationAlgorithm,
-            "fetch.unpackLimit=1",
-            "fetch.writeCommitGraph=false");
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -246,7 +243,10 @@ final class GitFetcher {
     }
     command.add(GitRemoteClient.REMOTE_NAME);
     return remoteGit
-        .withConfig(config, remoteGit.environment())
+        .withConfig(
+            "fetch.negotiationAlgorithm=" + negotiationAlgorithm,
+            "fetch.unpackLimit=1",
+            "fetch.writeCommitGraph=false")
         .runAllowingFailure(
             remote, String.join("\n", refspecs) + "\n", command.toArray(String[]::new));
   }

@@ -47,19 +47,19 @@ final class GitOutageTracker {
     throwIfUnreachable(rewriteRules.apply(remote.url()));
   }
 
-  synchronized void recordSuccess(String server) {
+  synchronized void markReachable(String server) {
     consecutiveFailuresByServer.remove(server);
   }
 
-  synchronized void recordServerFailure(String server, AsamanException error) {
+  synchronized void markServerDown(String server, AsamanException error) {
     errorsByUrl.putIfAbsent(server, error);
   }
 
-  synchronized void recordRepositoryFailure(String url, AsamanException error) {
+  synchronized void markRepositoryDown(String url, AsamanException error) {
     String server = GitRemote.toServerUrl(url);
     if (errorsByUrl.putIfAbsent(url, error) == null
         && consecutiveFailuresByServer.merge(server, 1, Integer::sum) >= MAX_CONSECUTIVE_FAILURES) {
-      recordServerFailure(server, error);
+      markServerDown(server, error);
     }
   }
 }

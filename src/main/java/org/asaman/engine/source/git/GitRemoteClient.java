@@ -185,8 +185,7 @@ final class GitRemoteClient implements AutoCloseable {
     GitRunner git = prepareAnonymous(url);
     // Map the URL to itself, so that the user's `insteadOf` rules do not rewrite it a second time.
     GitHttpSession controlSession =
-        startSession(
-            git.withConfig(List.of("url.%1$s.insteadOf=%1$s".formatted(url)), git.environment()));
+        startSession(git.withConfig("url.%1$s.insteadOf=%1$s".formatted(url)));
     controlSession.startHandshake();
     return Optional.of(controlSession);
   }
@@ -239,7 +238,7 @@ final class GitRemoteClient implements AutoCloseable {
       sharedState.outages.throwIfUnreachable(effectiveUrl());
       String output =
           executeWithRetries(git, remoteGit -> runWatched(requestWatchdog, remoteGit, request));
-      sharedState.outages.recordSuccess(serverUrl());
+      sharedState.outages.markReachable(serverUrl());
       return output;
     } catch (MachineSetupException e) {
       throw e.error();
@@ -305,13 +304,13 @@ final class GitRemoteClient implements AutoCloseable {
                       errorRetries++, MAX_RETRIES, response.retryAfter())
                   : watchdog.awaitRetry(response.retryAfter());
           if (!shouldRetry) {
-            throw recordUnreachable(toException(response));
+            throw markUnreachable(toException(response));
           }
         }
         case NOT_FOUND -> throw remote.asNotFoundError(toException(response));
         case FAILED ->
             throw isHttp() && (response.serverStatus() == 0 || response.isStalled())
-                ? recordUnreachable(toException(response))
+                ? markUnreachable(toException(response))
                 : toException(response);
         case PAGE -> throw toException(response);
       }
@@ -320,7 +319,7 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Returns `error` for the caller to throw. If the policy is to fail fast, later requests for
   /// this repository fail at once.
-  private AsamanException recordUnreachable(AsamanException error) {
+  private AsamanException markUnreachable(AsamanException error) {
     return watchdog == null ? error : watchdog.giveUp(error);
   }
 
@@ -356,7 +355,7 @@ final class GitRemoteClient implements AutoCloseable {
       // Report "not found" only if the visibility request got an answer. Otherwise the status 401
       // may have meant a rate limit.
       throw visibility == Kind.BUSY || visibility == Kind.FAILED
-          ? recordUnreachable(error)
+          ? markUnreachable(error)
           : remote.asNotFoundError(error);
     }
     sharedState.rateLimitingServers.add(serverUrl());
@@ -461,7 +460,7 @@ final class GitRemoteClient implements AutoCloseable {
           .map(JsonNode::booleanValue);
     } catch (AsamanException e) {
       if (watchdog != null) {
-        sharedState.outages.recordServerFailure(apiUrl, e);
+        sharedState.outages.markServerDown(apiUrl, e);
       }
       return Optional.empty();
     } catch (JacksonException _) {

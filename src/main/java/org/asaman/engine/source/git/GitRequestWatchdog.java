@@ -124,7 +124,7 @@ final class GitRequestWatchdog implements AutoCloseable {
   AsamanException giveUp(AsamanException error) {
     startControlRequest();
     if (controlSession != null && !isServerUp(controlSession)) {
-      outages.recordServerFailure(GitRemote.toServerUrl(url.get()), error);
+      outages.markServerDown(GitRemote.toServerUrl(url.get()), error);
     }
     return giveUpOnRepository(error);
   }
@@ -132,14 +132,14 @@ final class GitRequestWatchdog implements AutoCloseable {
   /// Marks only the repository as unreachable, and returns `error` for the caller to throw. Unlike
   /// [#giveUp], this does not test whether the whole server is down.
   AsamanException giveUpOnRepository(AsamanException error) {
-    outages.recordRepositoryFailure(url.get(), error);
+    outages.markRepositoryDown(url.get(), error);
     return error;
   }
 
   /// Marks the whole server as unreachable after a timeout. Returns the error to throw.
   private AsamanException giveUpOnServer() {
     AsamanException error = timeoutError();
-    outages.recordServerFailure(GitRemote.toServerUrl(url.get()), error);
+    outages.markServerDown(GitRemote.toServerUrl(url.get()), error);
     return error;
   }
 

@@ -128,6 +128,10 @@ public record GitRunner(
         sizeLimitExceeded);
   }
 
+  GitRunner withConfig(String... extraConfig) {
+    return withConfig(List.of(extraConfig), environment);
+  }
+
   GitRunner withTimeout(Duration newTimeout) {
     return new GitRunner(
         folder, environment, newTimeout, maxOutputBytes, config, sizeLimitExceeded);
@@ -137,6 +141,11 @@ public record GitRunner(
   /// fails.
   public String run(String... arguments) {
     return requireSuccess(runAllowingFailure(folder, "", arguments)).stdout();
+  }
+
+  /// Like [#run], for a command with `-z`. Returns the NUL-separated entries of its output.
+  public List<String> runForEntries(String... arguments) {
+    return Stream.of(run(arguments).split("\0")).filter(entry -> !entry.isEmpty()).toList();
   }
 
   /// Like [#run], but returns empty for exit code 1, which git uses for "not found".

@@ -153,18 +153,15 @@ final class LazyGitCommitTree implements GitCommitTree {
               "names no address for the submodule " + path,
               Hint.of("ask its maintainers to add the submodule's `url` to .gitmodules"));
     }
-    CachedGitClone submoduleClone =
-        repository.openSubmodule(
-            repository
-                .cache()
-                .allowedHosts()
-                .resolveSubmodule(repository.remote(), url)
-                .orElseThrow(() ->
-                    GitRemote.fromPackage(url)
-                        .error(
-                            "is not on a known code host",
-                            Hint.of(
-                                "ask the maintainers to move this submodule to a host such as GitHub"))));
+    Optional<GitRemote> remote =
+        repository.cache().allowedHosts().resolveSubmodule(repository.remote(), url);
+    if (remote.isEmpty()) {
+      throw GitRemote.fromPackage(url)
+          .error(
+              "is not on a known code host",
+              Hint.of("ask the maintainers to move this submodule to a host such as GitHub"));
+    }
+    CachedGitClone submoduleClone = repository.openSubmodule(remote.get());
     return new RepositoryRoot(
         submoduleClone, gitlink.path(), submoduleClone.fetchPinnedCommit(gitlink.id()).treeId());
   }
@@ -217,7 +214,7 @@ final class LazyGitCommitTree implements GitCommitTree {
     return List.copyOf(submodules.values());
   }
 
-  private CachedGitClone cloneContaining(Entry blob) {
+  CachedGitClone cloneContaining(Entry blob) {
     return cloneContaining(blob.path());
   }
 
@@ -242,8 +239,7 @@ final class LazyGitCommitTree implements GitCommitTree {
 
   @Override
   public void export(Path target) {
-    new GitCommitExporter(this, this::cloneContaining, target, root.repository().cache().maxBytes())
-        .export();
+    new GitCommitExporter(this, target, root.repository().cache().maxBytes()).export();
   }
 
   @Override

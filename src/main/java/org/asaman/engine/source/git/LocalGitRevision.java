@@ -1,10 +1,8 @@
 package org.asaman.engine.source.git;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +29,7 @@ import org.asaman.formats.requirements.PortablePath;
 
 /// A commit in the user's local git repository.
 public record LocalGitRevision(GitRunner git, String commit) {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   private static final long MAX_OUTPUT_BYTES = 256L << 20;
 
   /// The `git ls-files` option that skips a virtual environment which the user has neither
@@ -58,9 +56,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
     Optional<String> headCommit =
         sides.length == 1 || sides[1].isEmpty()
             ? resolveCommit(git, "HEAD")
-            : Optional.of(
-                resolveCommit(git, sides[1])
-                    .orElseThrow(() -> unknownRevisionError(git, sides[1])));
+            : Optional.of(requireCommit(git, sides[1]));
     return new LocalGitRevision(
         git,
         headCommit
@@ -75,23 +71,21 @@ public record LocalGitRevision(GitRunner git, String commit) {
     // git and Java would disagree about the absolute path.
     Path root =
         PathCanonicalizer.of(folder)
-            .resolve(
-                new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
-                    .run("rev-parse", "--show-cdup"))
+            .resolve(runnerIn(folder, environment).run("rev-parse", "--show-cdup"))
             .normalize();
-    GitRunner git = new GitRunner(root, environment, TIMEOUT, MAX_OUTPUT_BYTES);
-    String baseRevision = revision.split("\\.\\.\\.", 2)[0];
-    return new LocalGitRevision(
-        git,
-        resolveCommit(git, baseRevision)
-            .orElseThrow(() -> unknownRevisionError(git, baseRevision)));
+    GitRunner git = runnerIn(root, environment);
+    return new LocalGitRevision(git, requireCommit(git, revision.split("\\.\\.\\.", 2)[0]));
+  }
+
+  private static String requireCommit(GitRunner git, String revision) {
+    return resolveCommit(git, revision).orElseThrow(() -> unknownRevisionError(git, revision));
   }
 
   /// Returns the name of the repository's default branch, such as `origin/main`. Prefers a remote's
   /// branch, because a local one may have commits that nobody has reviewed.
   public static Optional<String> findDefaultBranch(Path folder, Map<String, String> environment) {
     List<String> refs =
-        new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
+        runnerIn(folder, environment)
             .run("for-each-ref", "--format", "%(refname) %(symref)", "refs/remotes", "refs/heads")
             .lines()
             .map(String::strip)
@@ -116,13 +110,17 @@ public record LocalGitRevision(GitRunner git, String commit) {
   public static boolean mayBeCommitted(Path path, Map<String, String> environment) {
     Path folder = Path.of("").toAbsolutePath();
     try {
-      return !new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
+      return !runnerIn(folder, environment)
           .run("ls-files", "--", ":(literal,icase)" + path.getName(0))
           .isEmpty();
     } catch (AsamanException _) {
       return Files.exists(
           ProjectRootFinder.ancestorsInRepository(folder).getLast().resolve(".git"));
     }
+  }
+
+  private static GitRunner runnerIn(Path folder, Map<String, String> environment) {
+    return new GitRunner(folder, environment, Duration.ofMinutes(1), MAX_OUTPUT_BYTES);
   }
 
   static Optional<String> resolveCommit(GitRunner git, String revision) {
@@ -331,7 +329,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
             listPaths("diff-index", "--cached", "--name-only", "-z", "--no-renames", commit, "--"));
     files.addAll(
         listPaths("ls-files", "-z", "--others", "--exclude-standard", EXCLUDE_ENVIRONMENTS));
-    for (String line : listEntries("ls-files", "-z", "-t", "--stage")) {
+    for (String line : git.runForEntries("ls-files", "-z", "-t", "--stage")) {
       Matcher entry = CHECKED_OUT_FILE_PATTERN.matcher(line);
       if (entry.matches()) {
         resolvePath(entry.group(2))
@@ -350,35 +348,21 @@ public record LocalGitRevision(GitRunner git, String commit) {
         return false;
       }
       byte[] content = Files.readAllBytes(file);
-      byte[] withLf =
-          new String(content, StandardCharsets.ISO_8859_1)
-              .replace("\r\n", "\n")
-              .getBytes(StandardCharsets.ISO_8859_1);
-      return GitBlobId.matches(blobId, content.length, new ByteArrayInputStream(content))
-          || GitBlobId.matches(blobId, withLf.length, new ByteArrayInputStream(withLf));
+      return GitBlobId.matches(blobId, content)
+          || GitBlobId.matches(blobId, GitBlobId.withLfEndings(content));
     } catch (IOException _) {
       return false;
     }
   }
 
   private List<Path> listPaths(String... arguments) {
-    return listEntries(arguments).stream().flatMap(path -> resolvePath(path).stream()).toList();
+    return git.runForEntries(arguments).stream()
+        .flatMap(path -> resolvePath(path).stream())
+        .toList();
   }
 
   private Optional<Path> resolvePath(String path) {
     return ExceptionTranslator.tryParse(() -> git.folder().resolve(path));
-  }
-
-  private List<String> listEntries(String... arguments) {
-    List<String> entries = new ArrayList<>();
-    git.runStreaming(
-        "",
-        output ->
-            entries.addAll(
-                List.of(new String(output.readAllBytes(), StandardCharsets.UTF_8).split("\0"))),
-        arguments);
-    entries.remove("");
-    return entries;
   }
 
   /// Returns a file's content in this commit, or an empty string if the commit lacks it.

@@ -16,8 +16,8 @@ record FileHeaderReader(SourceTree source) {
       Pattern.compile("\t| (?=\\d{4}-\\d\\d-\\d\\d \\d\\d:|\\w{3} \\w{3} [ \\d]\\d \\d\\d:)");
 
   /// Matches the text after a file name that marks the file as nonexistent. `diff -N` writes the
-  /// date 1970-01-01 in the local time zone, and Subversion writes `(nonexistent)` or
-  /// `(revision 0)`.
+  /// date 1970-01-01 in the local time zone, and Subversion writes `(nonexistent)` or `(revision
+  /// 0)`.
   private static final Pattern MISSING_FILE_PATTERN =
       Pattern.compile(
           "(1970-01-01|1969-12-31) |(Thu Jan [ 0]1|Wed Dec 31) \\S+ 19(70|69)|\\((nonexistent|revision 0)\\)");
@@ -99,8 +99,8 @@ record FileHeaderReader(SourceTree source) {
   }
 
   /// Converts a file name in the patch to a path in the source by removing its first directory, as
-  /// `patch -p1` does. The directory stays if it exists in the source, as with
-  /// `git diff --no-prefix`.
+  /// `patch -p1` does. The directory stays if it exists in the source, as with `git diff
+  /// --no-prefix`.
   String toPath(String name) {
     String path = withoutTopDirectory(name);
     String top = ArchiveMemberPaths.topLevelDirectory(name);
@@ -125,8 +125,7 @@ record FileHeaderReader(SourceTree source) {
     }
     List<String> names = List.of(withoutCopySuffix(newPath).split("/", -1));
     int length =
-        Hunk.commonLength(
-            names.reversed(), List.of(withoutCopySuffix(oldPath).split("/", -1)).reversed());
+        SourcePathFinder.commonSuffixLength(withoutCopySuffix(newPath), withoutCopySuffix(oldPath));
     // If the source has the old file, a new name in another directory may mean a rename.
     if (length == 0 || (isFile(oldPath) && !oldPath.equals(join(names, length)))) {
       return Optional.empty();

@@ -24,8 +24,7 @@ record GitBinaryDiff(String oldBlobId, boolean isDelta, List<String> lines) {
   byte[] applyTo(String path, byte[] content) {
     try {
       boolean createsFile = oldBlobId.matches("0+");
-      if (!createsFile
-          && !GitBlobId.matches(oldBlobId, content.length, new ByteArrayInputStream(content))) {
+      if (!createsFile && !GitBlobId.matches(oldBlobId, content)) {
         throw new PatchException(
             "the binary file '" + path + "' is not the one that the patch changes");
       }

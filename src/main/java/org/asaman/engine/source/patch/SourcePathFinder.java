@@ -223,7 +223,7 @@ final class SourcePathFinder {
   }
 
   /// Counts the names that both paths end with.
-  private static int commonSuffixLength(String first, String second) {
+  static int commonSuffixLength(String first, String second) {
     return Hunk.commonLength(
         List.of(first.split("/", -1)).reversed(), List.of(second.split("/", -1)).reversed());
   }

@@ -24,9 +24,7 @@ public final class PkgInfoReader {
   public static Optional<Release> readRelease(
       SourceTree tree, DiskCacheStore store, String archiveName) {
     try {
-      return tree.findFile(PATH)
-          .filter(digest -> digest.size() <= MAX_FILE_BYTES)
-          .map(digest -> PackageMetadataHeaders.parse(store.read(digest)))
+      return readHeaders(tree, store)
           .map(headers ->
               new Release(
                   ProjectName.of(headers.requiredValue("Name")),
@@ -38,11 +36,15 @@ public final class PkgInfoReader {
   }
 
   public static Optional<String> readRequiresPython(SourceTree tree, DiskCacheStore store) {
+    return readHeaders(tree, store)
+        .flatMap(headers -> headers.values("Requires-Python").stream().findFirst());
+  }
+
+  private static Optional<PackageMetadataHeaders> readHeaders(
+      SourceTree tree, DiskCacheStore store) {
     return tree.findFile(PATH)
         .filter(digest -> digest.size() <= MAX_FILE_BYTES)
-        .flatMap(digest ->
-            PackageMetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream()
-                .findFirst());
+        .map(digest -> PackageMetadataHeaders.parse(store.read(digest)));
   }
 
   private static String readVersion(PackageMetadataHeaders headers) {

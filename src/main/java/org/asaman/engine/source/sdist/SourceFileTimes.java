@@ -3,7 +3,6 @@ package org.asaman.engine.source.sdist;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,9 +54,7 @@ public record SourceFileTimes(SortedMap<String, Long> ages) {
   /// Returns a copy in which the files that differ between the two trees are the newest.
   public SourceFileTimes afterChange(SourceTree before, SourceTree after) {
     SortedMap<String, Long> newAges = new TreeMap<>(ages);
-    newAges
-        .keySet()
-        .removeIf(path -> !Objects.equals(before.entries().get(path), after.entries().get(path)));
+    newAges.keySet().removeAll(after.changesFrom(before));
     return new SourceFileTimes(newAges);
   }
 
