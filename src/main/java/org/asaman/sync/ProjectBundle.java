@@ -95,9 +95,9 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
             .filter(planned -> planned.entry().isPresent())
             .map(PlannedWheel::lockedRelease)
             .toList();
-    BuildRequest request = BuildStep.buildRequest(planner, plan, target);
+
     return engine.fetchInputs(
-        BuildStep.planBuilds(planner, request, target, wheels, /* strict= */ false),
+        BuildStep.planBuilds(planner, plan, target, wheels),
         target.lock().restrictTo(builtReleases),
         plan.project().files().lockOf(plan.request().input()).file(),
         planner);

@@ -88,16 +88,15 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   /// Prints the opening line unless nothing is left to do, and starts to look for long builds.
   void announce() throws InterruptedException {
     // This loads, concurrently, the index pages that the builds need.
-    List<Optional<PlannedWheel>> compiled =
-        ParallelTasks.mapIo(
-            plan.wheels(PlannedWheel.Action.BUILD),
-            planned -> Optional.of(planned).filter(publishedWheels::compiles));
+    List<Boolean> _ =
+        ParallelTasks.mapIo(plan.wheels(PlannedWheel.Action.BUILD), publishedWheels::compiles);
     IdentityHashMap<PlannedWheel, Work> work = new IdentityHashMap<>();
     plan.wheels().forEach(planned -> work.put(planned, predictWork(planned)));
+    List<PlannedWheel> builds =
+        plan.wheels().stream().filter(planned -> work.get(planned) == Work.BUILD).toList();
     long compiledCount =
-        compiled.stream()
-            .flatMap(Optional::stream)
-            .filter(planned -> work.get(planned) == Work.BUILD)
+        builds.stream()
+            .filter(publishedWheels::compiles)
             .map(PlannedWheel::subject)
             .distinct()
             .count();
@@ -114,11 +113,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     hasAnnouncedBuilds.set(workByPackage.containsValue(Work.BUILD));
     BuildEffortEstimator efforts =
         new BuildEffortEstimator(
-            plan,
-            plan.wheels().stream().filter(planned -> work.get(planned) == Work.BUILD).toList(),
-            publishedWheels,
-            store,
-            DownloadPolicy.REUSED_BY_BUILDS);
+            plan, builds, publishedWheels, store, DownloadPolicy.REUSED_BY_BUILDS);
     estimator = Optional.of(efforts);
     Runnable task =
         () -> {

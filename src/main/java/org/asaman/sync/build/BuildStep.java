@@ -85,14 +85,21 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
   }
 
   /// Returns the build options for one target, which is a Python version on a platform.
-  public static BuildRequest buildRequest(BuildPlanner planner, SyncPlan plan, SyncTarget target) {
+  static BuildRequest buildRequest(BuildPlanner planner, SyncPlan plan, SyncTarget target) {
     return new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
+  }
+
+  /// Returns the engine's plan for these wheels of one target, with the options of a sync.
+  public static BuildPlan planBuilds(
+      BuildPlanner planner, SyncPlan plan, SyncTarget target, List<PlannedWheel> wheels) {
+    return planBuilds(
+        planner, buildRequest(planner, plan, target), target, wheels, /* strict= */ false);
   }
 
   /// Returns the engine's plan for the missing wheels of one target.
   ///
   /// @param strict whether to fail if the index does not list the file of a pinned build tool
-  public static BuildPlan planBuilds(
+  private static BuildPlan planBuilds(
       BuildPlanner planner,
       BuildRequest request,
       SyncTarget target,

@@ -59,13 +59,7 @@ public final class BundleCheck {
         .filter(planned -> planned.entry().isPresent())
         .flatMap(planned ->
             planned.buildLock().sourceBuildClosure(planned.lockedRelease()).stream()
-                .filter(release ->
-                    planned
-                        .target()
-                        .input()
-                        .config()
-                        .forPackage(release.name(), release.version())
-                        .allowsNetwork()))
+                .filter(release -> planned.target().configOf(release).allowsNetwork()))
         .distinct()
         .map(release ->
             Message.of(release.displayName() + " cannot be built from a bundle")

@@ -99,7 +99,7 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
   }
 
   private static CratePatch createPatch(SyncRequest request, Release release, CrateUpdate update) {
-    Path settings = Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file());
+    Path settings = request.settingsPath();
     String crates =
         update.changes().stream()
             .filter(change -> LockedCrates.isAnyOf(change.name(), request.upgrade().upgrades()))

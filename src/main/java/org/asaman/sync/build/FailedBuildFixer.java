@@ -94,25 +94,17 @@ final class FailedBuildFixer {
     failedOn.putAll(attempt.failedOn());
     List<PackageBuildOutcome.Failed> all = new ArrayList<>(attempt.failures());
     for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(attempt.outcomes())) {
-      if (tried.containsKey(ProjectName.of(wheel.name()))) {
-        wheel
-            .checks()
-            .load()
-            .filter(load -> load.status() == WheelLoadResult.Status.FAILS)
-            .ifPresent(load ->
-                all.add(
-                    new PackageBuildOutcome.Failed(
-                        wheel.subject(),
-                        Optional.of(ProjectName.of(wheel.name())),
-                        new Problem.BuildFailed(
-                            wheel.subject(),
-                            Message.of("the built wheel cannot be imported")
-                                .withCause(load.reason()),
-                            List.of(),
-                            "",
-                            load.advice()),
-                        wheel.time(),
-                        Optional.of(load))));
+      ProjectName name = ProjectName.of(wheel.name());
+      Optional<WheelLoadResult> load =
+          wheel.checks().load().filter(result -> result.status() == WheelLoadResult.Status.FAILS);
+      if (tried.containsKey(name) && load.isPresent()) {
+        Message message =
+            Message.of("the built wheel cannot be imported").withCause(load.get().reason());
+        Problem problem =
+            new Problem.BuildFailed(wheel.subject(), message, List.of(), "", load.get().advice());
+        all.add(
+            new PackageBuildOutcome.Failed(
+                wheel.subject(), Optional.of(name), problem, wheel.time(), load));
       }
     }
     return all;

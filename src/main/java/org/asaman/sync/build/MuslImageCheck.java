@@ -40,26 +40,17 @@ public record MuslImageCheck(SyncPlan plan, BuildPlanner planner) {
                 ? compiles.test(planned)
                 : !planned.chosenWheel().name().hasAnyPlatformTag());
     if (!names.isEmpty() && buildsForGlibc()) {
-      planner
-          .listener()
-          .warn(
-              Message.of(
-                      "the compiled wheels do not work in the image "
-                          + DisplayTextSanitizer.truncate(image, 100))
-                  .at(Path.of("").toAbsolutePath().relativize(file))
-                  .withCause(
-                      "that image has musl, as Alpine does, but these wheels need glibc: "
-                          + ProblemFormatter.abbreviateList(names, MAX_NAMED_PACKAGES))
-                  .withHints(
-                      Hint.of(
-                          "use an image with glibc, such as `python:%s-slim`"
-                              .formatted(
-                                  plan.project()
-                                      .targets()
-                                      .getFirst()
-                                      .python()
-                                      .name()
-                                      .languageVersion()))));
+      String python = plan.project().targets().getFirst().languageVersion();
+      Message warning =
+          Message.of(
+                  "the compiled wheels do not work in the image "
+                      + DisplayTextSanitizer.truncate(image, 100))
+              .at(Path.of("").toAbsolutePath().relativize(file))
+              .withCause(
+                  "that image has musl, as Alpine does, but these wheels need glibc: "
+                      + ProblemFormatter.abbreviateList(names, MAX_NAMED_PACKAGES))
+              .withHints(Hint.of("use an image with glibc, such as `python:" + python + "-slim`"));
+      planner.listener().warn(warning);
     }
   }
 

@@ -3,6 +3,7 @@ package org.asaman.sync.build;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.read.WheelFile;
 
 /// Converts a plan's published wheels into the input of the verifier. Both `asaman sync` and
 /// `asaman verify wheels` use this class.
@@ -14,10 +15,17 @@ public final class OnlyBinaryWheels {
   /// @param isNamedInSettings false if only the build lock says to take the published wheel
   public static WheelsFromAsamanSync.OnlyBinaryWheel toVerify(
       PlannedWheel planned, boolean isNamedInSettings) {
+    WheelFile wheel = planned.chosenWheel();
     boolean canRebuild =
         planned.target().lock().hermeticToolchain().isEmpty()
             || planned.target().key().platform() == LinuxTargetPlatform.BUILD_HOST
-            || planned.chosenWheel().name().hasAnyPlatformTag();
-    return planned.toVerify(isNamedInSettings, canRebuild);
+            || wheel.name().hasAnyPlatformTag();
+    return new WheelsFromAsamanSync.OnlyBinaryWheel(
+        planned.line(),
+        wheel.file(),
+        wheel.name(),
+        wheel.digest().hash(),
+        isNamedInSettings,
+        canRebuild);
   }
 }

@@ -8,7 +8,6 @@ import org.asaman.engine.build.check.WheelCheckStage;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -115,11 +114,9 @@ public final class PlannedWheelChecker {
   /// first call for a target may download that Python.
   public WheelLoadChecker loadChecker(SyncTarget target) throws InterruptedException {
     if (session == null) {
-      BuildRequest request = BuildStep.buildRequest(planner, plan(), target);
       session =
           engine.openImportSession(
-              BuildStep.planBuilds(planner, request, target, List.of(), /* strict= */ false),
-              planner);
+              BuildStep.planBuilds(planner, plan(), target, List.of()), planner);
       session.loadChecker().wheels().addAll(plan().finished(target));
     }
     return session.loadChecker();

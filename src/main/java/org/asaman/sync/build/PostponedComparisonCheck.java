@@ -9,7 +9,6 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
@@ -44,9 +43,7 @@ public final class PostponedComparisonCheck implements WheelCheck<PlannedWheel> 
         && plan.request().sources().mayBuild()
         && plan.request().build().bundle().isEmpty()
         && new BuildForecast(plan, postponed.store()).isCached(planned)) {
-      pending.add(
-          new PlannedWheel(
-              planned.target(), planned.line(), PlannedWheel.Action.BUILD, planned.wheel()));
+      pending.add(planned.with(PlannedWheel.Action.BUILD, planned.wheel()));
     }
     return Optional.empty();
   }
@@ -77,10 +74,10 @@ public final class PostponedComparisonCheck implements WheelCheck<PlannedWheel> 
     var _ = index.listFiles(wheels.getFirst().lockedRelease());
     log.onEvent(new ProgressEvent.Stage("comparing earlier wheels with the published wheels"));
     wheels.forEach(wheel -> postponed.countRetry(wheel.chosenWheel().digest()));
-    BuildRequest request = BuildStep.buildRequest(checker.planner(), plan, target);
+
     SingleTargetBuildPlan build =
         new SingleTargetBuildPlan(
-            BuildStep.planBuilds(checker.planner(), request, target, wheels, /* strict= */ false),
+            BuildStep.planBuilds(checker.planner(), plan, target, wheels),
             Optional.empty(),
             new SingleTargetBuildPlan.ToCache(plan.finished(target)));
     List<PackageBuildOutcome.Failed> failures =

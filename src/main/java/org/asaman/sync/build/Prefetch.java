@@ -170,14 +170,7 @@ final class Prefetch implements AutoCloseable {
               Comparator.comparing(
                       (PlannedWheel wheel) -> findKnownTime(wheel).orElse(Duration.ZERO))
                   .reversed())
-          .forEach(wheel ->
-              submit(
-                  fromIndex,
-                  () ->
-                      wheel
-                          .entry()
-                          .ifPresentOrElse(
-                              entry -> fetchLocked(wheel, entry), () -> fetchNew(wheel))));
+          .forEach(wheel -> submit(fromIndex, () -> fetchInputs(wheel)));
       submit(fromChannel, () -> fetchToolchains(estimates));
     }
 
@@ -205,6 +198,10 @@ final class Prefetch implements AutoCloseable {
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
+    }
+
+    private void fetchInputs(PlannedWheel wheel) {
+      wheel.entry().ifPresentOrElse(entry -> fetchLocked(wheel, entry), () -> fetchNew(wheel));
     }
 
     private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {

@@ -117,8 +117,7 @@ final class PublishedWheelFinder {
         && wheelsOf(name).stream()
             .allMatch(planned ->
                 !planned.target().input().isPatched(planned.line())
-                    && fittingPlatform(planned.line()).orElse(List.of()).stream()
-                        .anyMatch(planned.target().python()::canInstall));
+                    && !findInstallable(planned).orElse(List.of()).isEmpty());
   }
 
   /// Makes an entry for one platform or Python apply everywhere, if its wheel fits other targets
@@ -126,9 +125,7 @@ final class PublishedWheelFinder {
   OnlyBinaryOptionValue widened(OnlyBinaryOptionValue name) {
     List<WheelName> fitting =
         wheelsOf(name).stream()
-            .flatMap(planned ->
-                fittingPlatform(planned.line()).orElse(List.of()).stream()
-                    .filter(planned.target().python()::canInstall))
+            .flatMap(planned -> findInstallable(planned).orElse(List.of()).stream())
             .toList();
     Predicate<WheelName> fitsOthers =
         wheel ->
@@ -158,10 +155,7 @@ final class PublishedWheelFinder {
   /// Whether the package is known to have no published wheel for one of the locked Pythons.
   boolean lacksWheel(OnlyBinaryOptionValue name) {
     return wheelsOf(name).stream()
-        .anyMatch(planned ->
-            fittingPlatform(planned.line())
-                .filter(all -> all.stream().noneMatch(planned.target().python()::canInstall))
-                .isPresent());
+        .anyMatch(planned -> findInstallable(planned).filter(List::isEmpty).isPresent());
   }
 
   /// Returns hints on how to add a package's published wheels to the application's lock, if that
@@ -290,6 +284,12 @@ final class PublishedWheelFinder {
   /// Like [#publishedFor], but leaves out the wheels that do not fit `--plat`.
   private Optional<List<WheelName>> fittingPlatform(RequirementLine line) {
     return publishedFor(line).map(names -> names.stream().filter(this::fitsPlatform).toList());
+  }
+
+  /// Like [#fittingPlatform], but also leaves out the wheels for other Pythons.
+  private Optional<List<WheelName>> findInstallable(PlannedWheel planned) {
+    return fittingPlatform(planned.line())
+        .map(names -> names.stream().filter(planned.target().python()::canInstall).toList());
   }
 
   private boolean fitsPlatform(WheelName wheel) {

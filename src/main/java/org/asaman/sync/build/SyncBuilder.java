@@ -1,6 +1,5 @@
 package org.asaman.sync.build;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
@@ -74,7 +73,7 @@ public record SyncBuilder(
     if (request.fixesBuilds()) {
       results =
           new FailedBuildFixer(
-                  Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file()),
+                  request.settingsPath(),
                   (settings, failedOn) ->
                       retry(
                           new BuildResults(replanner.plan(settings), List.of(), failedOn),

@@ -61,11 +61,7 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
             new KeptWheel(
                 wheel.file(),
                 original.entry().orElseThrow(),
-                target
-                    .input()
-                    .config()
-                    .forPackage(wheel.release().name(), wheel.release().version())
-                    .file(),
+                target.configOf(wheel.release()).file(),
                 updatedTools,
                 workingWheels));
   }
@@ -125,8 +121,7 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
     return !project.listed().has(release)
         || (project.newLock().isPresent()
             && project
-                .committedLock()
-                .flatMap(lock -> lock.find(target.key()))
+                .findCommittedLock(target)
                 .filter(lock -> lock.releases().contains(release))
                 .isEmpty());
   }

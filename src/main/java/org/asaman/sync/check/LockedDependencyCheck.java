@@ -55,18 +55,17 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
 
   LockedDependencyCheck(PlannedWheelChecker checker) {
     this.plan = checker.plan();
-    for (PackageBuildOutcome outcome : checker.results().outcomes()) {
-      if (outcome instanceof PackageBuildOutcome.Wheel wheel) {
-        wheel
-            .checks()
-            .publishedMetadata()
-            .ifPresent(metadata ->
-                publishedRequirements.put(
-                    wheel.digest(),
-                    metadata.requirements().stream()
-                        .flatMap(text -> Requirement.tryParse(text).stream())
-                        .toList()));
-      }
+    for (PackageBuildOutcome.Wheel wheel :
+        PackageBuildOutcome.builtWheels(checker.results().outcomes())) {
+      wheel
+          .checks()
+          .publishedMetadata()
+          .ifPresent(metadata ->
+              publishedRequirements.put(
+                  wheel.digest(),
+                  metadata.requirements().stream()
+                      .flatMap(text -> Requirement.tryParse(text).stream())
+                      .toList()));
     }
   }
 

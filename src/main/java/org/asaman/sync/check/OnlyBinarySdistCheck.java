@@ -60,8 +60,8 @@ final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
   /// `asaman verify wheels` will try a rebuild is printed only then.
   private boolean isNewPackage(PublishedWheelScreening screening) {
     String name = screening.verdict().result().artifact().normalizedName();
-    return plan.project().committedLock().stream()
-        .flatMap(lock -> lock.locks().stream())
+    return plan.project()
+        .committedTargets()
         .flatMap(lock -> lock.publishedWheels().stream())
         .flatMap(wheel -> WheelName.tryParse(wheel.filename()).stream())
         .noneMatch(wheel -> wheel.name().value().equals(name));

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -158,33 +159,26 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
                 .formatted(wheel.subject()));
     List<WheelDifference> differences = new ArrayList<>();
     listings.missingFiles().forEach(member -> differences.add(missingFile(member)));
+    BiConsumer<WheelDifference.Kind, String> add =
+        (kind, name) -> differences.add(new WheelDifference(kind, name, /* isMinor= */ false));
     listings
         .changedFiles()
         .forEach((member, publishedMember) -> {
-          if (publishedMember.isEmpty() || FileKind.of(member) != FileKind.MACHINE_CODE) {
-            differences.add(
-                new WheelDifference(
-                    publishedMember.isPresent()
-                        ? WheelDifference.Kind.CHANGED_FILE
-                        : WheelDifference.Kind.ADDED_FILE,
-                    WheelDifference.displayPath(member),
-                    false));
+          if (publishedMember.isEmpty()) {
+            add.accept(WheelDifference.Kind.ADDED_FILE, WheelDifference.displayPath(member));
+          } else if (FileKind.of(member) != FileKind.MACHINE_CODE) {
+            add.accept(WheelDifference.Kind.CHANGED_FILE, WheelDifference.displayPath(member));
           }
         });
     listings
         .lostEntryPoints()
-        .forEach(line ->
-            differences.add(
-                new WheelDifference(WheelDifference.Kind.MISSING_ENTRY_POINT, line, false)));
+        .forEach(line -> add.accept(WheelDifference.Kind.MISSING_ENTRY_POINT, line));
     listings
         .reversed()
         .lostEntryPoints()
-        .forEach(line ->
-            differences.add(
-                new WheelDifference(WheelDifference.Kind.ADDED_ENTRY_POINT, line, false)));
-    lostPackages.forEach(name ->
-        differences.add(
-            new WheelDifference(WheelDifference.Kind.MISSING_REQUIREMENT, name.value(), false)));
+        .forEach(line -> add.accept(WheelDifference.Kind.ADDED_ENTRY_POINT, line));
+    lostPackages.forEach(
+        name -> add.accept(WheelDifference.Kind.MISSING_REQUIREMENT, name.value()));
     return differences;
   }
 

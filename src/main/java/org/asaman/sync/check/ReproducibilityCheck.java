@@ -72,8 +72,7 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
             .toList();
     return oldInputs.isEmpty()
         ? project
-            .committedLock()
-            .flatMap(lock -> lock.find(planned.target().key()))
+            .findCommittedLock(planned.target())
             .filter(old -> old.hasSamePins(planned.lockedRelease(), planned.target().lock()))
             .isPresent()
         : oldInputs.contains(wheel.inputs().orElseThrow())

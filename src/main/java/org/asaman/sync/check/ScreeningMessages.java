@@ -71,17 +71,16 @@ record ScreeningMessages(Path wheelDirectory, PackageSettingsFile settingsFile) 
   /// Returns notes about the wheels that match their sdists, but may still fail when `asaman verify
   /// wheels` rebuilds them.
   List<Message> rebuildNotes(List<PublishedWheelScreening> screenings) {
-    return Stream.concat(
+    return Stream.of(
             rebuildNote(
                 screenings,
                 Rebuild.ATTEMPTED,
-                "a failed build passes, but a rebuild that differs does not")
-                .stream(),
+                "a failed build passes, but a rebuild that differs does not"),
             rebuildNote(
                 screenings,
                 Rebuild.REQUIRED,
-                "it fails if the build fails, or if the rebuild differs")
-                .stream())
+                "it fails if the build fails, or if the rebuild differs"))
+        .flatMap(Optional::stream)
         .toList();
   }
 

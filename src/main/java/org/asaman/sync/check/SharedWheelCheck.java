@@ -55,8 +55,7 @@ final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
     SyncProject project = builds.plan().project();
     WheelFile wheel = planned.chosenWheel();
     return wheel.name().tags().stream().anyMatch(tag -> tag.abi().startsWith("abi3"))
-        && (project.committedLock().flatMap(lock -> lock.find(planned.target().key())).isEmpty()
-            || !project.listed().has(wheel));
+        && (project.findCommittedLock(planned.target()).isEmpty() || !project.listed().has(wheel));
   }
 
   /// Returns false if the sync will fail anyway, so that the target's Python need not be

@@ -11,7 +11,6 @@ import static org.asaman.sync.check.WheelDifference.Kind.MISSING_REQUIREMENT;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -65,7 +64,7 @@ record WheelMetadataComparer(ComparedWheel published, ComparedWheel built) {
   }
 
   private Stream<WheelDifference> compareEntryPoints() {
-    return tryCompare(() ->
+    return ExceptionTranslator.tryFind(() ->
             RequirementAndEntryPointComparer.compareEntryPoints(
                 published.ruleInput(), ENTRY_POINTS))
         .map(mismatch ->
@@ -108,13 +107,8 @@ record WheelMetadataComparer(ComparedWheel published, ComparedWheel built) {
   /// Returns the requirements that `side` has and the other wheel lacks, or empty if the metadata
   /// cannot be compared.
   private static Optional<List<String>> findOwnRequirements(ComparedWheel side) {
-    return tryCompare(
+    return ExceptionTranslator.tryFind(
             () -> RequirementAndEntryPointComparer.compareRequirements(side.ruleInput(), METADATA))
         .map(MetadataMismatch::unexpectedEntries);
-  }
-
-  private static Optional<MetadataMismatch> tryCompare(
-      Supplier<Optional<MetadataMismatch>> comparison) {
-    return ExceptionTranslator.tryGet(comparison).flatMap(mismatch -> mismatch);
   }
 }

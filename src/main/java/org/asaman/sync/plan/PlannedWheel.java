@@ -23,7 +23,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
@@ -81,6 +80,16 @@ public record PlannedWheel(
   /// Returns the package's name and version. Throws if asaman's lock lacks the package.
   public Release lockedRelease() {
     return release().orElseThrow();
+  }
+
+  /// Like [#lockedRelease], but without a local version label such as `+cpu`.
+  public Release publicRelease() {
+    return lockedRelease().withoutLocal();
+  }
+
+  /// Returns the locked sdist if asaman builds the wheel, and otherwise the published wheel.
+  public DistributionFile lockedFile() {
+    return published().orElseGet(() -> entry().orElseThrow().sdist());
   }
 
   /// Whether a wheel of this release can be its own. A build may add a local label, as in `2+cpu`,
@@ -185,13 +194,6 @@ public record PlannedWheel(
         .requireBestMatch(lockFile(true), pythons, index);
   }
 
-  /// Returns what `verify wheels` needs to check this `only-binary` wheel.
-  public WheelsFromAsamanSync.OnlyBinaryWheel toVerify(boolean stated, boolean rebuilds) {
-    WheelFile file = chosenWheel();
-    return new WheelsFromAsamanSync.OnlyBinaryWheel(
-        line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
-  }
-
   private PinnedVersionsOrigin.Locked pins(boolean strict) {
     return new PinnedVersionsOrigin.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
   }
@@ -226,7 +228,7 @@ public record PlannedWheel(
                 && buildLock().requirement(tool).isSourceOnly());
   }
 
-  PlannedWheel with(Action newAction, Optional<WheelFile> newWheel) {
+  public PlannedWheel with(Action newAction, Optional<WheelFile> newWheel) {
     return new PlannedWheel(target, line, newAction, newWheel);
   }
 }

@@ -69,9 +69,6 @@ record FirstSyncPython(PythonFinder pythons, Supplier<Optional<Path>> environmen
                 + python.displayName()
                 + ", but asaman's locked compilers support only CPython",
             request
-                .layout()
-                .rootSettings()
-                .orDefaultIfFileMissing()
                 .settingsFile()
                 .tableHint(
                     "to use this machine's Python and compilers",

@@ -130,20 +130,20 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
   /// Tells the user which groups and extras are not built. Throws if that would silently drop
   /// packages that an older asaman version had locked.
   private void checkSelection(SyncRequest request, SkippedDependencyReport omissions) {
-    DependencySelectionOptions recorded = project.recordedChoice();
-    boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
+    DependencySelectionOptions inLock = project.lockedChoice();
+    boolean sameSelection = inLock.selection().equals(request.build().packages().selection());
     List<String> dropped =
-        project.committedLock().stream()
-            .flatMap(lock -> lock.locks().stream())
+        project
+            .committedTargets()
             .flatMap(lock -> lock.releases().stream())
             .distinct()
             .filter(omissions::isOmittedByGroupOrExtra)
             .map(Release::displayName)
             .toList();
     if (!request.layout().hasTable()
-        && !recorded.isSynced()
+        && !inLock.isSynced()
         && sameSelection
-        && recorded.selection().toOptions().isEmpty()
+        && inLock.selection().toOptions().isEmpty()
         && !dropped.isEmpty()) {
       throw AsamanException.badFile(
           request.lockFile(),
@@ -153,7 +153,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
                   Hint.of("to keep them, pass `--group` or `--extra` with its name once"),
                   Hint.of("to drop them, run `asaman lock " + request.input() + "` once")));
     }
-    if (!recorded.isSynced() || !sameSelection) {
+    if (!inLock.isSynced() || !sameSelection) {
       // A sync that installs has its own warning about uv's `default-groups` setting.
       boolean warnsOfDefaultGroups = request.install().isPresent() && uv.setsDefaultGroups();
       SkippedDependencyReport report =

@@ -1,7 +1,6 @@
 package org.asaman.sync.read;
 
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,8 +94,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
         Stream.concat(
             Stream.of("ls-files", "-z", "--exclude-standard", kind, "--"),
             paths.stream().map(path -> PathCanonicalizer.of(path).toString()));
-    return Stream.of(git().run(arguments.toArray(String[]::new)).split("\0"))
-        .filter(entry -> !entry.isEmpty());
+    return git().runForEntries(arguments.toArray(String[]::new)).stream();
   }
 
   private Path resolve(String name) {
@@ -105,13 +103,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
 
   /// Whether a file has exactly the bytes of this git blob.
   public static boolean hasBlobId(Path file, String id) {
-    return ExceptionTranslator.read(
-        file,
-        () -> {
-          try (InputStream content = Files.newInputStream(file)) {
-            return GitBlobId.matches(id, Files.size(file), content);
-          }
-        });
+    return ExceptionTranslator.read(file, () -> GitBlobId.matches(id, file));
   }
 
   /// Whether a line of this file matched a POSIX regular expression in a commit of any branch, or

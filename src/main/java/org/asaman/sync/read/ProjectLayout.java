@@ -164,17 +164,17 @@ public record ProjectLayout(
 
   /// Old locks of asaman store no groups or extras, so this infers them from the locked packages.
   private DependencySelectionOptions choiceInLock() {
-    DependencySelectionOptions recorded = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
-    ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), recorded.selection());
-    return recorded.isSynced()
-        ? recorded
+    DependencySelectionOptions inLock = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
+    ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), inLock.selection());
+    return inLock.isSynced()
+        ? inLock
         : files
             .lockOf(input)
             .tryRead()
             .filter(lock ->
                 lock.locks().stream().anyMatch(target -> !target.publishedWheels().isEmpty()))
-            .map(lock -> recorded.withOnlyBinaryFrom(lock.locks(), files.parse(input).allEntries()))
-            .orElse(recorded);
+            .map(lock -> inLock.withOnlyBinaryFrom(lock.locks(), files.parse(input).allEntries()))
+            .orElse(inLock);
   }
 
   public Path verifiedFile() {

@@ -182,16 +182,16 @@ public final class ProjectReader {
               ProblemFormatter.message(e.problem()).withoutHints().oneLine()));
     }
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
-    DependencySelectionOptions recorded = lock.header().get().selection();
+    DependencySelectionOptions inLock = lock.header().get().selection();
     DependencySelectionOptions chosen = request.build().packages();
     // Compare the groups and extras only if the lock stores them, which the oldest locks do not.
-    if ((recorded.isSynced() || !recorded.options().isEmpty())
-        && (!recorded.selection().equals(chosen.selection())
+    if ((inLock.isSynced() || !inLock.options().isEmpty())
+        && (!inLock.selection().equals(chosen.selection())
             || (!request.usesTable()
-                && recorded.isSynced()
-                && !recorded.onlyBinary().equals(chosen.onlyBinary())))) {
+                && inLock.isSynced()
+                && !inLock.onlyBinary().equals(chosen.onlyBinary())))) {
       String options =
-          recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
+          inLock.options().isEmpty() ? "no options" : String.join(" ", inLock.options());
       differences.add(
           new BuildLockStalenessReport.Difference(
               BuildLockStalenessReport.Reason.LOCK_OPTIONS,

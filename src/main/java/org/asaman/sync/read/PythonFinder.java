@@ -3,6 +3,7 @@ package org.asaman.sync.read;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ExecutableSearchPath;
@@ -153,41 +154,33 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         requested()
             .map(RequestedPythonVersion::range)
             .reduce(requiresPython(), VersionSpecifierSet::and);
-    return Stream.of(range, requiresPython())
-        .distinct()
-        .flatMap(allowed ->
-            versions.stream()
-                .flatMap(version ->
-                    planner
-                        .systemFactory()
-                        .findInstalledPython(
-                            PythonVersionName.of(version).minor(),
-                            python ->
-                                (python.version() + ".")
-                                        .startsWith(PythonVersionName.of(version).version() + ".")
-                                    && python
-                                        .implementation()
-                                        .equals(pythons.getFirst().implementation())
-                                    && (python.isStable() || !request.kind().hermetic())
-                                    && Version.tryParse(python.version())
-                                        .filter(allowed::contains)
-                                        .isPresent())
-                        .stream())
-                .limit(1))
-        .findFirst()
-        .orElseThrow(() ->
-            new AsamanException(
-                    new Problem.BadInterpreter(
-                        "Python " + String.join(" or ", minors),
-                        Message.of(
-                                "no matching interpreter was found",
-                                Hint.command(
-                                    "install one, for example with",
-                                    "uv",
-                                    "python",
-                                    "install",
-                                    versions.getFirst()))
-                            .withHints(alternatives)))
-                .asIncompatibleMachine());
+    for (VersionSpecifierSet allowed : Stream.of(range, requiresPython()).distinct().toList()) {
+      for (String version : versions) {
+        Optional<PythonInterpreter> python =
+            findInstalled(PythonVersionName.of(version), pythons.getFirst(), allowed);
+        if (python.isPresent()) {
+          return python.get();
+        }
+      }
+    }
+    Hint install =
+        Hint.command(
+            "install one, for example with", "uv", "python", "install", versions.getFirst());
+    Message message =
+        Message.of("no matching interpreter was found", install).withHints(alternatives);
+    throw new AsamanException(
+            new Problem.BadInterpreter("Python " + String.join(" or ", minors), message))
+        .asIncompatibleMachine();
+  }
+
+  private Optional<PythonInterpreter> findInstalled(
+      PythonVersionName name, LockedInterpreter locked, VersionSpecifierSet allowed) {
+    Predicate<PythonInterpreter> matches =
+        python ->
+            (python.version() + ".").startsWith(name.version() + ".")
+                && python.implementation().equals(locked.implementation())
+                && (python.isStable() || !request.kind().hermetic())
+                && Version.tryParse(python.version()).filter(allowed::contains).isPresent();
+    return planner.systemFactory().findInstalledPython(name.minor(), matches);
   }
 }

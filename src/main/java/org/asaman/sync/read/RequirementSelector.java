@@ -51,29 +51,25 @@ record RequirementSelector(
   /// Replaces a version such as 3.12 with the exact version of the `actual` Python, if that changes
   /// which markers match.
   SyncRequest withFullVersions(SyncRequest request, List<LockedInterpreter> actual) {
-    return request.with(
-        request
-            .kind()
-            .withPythons(
-                request.kind().pythons().stream()
-                    .map(version ->
-                        actual.stream()
-                            .filter(python ->
-                                python.minor().equals(PythonVersionName.of(version).minor())
-                                    && PythonVersionName.isValid(python.version()))
-                            .filter(python ->
-                                !requirements(request, python)
-                                    .lines()
-                                    .equals(
-                                        requirements(
-                                                request,
-                                                interpreter(
-                                                    request, version, python.target().platform()))
-                                            .lines()))
-                            .map(python -> python.name().toString())
-                            .findFirst()
-                            .orElse(version))
-                    .toList()));
+    List<String> versions =
+        request.kind().pythons().stream()
+            .map(version -> toFullVersion(request, version, actual))
+            .toList();
+    return request.with(request.kind().withPythons(versions));
+  }
+
+  private String toFullVersion(
+      SyncRequest request, String version, List<LockedInterpreter> actual) {
+    for (LockedInterpreter python : actual) {
+      if (python.minor().equals(PythonVersionName.of(version).minor())
+          && PythonVersionName.isValid(python.version())) {
+        LockedInterpreter assumed = interpreter(request, version, python.target().platform());
+        if (!requirements(request, python).lines().equals(requirements(request, assumed).lines())) {
+          return python.name().toString();
+        }
+      }
+    }
+    return version;
   }
 
   SyncRequest withFullVersions(SyncRequest request, MultiTargetBuildLock lock) {

@@ -55,7 +55,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
     ProjectConfig root = request.layout().rootSettings();
-    Path file = Path.of(root.orDefaultIfFileMissing().file());
+    Path file = request.settingsPath();
     Optional<SyncCommandConfig> stored = root.findSyncConfig(request.input());
     PackageSettingsFile settings = PackageSettingsFile.withoutTable(file.toString());
     SettingsUpdate update =
@@ -84,7 +84,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     ProjectConfig root = request.layout().rootSettings();
     return root.findSyncConfig(request.input())
         .map(SyncCommandConfig::name)
-        .orElseGet(() -> relative(Path.of(root.orDefaultIfFileMissing().file()), request.input()));
+        .orElseGet(() -> relative(request.settingsPath(), request.input()));
   }
 
   private void addTools(

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildLockStalenessReport;
@@ -44,8 +46,17 @@ public record SyncProject(
   }
 
   /// The groups, extras and `only-binary` packages that asaman's lock was made with.
-  public DependencySelectionOptions recordedChoice() {
+  public DependencySelectionOptions lockedChoice() {
     return files.lockOf(request.input()).header().get().selection();
+  }
+
+  /// The parts of `committedLock`, one for each Python and platform.
+  public Stream<BuildLock> committedTargets() {
+    return committedLock.stream().flatMap(lock -> lock.locks().stream());
+  }
+
+  public Optional<BuildLock> findCommittedLock(SyncTarget target) {
+    return committedLock.flatMap(lock -> lock.find(target.key()));
   }
 
   public boolean needsNewLock() {

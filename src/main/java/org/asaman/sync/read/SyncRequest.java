@@ -19,7 +19,9 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -174,6 +176,22 @@ public record SyncRequest(
 
   public Path root() {
     return layout.root();
+  }
+
+  /// The settings file that has the `[tool.asaman.sync]` table, or that would get it.
+  public Path settingsPath() {
+    return Path.of(layout.rootSettings().orDefaultIfFileMissing().file());
+  }
+
+  /// The file at [#settingsPath], for hints that show which setting to add.
+  public PackageSettingsFile settingsFile() {
+    return layout.rootSettings().orDefaultIfFileMissing().settingsFile();
+  }
+
+  /// Whether the project's settings have `check-updates`, so that its syncs write check comments.
+  /// The command-line option `--check-updates` has no effect on this.
+  public boolean writesCheckComments() {
+    return layout.rootSettings().verify().isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
   }
 
   public Path lockFile() {

@@ -9,6 +9,7 @@ import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -25,6 +26,11 @@ public record SyncTarget(
     Optional<BuildLockStalenessReport> status) {
   public PythonBuildTarget key() {
     return python.target();
+  }
+
+  /// Returns the user's build settings for a package.
+  public PackageBuildConfig configOf(Release release) {
+    return input.config().forPackage(release.name(), release.version());
   }
 
   /// Whether `only-binary` selects the published wheel for this requirement.

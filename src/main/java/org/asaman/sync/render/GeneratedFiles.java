@@ -46,7 +46,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         .retainAll(
             plan.wheels().stream()
                 .filter(PlannedWheel::isFromIndex)
-                .map(planned -> planned.lockedRelease().withoutLocal())
+                .map(planned -> planned.publicRelease())
                 .collect(Collectors.toSet()));
     return render(plan, comments);
   }
@@ -80,7 +80,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
             ? BuildLockFile.render(
                 project.newLock().get(), project.request().build().packages(), file)
             : BuildLockFile.render(
-                project.committedLock().orElseThrow(), project.recordedChoice(), file);
+                project.committedLock().orElseThrow(), project.lockedChoice(), file);
     return new GeneratedFile(file, Optional.empty(), text, () -> text);
   }
 

@@ -51,7 +51,7 @@ record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   /// Returns the comment for a release whose update check is skipped, because the sync is offline
   /// or the check is turned off. This makes no network request.
   CheckComment ofSkipped(List<PlannedWheel> wheels) {
-    Release release = releaseOf(wheels);
+    Release release = wheels.getFirst().publicRelease();
     return check
         .plan()
         .project()
@@ -95,7 +95,7 @@ record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   }
 
   private CheckComment create(List<PlannedWheel> wheels, Status status) {
-    Release release = releaseOf(wheels);
+    Release release = wheels.getFirst().publicRelease();
     CheckComment comment = CheckComment.of(release, status, Set.of());
     if (comment.isPending()) {
       return comment.withPrevious(baseline.findPrevious(release));
@@ -116,9 +116,5 @@ record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
             wheels.stream().anyMatch(planned -> planned.entry().isPresent())
                 ? Scope.SDIST
                 : Scope.WHEELS);
-  }
-
-  private static Release releaseOf(List<PlannedWheel> wheels) {
-    return wheels.getFirst().lockedRelease().withoutLocal();
   }
 }

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
@@ -71,18 +70,6 @@ public record CheckCommentVerifier(
         .isPresent();
   }
 
-  /// Returns true if the project's settings have `check-updates`, so that its syncs write check
-  /// comments. Returns false if only the command line has `--check-updates`.
-  private boolean writesComments() {
-    return check
-        .plan()
-        .request()
-        .layout()
-        .rootSettings()
-        .verify()
-        .isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
-  }
-
   private boolean isConfirmed(CheckComment comment, CheckComment expected) {
     if (comment.isPending()) {
       return comment.previous().equals(baseline.findPrevious(comment.release()))
@@ -119,7 +106,7 @@ public record CheckCommentVerifier(
     // Accept a release without a comment if the base revision has no comments either, as in a
     // project that an older asaman version syncs.
     return base.stream().allMatch(revision -> revision.listed().checkComments().isEmpty())
-        && (!expected.isPending() || !writesComments());
+        && (!expected.isPending() || !check.plan().request().writesCheckComments());
   }
 
   private Message describeMismatch(CheckComment expected) {

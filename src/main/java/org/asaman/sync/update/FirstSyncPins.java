@@ -81,10 +81,10 @@ final class FirstSyncPins {
   /// or of the published wheel itself. A matching version is not enough, because files can be added
   /// to a release later.
   boolean contains(PlannedWheel planned) {
-    String release = planned.lockedRelease().withoutLocal().toString();
+    String release = planned.publicRelease().toString();
     List<String> hashes =
         planned.line().allHashes().stream()
-            .filter(hash -> UpdateBaseline.lockedFile(planned).mayHaveAnyHash(List.of(hash)))
+            .filter(hash -> planned.lockedFile().mayHaveAnyHash(List.of(hash)))
             .map(Hash::toString)
             .toList();
     Predicate<Pin> matches =

@@ -38,7 +38,7 @@ final class IndexFileFinder {
   }
 
   private Optional<DistributionFile> findOnIndex(PlannedWheel planned) {
-    DistributionFile locked = UpdateBaseline.lockedFile(planned);
+    DistributionFile locked = planned.lockedFile();
     return listFiles(planned)
         .filter(file ->
             file.matchesName(planned.lockedRelease(), locked.filename())
@@ -50,7 +50,7 @@ final class IndexFileFinder {
   /// Returns the index's entry for the locked sdist or published wheel. If the index does not list
   /// the file, returns the build lock's entry without its upload time.
   DistributionFile findLocked(PlannedWheel planned) {
-    DistributionFile locked = UpdateBaseline.lockedFile(planned);
+    DistributionFile locked = planned.lockedFile();
     return findOnIndex(planned)
         .orElse(new DistributionFile(locked.filename(), locked.url(), locked.hashes()));
   }
@@ -73,7 +73,7 @@ final class IndexFileFinder {
     // index, so no lookup is needed.
     Optional<DistributionFile> file =
         project.committedLock().isEmpty()
-            ? Optional.of(UpdateBaseline.lockedFile(planned))
+            ? Optional.of(planned.lockedFile())
             : findOnIndex(planned);
     return file.filter(found -> !PackageUpdate.isRecent(found, Instant.now())).isPresent();
   }

@@ -1,5 +1,7 @@
 package org.asaman.sync.update;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +17,10 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.DirectDependencies;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
@@ -28,6 +32,8 @@ import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.CheckComment;
 
 /// Checks the updates among the wheels of a plan, for `asaman sync` and `asaman verify wheels`.
@@ -64,7 +70,7 @@ public record ProjectUpdateCheck(
                 .isEmpty());
     plan.wheels().stream()
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE && !filter.test(planned))
-        .forEach(planned -> releases.remove(planned.lockedRelease().withoutLocal()));
+        .forEach(planned -> releases.remove(planned.publicRelease()));
     return run(releases, baseline, _ -> true);
   }
 
@@ -104,10 +110,7 @@ public record ProjectUpdateCheck(
     Function<Release, PackageHistory> histories =
         release -> baseline.describe(release, writesComment.test(release));
     HiddenRequirementFinder hiddenRequirements =
-        AddedPackages.createFinder(
-            this,
-            baseline.findUsedPackages(plan),
-            planned -> !releases.containsKey(planned.lockedRelease().withoutLocal()));
+        createHiddenRequirementFinder(baseline.findUsedPackages(plan), releases.keySet());
     Set<Digest> seenWheels = new HashSet<>();
     List<PackageUpdate> updates =
         wheels.stream()
@@ -119,11 +122,10 @@ public record ProjectUpdateCheck(
                     planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
                     files.findSource(planned),
                     planned.line().allHashes(),
-                    histories.apply(planned.lockedRelease().withoutLocal()),
+                    histories.apply(planned.publicRelease()),
                     new PlannedUpdateBuild(this, planned, index),
                     hiddenRequirements,
-                    describeOtherFiles(
-                        planned, histories.apply(planned.lockedRelease().withoutLocal()))))
+                    describeOtherFiles(planned, histories.apply(planned.publicRelease()))))
             .toList();
     // Most updates need no build, so look for a Python only when one does.
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();
@@ -140,6 +142,30 @@ public record ProjectUpdateCheck(
     } finally {
       openSessions.forEach(WheelBuildService.RebuildSession::close);
     }
+  }
+
+  /// Creates the finder that checks the packages which an update adds to the project.
+  ///
+  /// @param previousNames the packages that the project has used before; empty for a new project
+  /// @param checked must be exactly the releases that this run checks. Findings attributed to any
+  ///   other release would never be reported
+  private HiddenRequirementFinder createHiddenRequirementFinder(
+      Set<ProjectName> previousNames, Set<Release> checked) {
+    List<HiddenRequirementFinder.Dependency> dependencies = new ArrayList<>();
+    for (PlannedWheel planned : plan.wheels()) {
+      if (planned.action() != PlannedWheel.Action.SHARE) {
+        Optional<Path> wheel = planned.wheel().filter(WheelFile::exists).map(WheelFile::file);
+        boolean isKnown = wheel.isEmpty() || !checked.contains(planned.publicRelease());
+        dependencies.add(
+            new HiddenRequirementFinder.Dependency(
+                planned.lockedRelease(), planned.line(), planned.lockedFile(), wheel, isKnown));
+      }
+    }
+    return new HiddenRequirementFinder(
+        dependencies,
+        previousNames,
+        DirectDependencies.of(plan.project().input()),
+        plan.project().targets().stream().map(SyncTarget::markers).toList());
   }
 
   private WheelBuildService.RebuildSession openSession(
@@ -162,8 +188,7 @@ public record ProjectUpdateCheck(
     return planned.entry().isPresent()
             || history
                 .replaced()
-                .filter(old ->
-                    !old.release().withoutLocal().equals(planned.lockedRelease().withoutLocal()))
+                .filter(old -> !old.release().withoutLocal().equals(planned.publicRelease()))
                 .isPresent()
         ? PackageUpdate.OtherFiles.NONE
         : new PackageUpdate.OtherFiles(SdistUse.IGNORED, List.of(), List.of());

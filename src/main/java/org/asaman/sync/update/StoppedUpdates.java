@@ -1,6 +1,5 @@
 package org.asaman.sync.update;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -37,16 +36,14 @@ final class StoppedUpdates {
     return fileOf(release).filter(Files::exists).isPresent();
   }
 
+  /// Ignores errors, because the clone may be read-only. The caller still reports the stopped
+  /// update.
   void add(Release release) {
     fileOf(release)
-        .ifPresent(file -> {
-          try {
-            Files.createDirectories(file.resolveSibling(""));
-            Files.write(file, new byte[0]);
-          } catch (IOException _) {
-            // The clone may be read-only. Ignore that, and let the caller report the stopped
-            // update.
-          }
-        });
+        .ifPresent(file ->
+            ExceptionTranslator.runQuietly(() -> {
+              Files.createDirectories(file.resolveSibling(""));
+              Files.write(file, new byte[0]);
+            }));
   }
 }

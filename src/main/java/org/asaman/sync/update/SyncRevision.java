@@ -139,7 +139,7 @@ public final class SyncRevision {
   /// That happens when a project moves to another directory, or switches to another lock file.
   boolean hasLostVerifiedFile() {
     GitRunner git = git().git();
-    return Stream.of(git.run("ls-tree", "-r", "-z", "--name-only", git().commit()).split("\0"))
+    return git.runForEntries("ls-tree", "-r", "-z", "--name-only", git().commit()).stream()
         .filter(path -> ArchiveMemberPaths.fileName(path).matches("verified-.*\\.txt"))
         .filter(path ->
             ExceptionTranslator.tryParse(() -> git.folder().resolve(path))

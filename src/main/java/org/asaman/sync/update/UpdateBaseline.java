@@ -128,7 +128,7 @@ public final class UpdateBaseline {
     VerifiedFileIndex index = plan.project().listed();
     Set<Hash> sdists =
         plan.wheels().stream()
-            .filter(planned -> planned.lockedRelease().withoutLocal().equals(release))
+            .filter(planned -> planned.publicRelease().equals(release))
             .filter(planned ->
                 planned
                     .wheel()
@@ -146,8 +146,8 @@ public final class UpdateBaseline {
   /// Whether the build lock on disk pins this wheel's package, but to a different file.
   private static boolean replacesPin(PlannedWheel planned, SyncProject project) {
     List<DistributionFile> files =
-        project.committedLock().stream()
-            .flatMap(targets -> targets.locks().stream())
+        project
+            .committedTargets()
             .flatMap(lock ->
                 planned.published().isPresent()
                     ? lock.publishedWheels().stream()
@@ -155,7 +155,7 @@ public final class UpdateBaseline {
             .filter(file -> file.version(planned.lockedRelease().name()).isPresent())
             .toList();
     return !files.isEmpty()
-        && files.stream().noneMatch(file -> file.hasAnyHash(lockedFile(planned).hashes()));
+        && files.stream().noneMatch(file -> file.hasAnyHash(planned.lockedFile().hashes()));
   }
 
   /// Returns the baseline for `asaman verify wheels --since`: the releases in the given commit.
@@ -170,8 +170,9 @@ public final class UpdateBaseline {
             !base.hasInput()
                 || pinned.stream()
                     .anyMatch(old ->
-                        old.release().equals(planned.lockedRelease().withoutLocal())
-                            && lockedFile(planned)
+                        old.release().equals(planned.publicRelease())
+                            && planned
+                                .lockedFile()
                                 .mayHaveAnyHash(
                                     Stream.concat(
                                             old.sdistHashes().stream(), old.wheelHashes().stream())
@@ -217,20 +218,13 @@ public final class UpdateBaseline {
                 .allMatch(file -> file.mayHaveAnyHash(List.of(planned.chosenWheel().hash()))))
         .collect(
             Collectors.groupingBy(
-                planned -> planned.lockedRelease().withoutLocal(),
-                TreeMap::new,
-                Collectors.toList()));
-  }
-
-  /// Returns the locked sdist if asaman builds the wheel, and otherwise the published wheel.
-  static DistributionFile lockedFile(PlannedWheel planned) {
-    return planned.published().orElseGet(() -> planned.entry().orElseThrow().sdist());
+                planned -> planned.publicRelease(), TreeMap::new, Collectors.toList()));
   }
 
   /// Returns the check comment of the wheel's release, if the baseline includes this wheel or its
   /// sdist. Returns empty if the wheel is an update.
   Optional<CheckComment> findComment(PlannedWheel planned) {
-    Release release = planned.lockedRelease().withoutLocal();
+    Release release = planned.publicRelease();
     return listTrusted(release.name())
         .filter(old -> old.release().equals(release) && covers(old, planned))
         .map(ListedRelease::comment)
@@ -241,7 +235,7 @@ public final class UpdateBaseline {
     boolean isListed = old.wheels().contains(planned.chosenWheel().hash());
     return planned.published().isPresent()
         ? isListed
-        : !Collections.disjoint(lockedFile(planned).hashes(), old.comment().sdists())
+        : !Collections.disjoint(planned.lockedFile().hashes(), old.comment().sdists())
             && (isListed || old.comment().scope() == CheckComment.Scope.SDIST);
   }
 
@@ -285,7 +279,7 @@ public final class UpdateBaseline {
   /// Returns true if the application's lock already had this release at the project's first sync,
   /// so that it needs no update check. Returns false if it replaces another version of the package.
   boolean isFirstSync(PlannedWheel planned) {
-    Release release = planned.lockedRelease().withoutLocal();
+    Release release = planned.publicRelease();
     List<ListedRelease> listed = list(release.name());
     if (firstSync.isPresent()) {
       return listed.isEmpty() && firstSync.get().test(planned);

@@ -119,8 +119,7 @@ public final class UpdateStep {
             wheels.stream()
                 .allMatch(planned ->
                     baseline.isFirstSync(planned)
-                        && !PackageUpdate.isRecent(
-                            UpdateBaseline.lockedFile(planned), Instant.now())));
+                        && !PackageUpdate.isRecent(planned.lockedFile(), Instant.now())));
     updates.values().stream()
         .map(new CheckCommentFactory(check, baseline)::ofSkipped)
         .forEach(this::addComment);
@@ -136,12 +135,7 @@ public final class UpdateStep {
             .map(comment -> comment.release().displayName())
             .sorted()
             .toList();
-    if (!names.isEmpty()
-        && request
-            .layout()
-            .rootSettings()
-            .verify()
-            .isEnabled(BooleanVerificationSetting.CHECK_UPDATES)) {
+    if (!names.isEmpty() && request.writesCheckComments()) {
       log.note(
           Message.of(
               "some updates are still unchecked: " + ProblemFormatter.abbreviateList(names, 8),
@@ -192,7 +186,7 @@ public final class UpdateStep {
             Optional.empty(), policy.config().withFlagIf(BooleanVerificationSetting.STRICT, true));
     List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
-      Release release = planned.lockedRelease().withoutLocal();
+      Release release = planned.publicRelease();
       WheelVerificationVerdict verdict =
           (earlierStops.contains(release)
                       && Objects.requireNonNull(results.get(release)).isIncomplete()
@@ -232,9 +226,6 @@ public final class UpdateStep {
         .note(
             "this sync has not compared your updates with their repositories",
             request
-                .layout()
-                .rootSettings()
-                .orDefaultIfFileMissing()
                 .settingsFile()
                 .verifyHint(
                     "to stop an update that has code from elsewhere",

@@ -64,38 +64,34 @@ public final class VerifiedComments {
   ///
   /// @param known the data for the `# wheel:` lines, by file name
   static String of(VerifiedFile.Line line, Map<String, WheelComment> known) {
-    Function<AvailableWheelInventory.CheckedWheel, Optional<WheelComment>> lookup =
-        wheel ->
-            Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
-                .filter(comment -> comment.size() == wheel.size());
-    List<WheelComment> comments =
-        line.wheels().stream()
-            .flatMap(
-                wheel -> lookup.apply(wheel).filter(comment -> comment.seal().isPresent()).stream())
+    List<String> inputs = new ArrayList<>();
+    List<WheelComment> sealed = new ArrayList<>();
+    for (AvailableWheelInventory.CheckedWheel wheel : line.wheels()) {
+      WheelComment comment = known.get(String.valueOf(wheel.file().getFileName()));
+      if (comment == null || comment.size() != wheel.size()) {
+        inputs.add(
+            wheel
+                .buildRecord()
+                .map(record -> record.inputs().lockedInputsDigest())
+                .orElse(PUBLISHED));
+      } else {
+        inputs.add(comment.inputs());
+        comment.seal().ifPresent(_ -> sealed.add(comment));
+      }
+    }
+    String text = INPUTS + inputs.stream().sorted().collect(Collectors.joining(" ", " ", "\n"));
+    if (sealed.size() < line.wheels().size()) {
+      return text;
+    }
+    return text
+        + sealed.stream()
             .sorted(
                 Comparator.comparing(WheelComment::inputs).thenComparing(WheelComment::fileName))
-            .toList();
-    return INPUTS
-        + line.wheels().stream()
-            .map(wheel ->
-                lookup
-                    .apply(wheel)
-                    .map(WheelComment::inputs)
-                    .or(() ->
-                        wheel.buildRecord().map(record -> record.inputs().lockedInputsDigest()))
-                    .orElse(PUBLISHED))
-            .sorted()
-            .collect(Collectors.joining(" ", " ", "\n"))
-        + comments.stream()
-            .filter(_ -> comments.size() == line.wheels().size())
             .map(comment ->
                 WHEEL
-                    + comment.fileName()
-                    + " "
-                    + comment.size()
-                    + " "
-                    + comment.seal().orElseThrow()
-                    + "\n")
+                    + "%s %s %s\n"
+                        .formatted(
+                            comment.fileName(), comment.size(), comment.seal().orElseThrow()))
             .collect(Collectors.joining());
   }
 

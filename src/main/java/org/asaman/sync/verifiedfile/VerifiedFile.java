@@ -54,6 +54,10 @@ public record VerifiedFile(
       List<AvailableWheelInventory.CheckedWheel> wheels,
       boolean published,
       boolean exact) {
+    Line with(Optional<Marker> newMarker, boolean isExact) {
+      return new Line(release, extras, newMarker, wheels, published, isExact);
+    }
+
     SortedSet<Hash> hashes() {
       return wheels.stream()
           .map(AvailableWheelInventory.CheckedWheel::hash)
@@ -122,14 +126,7 @@ public record VerifiedFile(
               line.marker()
                   .map(existing -> "(" + existing + ") and (" + condition + ")")
                   .orElse(condition));
-      lines.add(
-          new Line(
-              line.release(),
-              line.extras(),
-              Optional.of(marker),
-              line.wheels(),
-              line.published(),
-              line.exact()));
+      lines.add(line.with(Optional.of(marker), line.exact()));
     }
     return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), Map.of());
   }
@@ -142,14 +139,7 @@ public record VerifiedFile(
       boolean exact =
           others.stream()
               .anyMatch(other -> !other.equals(line.release()) && other.isBuildOf(line.release()));
-      pinned.add(
-          new Line(
-              line.release(),
-              line.extras(),
-              line.marker(),
-              line.wheels(),
-              line.published(),
-              exact));
+      pinned.add(line.with(line.marker(), exact));
     }
     return new VerifiedFile(options, pinned, selection, wheelComments, checkComments);
   }

@@ -27,7 +27,7 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
   /// @param removed the wheels that it deleted
   Optional<SyncChange.ToCommit> find(Set<Path> written, List<WheelFile> removed) {
     SyncRequest request = plan.request();
-    Path settings = Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file());
+    Path settings = request.settingsPath();
     List<Path> files =
         Stream.concat(
                 Stream.of(settings, request.lockFile(), request.verifiedFile()),

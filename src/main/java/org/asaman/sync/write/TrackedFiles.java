@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.source.git.GitRunner;
@@ -44,7 +43,7 @@ public final class TrackedFiles {
   }
 
   private List<String> listNames() {
-    return List.of(git.run("ls-files", "-z").split("\0"));
+    return git.runForEntries("ls-files", "-z");
   }
 
   /// Whether the current commit has this file with exactly its present bytes.
@@ -55,10 +54,8 @@ public final class TrackedFiles {
 
   /// Maps file names to git's blob IDs. It is empty if git fails, as before the first commit.
   private Map<String, String> readBlobIds() {
-    return Stream.of(
-            ExceptionTranslator.tryGet(() -> git.run("ls-tree", "-z", "HEAD"))
-                .orElse("")
-                .split("\0"))
+    return ExceptionTranslator.tryGet(() -> git.runForEntries("ls-tree", "-z", "HEAD")).stream()
+        .flatMap(List::stream)
         .map(entry -> entry.split("[ \t]", 4)) // mode, type, ID, name
         .filter(fields -> fields.length == 4)
         .collect(Collectors.toMap(fields -> fields[3], fields -> fields[2], (first, _) -> first));

@@ -53,7 +53,7 @@ public final class WheelOwnership {
     this.listed = project.listed();
     this.locks =
         Stream.concat(
-                project.committedLock().stream().flatMap(lock -> lock.locks().stream()),
+                project.committedTargets(),
                 project.targets().stream()
                     .flatMap(target -> target.status().stream())
                     .map(BuildLockStalenessReport::lock))

@@ -205,8 +205,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
   /// `--wheels-from`.
   private void warnOfUploads(SyncPlan plan, List<WheelFile> added) {
     SyncRequest request = plan.request();
-    PackageSettingsFile settings =
-        request.layout().rootSettings().orDefaultIfFileMissing().settingsFile();
+    PackageSettingsFile settings = request.settingsFile();
     if (!request.sources().hasWheelhouse()) {
       new LargeWheelCheck(new ProjectGit(request.root(), engine.environment()), settings)
           .findWarning(
