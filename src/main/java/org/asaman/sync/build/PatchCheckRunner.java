@@ -38,7 +38,8 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
                 planned.chosenWheel().digest(), sdist, planned.config(), engine.store()));
   }
 
-  /// Checks the wheel's patches. Returns the result, or the problem that prevented the check.
+  /// Checks that the wheel contains its patches. Returns the result, or the error that prevented
+  /// the check.
   public ValueOrProblem<PatchCheckResult> run(PlannedWheel planned, boolean mayBuild)
       throws InterruptedException {
     return ValueOrProblem.capture(

@@ -53,7 +53,8 @@ public final class PlannedWheelChecker {
     this.results = results;
   }
 
-  /// Runs the checks of a stage, and returns their failures. It also adds them to [#results].
+  /// Runs all checks of a stage on every wheel. Returns the failures, and also adds them to
+  /// [#results].
   List<PackageBuildOutcome.Failed> run(WheelCheckStage<PlannedWheelChecker, PlannedWheel> stage)
       throws InterruptedException {
     List<PackageBuildOutcome.Failed> failures = new ArrayList<>();

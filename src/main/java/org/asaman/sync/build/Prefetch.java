@@ -47,10 +47,12 @@ final class Prefetch implements AutoCloseable {
 
   private final ExecutorService fromIndex = Executors.newFixedThreadPool(THREADS);
 
-  /// One thread downloads Python, and the other runs the downloads in `toolchains`.
+  /// Downloads from the conda channel. One thread gets Python, and the other works through
+  /// `toolchains`.
   private final ExecutorService fromChannel = Executors.newFixedThreadPool(2);
 
-  /// The queued downloads of build tools. The tools of the longest build come first.
+  /// The queued downloads of compilers and libraries, ordered so that the longest build comes
+  /// first.
   private final BlockingQueue<ToolDownload> toolchains =
       new PriorityBlockingQueue<>(1, Comparator.comparing(ToolDownload::buildTime).reversed());
 

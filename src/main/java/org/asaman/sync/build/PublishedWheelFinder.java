@@ -77,7 +77,8 @@ final class PublishedWheelFinder {
         .forEach(yanked -> listener.warn(yanked.asDependency()));
   }
 
-  /// Returns the release if the index has yanked the sdist to build, or the wheel to download.
+  /// Returns the yanked release, if the sdist to build or the wheel to download is yanked on the
+  /// index.
   private Optional<YankedRelease> findYanked(PlannedWheel planned) {
     Predicate<DistributionFile> isUsed =
         file ->

@@ -17,7 +17,8 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.VerifiedFileIndex;
 
 /// Warns if `extra-build-requires` still pins the old version of a package that the application has
-/// updated. In older asaman versions, `--fix` copied such pins from the application's lock.
+/// updated. Such pins exist because `--fix` in older asaman versions copied them from the
+/// application's lock.
 record CopiedVersionCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) {

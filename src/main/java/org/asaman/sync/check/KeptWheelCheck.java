@@ -105,7 +105,8 @@ final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
                 .toList());
   }
 
-  /// Returns the wheels of the target `builder` that `target` can install too.
+  /// Returns the wheels that were made for the target `builder`, and that `target` can also
+  /// install.
   private Map<ProjectName, Path> findInstallableWheels(SyncTarget builder, SyncTarget target) {
     return plan.finished(builder).entrySet().stream()
         .filter(wheel -> target.python().canInstall(WheelName.of(wheel.getValue())))

@@ -17,8 +17,8 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
-/// Fails a new wheel if the verified file lists another hash for the same build inputs. Either the
-/// build is not reproducible, or somebody changed that file.
+/// Rejects a newly built wheel if the verified file lists a different hash for the same build
+/// inputs. Either the build is not reproducible, or somebody edited the verified file.
 record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) {

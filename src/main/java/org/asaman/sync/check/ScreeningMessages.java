@@ -19,7 +19,8 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.proof.service.PublishedWheelScreening;
 import org.asaman.proof.service.PublishedWheelScreening.Rebuild;
 
-/// Creates a sync's messages about a new published wheel that may fail `asaman verify wheels`.
+/// Creates the warnings and notes that a sync prints about a new `only-binary` wheel which may fail
+/// `asaman verify wheels`.
 ///
 /// @param wheelDirectory the argument of `asaman verify`, usually `wheels`
 record ScreeningMessages(Path wheelDirectory, PackageSettingsFile settingsFile) {

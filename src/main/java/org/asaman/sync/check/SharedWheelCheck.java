@@ -19,7 +19,8 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
-/// Checks that a wheel with the stable ABI loads in each Python that shares it.
+/// Checks that a compiled wheel that several Python versions share, such as an `abi3` wheel, can be
+/// imported in each of them.
 final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
   private final PlannedWheelChecker checker;
   private final BuildResults builds;

@@ -65,7 +65,8 @@ final class TargetPackages {
     }
   }
 
-  /// Adds extras of a package to `known`, and returns the requirements of the newly added extras.
+  /// Adds the `requested` extras of a package to `known`, and returns their requirements. Returns
+  /// an empty list if `known` already had them all, which ends cycles.
   private List<Requirement> request(
       ProjectName name, Set<String> requested, Map<ProjectName, Set<String>> known) {
     return known.computeIfAbsent(name, _ -> new HashSet<>()).addAll(requested)

@@ -46,7 +46,8 @@ import org.asaman.proof.result.FindingType;
 /// removes it from the list.
 record WheelFileComparer(
     BuiltWheel wheel, ComparedWheel published, ComparedWheel built, WheelSourceFiles source) {
-  /// These files either describe only the archive, or are compared by [WheelMetadataComparer].
+  /// The `.dist-info` files that are not compared here. `RECORD` and `WHEEL` describe only the
+  /// archive, and [WheelMetadataComparer] compares the other two.
   private static final Set<String> DIST_INFO_FILES_TO_SKIP =
       Set.of("RECORD", "WHEEL", "METADATA", "entry_points.txt");
 
@@ -54,7 +55,8 @@ record WheelFileComparer(
   private static final int MAX_SHEBANG_BYTES = 256;
   private static final Pattern COMMENT_OR_SPACE_PATTERN = Pattern.compile("#.*|\\s+");
 
-  /// Matches a directory inside a package that usually serves only its documentation.
+  /// Matches a directory such as `docs` or `examples` inside a package, which is usually not needed
+  /// at run time.
   private static final Pattern DOCUMENTATION_PATTERN =
       Pattern.compile("/(docs?|examples?|sphinx(?:_?ext)?)/");
 

@@ -54,7 +54,8 @@ final class WheelSourceFiles implements AutoCloseable {
                     ArchiveMemberPaths.fileName(path), hash(published, path), hash(built, path)));
   }
 
-  /// Returns true if no file of the source has the content of this built file.
+  /// Returns true if the build generated this file of the wheel, because no source file has the
+  /// same content.
   boolean isGenerated(String path, FileTree built) {
     return !hashes.get().contains(hash(built, path));
   }

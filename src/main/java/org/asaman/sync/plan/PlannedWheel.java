@@ -144,7 +144,7 @@ public record PlannedWheel(
         && !chosenWheel().name().hasAutoBuildTag();
   }
 
-  /// Whether the Python of the `build-python` setting builds this wheel.
+  /// Returns true if the `build-python` setting chooses the Python that builds this wheel.
   public boolean usesBuildPython() {
     return entry().isPresent()
         && buildLock().hermeticToolchain().isPresent()

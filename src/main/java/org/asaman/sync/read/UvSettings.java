@@ -27,10 +27,10 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The settings of `uv sync` that choose what is installed, and where. Variables override the
-/// settings files.
+/// The uv settings that affect what `uv sync` installs, and where. Environment variables override
+/// the settings files.
 ///
-/// @param files the parsed settings files. [#of] reads them only if the input is a `uv.lock`
+/// @param files the parsed uv settings files. [#of] reads them only if the input is a `uv.lock`
 public record UvSettings(Path input, Map<String, String> variables, List<TomlTableReader> files) {
   private static final String PARTS = "pass `--no-install-project` or `--package` instead";
 

@@ -51,7 +51,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     return render(plan, comments);
   }
 
-  /// Renders the files with new check comments.
+  /// Renders the generated files with the given check comments in the verified file.
   public static GeneratedFiles render(SyncPlan plan, Map<Release, CheckComment> checkComments) {
     return new GeneratedFiles(
         verified(plan, checkComments, OutputFormat.REQUIREMENTS),

@@ -55,7 +55,9 @@ final class IndexFileFinder {
         .orElse(new DistributionFile(locked.filename(), locked.url(), locked.hashes()));
   }
 
-  /// Returns the release's sdist, or the published wheel if the application's lock allows no sdist.
+  /// Returns the file that a wheel is compared with. For an `only-binary` package, that is an sdist
+  /// that the application's lock allows, or the wheel itself if there is none. For a built wheel,
+  /// it is the locked sdist.
   DistributionFile findSource(PlannedWheel planned) {
     return listFiles(planned)
         .filter(file ->

@@ -46,7 +46,8 @@ public final class UpdateBaseline {
 
   private final FirstSyncPins firstPins;
 
-  /// The releases that the application's lock pinned before the first sync.
+  /// The releases that the application's lock pinned at the base revision. Used only if that
+  /// revision has no verified file.
   private final List<Replaced> pinned;
 
   private UpdateBaseline(
@@ -143,7 +144,8 @@ public final class UpdateBaseline {
         : sdists;
   }
 
-  /// Whether the build lock on disk pins this wheel's package, but to a different file.
+  /// Returns true if the existing build lock pins this wheel's package to a different sdist or
+  /// wheel.
   private static boolean replacesPin(PlannedWheel planned, SyncProject project) {
     List<DistributionFile> files =
         project
@@ -268,8 +270,8 @@ public final class UpdateBaseline {
     return history.project().listed().findCheckComment(planned.lockedRelease());
   }
 
-  /// On a first sync, saves the lock file's pins for later syncs that build other groups or
-  /// targets.
+  /// Saves the pins of the application's lock if this is the project's first sync. A later sync
+  /// that adds a group or a Python then does not mistake them for updates.
   void saveFirstPins() {
     if (firstSync.isPresent()) {
       FirstSyncPins.save(history.project(), history.store());

@@ -208,7 +208,8 @@ public final class UpdateStep {
     return new VerificationRunResult(verdicts, VerificationScope.NONE);
   }
 
-  /// Returns a result in which the wheel matches its sdist, so that only the update check can fail.
+  /// Returns a placeholder result that says the wheel matches its sdist. A sync does not make that
+  /// comparison, so only the update check may fail.
   private static WheelVerificationResult toResult(WheelFile wheel) {
     return WheelVerificationResult.of(
         DistributionFileId.of(wheel.name(), wheel.digest().hash()),

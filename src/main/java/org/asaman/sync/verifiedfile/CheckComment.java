@@ -48,7 +48,7 @@ public record CheckComment(
     }
   }
 
-  /// Which wheels of the release need no further check.
+  /// Which wheels of the release later syncs accept without running the update check again.
   public enum Scope {
     /// The wheels in the verified file, and any other wheel that is built from the same sdist.
     SDIST,

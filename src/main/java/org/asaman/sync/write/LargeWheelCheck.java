@@ -10,8 +10,8 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.read.ProjectGit;
 
-/// Finds wheels that are close to a code host's limit for a committed file, or over it. The CI jobs
-/// use the same limits in `large_files.py`.
+/// Finds wheels that are near or over the size limit of git hosts for a committed file. asaman's CI
+/// jobs use the same limits, in `large_files.py`.
 record LargeWheelCheck(ProjectGit git, PackageSettingsFile settings) {
   private static final long MEBIBYTE = 1L << 20;
   private static final long WARNING_BYTES = 50 * MEBIBYTE;

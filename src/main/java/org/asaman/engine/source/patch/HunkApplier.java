@@ -39,8 +39,9 @@ final class HunkApplier {
   /// The index of the first line after the previous hunk. The next hunk cannot match before it.
   private int minIndex;
 
-  /// The number to add to the next hunk's line number: how far the previous hunk had moved, plus
-  /// the net number of lines that earlier hunks added.
+  /// How far the next hunk is expected to be from its stated line number. This includes the lines
+  /// that earlier hunks added or removed, and how far the previous hunk was from its own line
+  /// number.
   private int offset;
 
   HunkApplier(String path, byte[] content, Strictness strictness) {
