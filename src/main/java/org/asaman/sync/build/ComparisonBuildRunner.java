@@ -57,8 +57,7 @@ public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner plann
       throw AsamanException.usage(
           Message.of(
               "a build on this machine gives another wheel",
-              Hint.command(
-                  "to see how they differ, run", "asaman", "verify", plan.request().output())));
+              plan.request().verifyHint("to see how they differ, run")));
     }
   }
 

@@ -14,7 +14,6 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -102,9 +101,7 @@ final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
       log.warn(
           Message.of("failed to compare the published wheels with their sdists")
               .withCause(ProblemFormatter.message(e.problem()))
-              .withHints(
-                  Hint.command(
-                      "to compare them later, run", "asaman", "verify", plan.request().output())));
+              .withHints(plan.request().verifyHint("to compare them later, run")));
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.sync.plan;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -84,28 +85,22 @@ public final class PlanRestrictions {
     SyncRequest request = plan.request();
     if (!request.sources().mayBuild() && !packages.isEmpty()) {
       List<String> changedWheels = describeChangedWheels(plan, packages);
+      List<Hint> allHints = new ArrayList<>(List.of(hints));
+      if (!changedWheels.isEmpty()) {
+        allHints.add(request.verifyHint("to see how a wheel differs from its source, run"));
+      }
+      if (request.sources().hasWheelhouse()) {
+        allHints.add(Hint.of("run `asaman sync` without `--no-build`"));
+        allHints.add(Hint.of("then commit what it changes, and upload the wheels"));
+      } else {
+        allHints.add(Hint.of("if your team hosts its wheels, pass that URL to `--wheels-from`"));
+        allHints.add(Hint.of("to build them here, run `asaman sync` without `--no-build`"));
+      }
       Message message =
-          Message.of("wheels are missing, and `--no-build` forbids building them", hints)
+          Message.of("wheels are missing, and `--no-build` forbids building them")
               .withDetail("missing: " + ProblemFormatter.abbreviateList(packages, MOST_NAMED))
               .withAbbreviatedDetails(changedWheels)
-              .withHints(
-                  changedWheels.isEmpty()
-                      ? List.of()
-                      : List.of(
-                          Hint.command(
-                              "to see how a wheel differs from its source, run",
-                              "asaman",
-                              "verify",
-                              request.output())))
-              .withHints(
-                  request.sources().hasWheelhouse()
-                      ? List.of(
-                          Hint.of("run `asaman sync` without `--no-build`"),
-                          Hint.of("then commit what it changes, and upload the wheels"))
-                      : List.of(
-                          Hint.of(
-                              "if your team hosts its wheels, pass that URL to `--wheels-from`"),
-                          Hint.of("to build them here, run `asaman sync` without `--no-build`")));
+              .withHints(allHints);
       throw new AsamanException(
           new Problem.Outdated(request.output().toString(), message, reasons));
     }

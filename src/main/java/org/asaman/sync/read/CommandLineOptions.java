@@ -46,9 +46,7 @@ public record CommandLineOptions(
   public BuildMatrix resolve() {
     try {
       SyncRequest resolved = resolveRequest();
-      return new BuildMatrix(
-          resolved,
-          pythons().selector().select(resolved, files().lockOf(request.input()).tryRead()));
+      return new BuildMatrix(resolved, pythons().selector().select(resolved, lock().tryRead()));
     } catch (AsamanException e) {
       GroupAndExtraSelection stored = request.layout().storedChoice().selection();
       if (stored.hasNamedGroupsOrExtras()) {
@@ -60,6 +58,10 @@ public record CommandLineOptions(
       }
       throw e;
     }
+  }
+
+  private ParsedProjectFileCache.LazyLock lock() {
+    return files().lockOf(request.input());
   }
 
   private PythonFinder pythons() {
@@ -109,7 +111,7 @@ public record CommandLineOptions(
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
-    Optional<MultiTargetBuildLock> lock = files().lockOf(request.input()).tryRead();
+    Optional<MultiTargetBuildLock> lock = lock().tryRead();
     return layout.hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());
@@ -118,12 +120,7 @@ public record CommandLineOptions(
   /// Returns the project's saved Python versions and platforms, or the defaults for a new project.
   private BuildLockOptions storedKind() {
     BuildLockOptions locked =
-        files()
-            .lockOf(request.input())
-            .header()
-            .get()
-            .options()
-            .orElse(BuildLockOptions.newHermetic(List.of(), List.of()));
+        lock().header().get().options().orElse(BuildLockOptions.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
       case TABLE -> tableKind();
       case DELETED_TABLE -> locked.withPythons(List.of());
@@ -204,10 +201,7 @@ public record CommandLineOptions(
                 supported.isEmpty() ? List.of(firstPython().chooseHermetic(_ -> {})) : supported));
       }
     }
-    List<String> locked =
-        files().lockOf(request.input()).hermeticToolchains().stream()
-            .map(ToolchainSpec::python)
-            .toList();
+    List<String> locked = lock().hermeticToolchains().stream().map(ToolchainSpec::python).toList();
     minors.stream()
         .filter(minor -> !locked.contains(minor))
         .forEach(BuildPlanner::requireHermeticPython);

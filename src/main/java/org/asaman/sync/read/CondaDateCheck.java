@@ -10,7 +10,6 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -32,14 +31,11 @@ public record CondaDateCheck(SyncProject project, BuildPlanner planner) {
     try {
       return withOutdatedEntries();
     } catch (AsamanException e) {
-      planner
-          .listener()
-          .warn(
-              Message.of("cannot check the locked conda-forge packages against `exclude-newer`")
-                  .withCause(ProblemFormatter.message(e.problem()).withoutHints())
-                  .withHints(
-                      Hint.command(
-                          "to check them later, run", "asaman", "verify", request.output())));
+      Message warning =
+          Message.of("cannot check the locked conda-forge packages against `exclude-newer`")
+              .withCause(ProblemFormatter.message(e.problem()).withoutHints())
+              .withHints(request.verifyHint("to check them later, run"));
+      planner.listener().warn(warning);
       return project;
     }
   }

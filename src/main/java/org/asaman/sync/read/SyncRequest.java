@@ -234,6 +234,11 @@ public record SyncRequest(
         text, values.stream().flatMap(value -> Stream.of(option, value.toString())).toList());
   }
 
+  /// Suggests running `asaman verify` on the folder of the wheels.
+  public Hint verifyHint(String text) {
+    return Hint.command(text, "asaman", "verify", output());
+  }
+
   /// Says how to update a file that this run may not write.
   public Hint updateHint() {
     return Hint.of(

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.Hash;
@@ -100,21 +99,16 @@ record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
     if (comment.isPending()) {
       return comment.withPrevious(baseline.findPrevious(release));
     }
-    return CheckComment.of(
-            release,
-            status,
-            wheels.stream()
-                .map(planned ->
-                    planned
-                        .entry()
-                        .map(LockedPackage::sdist)
-                        .orElseGet(() -> check.files().findSource(planned)))
-                .filter(file -> !file.isWheel())
-                .flatMap(file -> file.sha256().map(Hash::sha256).stream())
-                .collect(Collectors.toSet()))
-        .withScope(
-            wheels.stream().anyMatch(planned -> planned.entry().isPresent())
-                ? Scope.SDIST
-                : Scope.WHEELS);
+    Set<Hash> sdists =
+        wheels.stream()
+            .map(planned ->
+                planned.entry().isPresent()
+                    ? planned.entry().get().sdist()
+                    : check.files().findSource(planned))
+            .filter(file -> !file.isWheel())
+            .flatMap(file -> file.sha256().map(Hash::sha256).stream())
+            .collect(Collectors.toSet());
+    boolean isBuilt = wheels.stream().anyMatch(planned -> planned.entry().isPresent());
+    return CheckComment.of(release, status, sdists).withScope(isBuilt ? Scope.SDIST : Scope.WHEELS);
   }
 }

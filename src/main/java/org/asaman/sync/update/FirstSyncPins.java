@@ -12,7 +12,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 
@@ -66,15 +65,10 @@ final class FirstSyncPins {
   }
 
   private static List<Pin> toPins(List<RequirementLine> lines) {
-    return lines.stream()
-        .flatMap(line ->
-            DependencyToVerify.of(line)
-                .map(pin ->
-                    new Pin(
-                        pin.release().withoutLocal().toString(),
-                        line.allHashes().stream().map(Hash::toString).toList()))
-                .stream())
-        .toList();
+    return SyncRevision.mapPins(
+        lines,
+        (release, line) ->
+            new Pin(release.toString(), line.allHashes().stream().map(Hash::toString).toList()));
   }
 
   /// Returns true if the application's lock at the first sync had the hash of this wheel's sdist,

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.VerificationPythonFinder;
@@ -33,6 +33,7 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.CheckComment;
 
@@ -60,14 +61,11 @@ public record ProjectUpdateCheck(
   public Map<Release, UpdateCheckResult> runPending(
       UpdateBaseline baseline, Predicate<PlannedWheel> filter) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(plan);
+    VerifiedFileIndex listed = plan.project().listed();
     releases
         .keySet()
-        .removeIf(release ->
-            plan.project()
-                .listed()
-                .findCheckComment(release)
-                .filter(CheckComment::isPending)
-                .isEmpty());
+        .removeIf(
+            release -> listed.findCheckComment(release).filter(CheckComment::isPending).isEmpty());
     plan.wheels().stream()
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE && !filter.test(planned))
         .forEach(planned -> releases.remove(planned.publicRelease()));
@@ -107,26 +105,29 @@ public record ProjectUpdateCheck(
     }
     SyncProject project = plan.project();
     PackageIndexClient index = files.index();
-    Function<Release, PackageHistory> histories =
-        release -> baseline.describe(release, writesComment.test(release));
     HiddenRequirementFinder hiddenRequirements =
         createHiddenRequirementFinder(baseline.findUsedPackages(plan), releases.keySet());
     Set<Digest> seenWheels = new HashSet<>();
-    List<PackageUpdate> updates =
-        wheels.stream()
-            .filter(planned -> seenWheels.add(planned.chosenWheel().digest()))
-            .map(planned ->
-                new PackageUpdate(
-                    planned.chosenWheel().name(),
-                    planned.chosenWheel().file(),
-                    planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
-                    files.findSource(planned),
-                    planned.line().allHashes(),
-                    histories.apply(planned.publicRelease()),
-                    new PlannedUpdateBuild(this, planned, index),
-                    hiddenRequirements,
-                    describeOtherFiles(planned, histories.apply(planned.publicRelease()))))
-            .toList();
+    List<PackageUpdate> updates = new ArrayList<>();
+    for (PlannedWheel planned : wheels) {
+      WheelFile wheel = planned.chosenWheel();
+      if (seenWheels.add(wheel.digest())) {
+        Release release = planned.publicRelease();
+        DistributionFile source = files.findSource(planned);
+        PackageHistory history = baseline.describe(release, writesComment.test(release));
+        updates.add(
+            new PackageUpdate(
+                wheel.name(),
+                wheel.file(),
+                planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
+                source,
+                planned.line().allHashes(),
+                history,
+                new PlannedUpdateBuild(this, planned, index),
+                hiddenRequirements,
+                describeOtherFiles(planned, history)));
+      }
+    }
     // Most updates need no build, so look for a Python only when one does.
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();
     try {

@@ -152,21 +152,7 @@ record ReleaseHistory(
             ? addition.get().map(revision -> findLockedHashes(old, revision)).orElse(List.of())
             : List.copyOf(comment.sdists()),
         List.copyOf(old.wheels()),
-        Stream.<Supplier<List<Path>>>of(
-                () ->
-                    project.wheelsOf(old.release()).stream()
-                        .filter(wheel -> old.wheels().contains(wheel.hash()))
-                        .map(WheelFile::file)
-                        .toList(),
-                () ->
-                    revisions.get().stream()
-                        .flatMap(revision -> revision.extractWheels(old).stream())
-                        .toList(),
-                () -> addition.get().map(revision -> revision.extractWheels(old)).orElse(List.of()))
-            .map(Supplier::get)
-            .filter(wheels -> !wheels.isEmpty())
-            .findFirst()
-            .orElse(List.of()),
+        findWheels(old, addition),
         comment.repository(),
         switch (comment.status()) {
           case COMPARED -> RepositoryEvidence.COMPARED;
@@ -174,6 +160,24 @@ record ReleaseHistory(
           case UNRECORDED, UNREADABLE -> RepositoryEvidence.NONE;
           default -> RepositoryEvidence.IN_COMMENT;
         });
+  }
+
+  /// Looks in the output folder, then in `revisions`, then in the commit that added the release.
+  private List<Path> findWheels(ListedRelease old, Supplier<Optional<SyncRevision>> addition) {
+    List<Path> wheels =
+        project.wheelsOf(old.release()).stream()
+            .filter(wheel -> old.wheels().contains(wheel.hash()))
+            .map(WheelFile::file)
+            .toList();
+    if (wheels.isEmpty()) {
+      wheels =
+          revisions.get().stream()
+              .flatMap(revision -> revision.extractWheels(old).stream())
+              .toList();
+    }
+    return wheels.isEmpty()
+        ? addition.get().map(revision -> revision.extractWheels(old)).orElse(List.of())
+        : wheels;
   }
 
   /// Returns the sdist hashes that the application's lock had for an `only-binary` release. The

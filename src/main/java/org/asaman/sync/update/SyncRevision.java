@@ -2,10 +2,12 @@ package org.asaman.sync.update;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -25,6 +27,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -151,14 +154,20 @@ public final class SyncRevision {
 
   /// Returns the releases and hashes in the application's lock, for all Pythons and platforms.
   List<Replaced> listPins() {
-    return lines().stream()
-        .flatMap(line ->
-            DependencyToVerify.of(line)
-                .map(pin ->
-                    Replaced.ofLock(
-                        pin.release().withoutLocal(), line.sdistHashes(), line.wheelHashes()))
-                .stream())
-        .toList();
+    return mapPins(
+        lines(),
+        (release, line) -> Replaced.ofLock(release, line.sdistHashes(), line.wheelHashes()));
+  }
+
+  /// Converts each requirement that pins one version. The release has no local version label.
+  static <T> List<T> mapPins(
+      List<RequirementLine> lines, BiFunction<Release, RequirementLine, T> mapper) {
+    List<T> pins = new ArrayList<>();
+    for (RequirementLine line : lines) {
+      DependencyToVerify.of(line)
+          .ifPresent(pin -> pins.add(mapper.apply(pin.release().withoutLocal(), line)));
+    }
+    return pins;
   }
 
   /// Returns a revision for each of the project's other lock files that has a verified file in this

@@ -21,7 +21,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.LockFileChangeDetector;
-import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -79,15 +78,11 @@ public final class UpdateBaseline {
               project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
       Predicate<PlannedWheel> keepsPin =
           planned -> !replacesPin(planned, project) || hasFailed.get();
-      return head.get()
-          .map(revision -> ofRevision(revision, project, store, keepsPin, firstPins, List.of()))
-          .orElseGet(() ->
-              new UpdateBaseline(
-                  new ReleaseHistory(project, store, List::of),
-                  _ -> List.of(),
-                  Optional.of(keepsPin),
-                  firstPins,
-                  List.of()));
+      if (head.get().isPresent()) {
+        return ofRevision(head.get().get(), project, store, keepsPin, firstPins, List.of());
+      }
+      ReleaseHistory none = new ReleaseHistory(project, store, List::of);
+      return new UpdateBaseline(none, _ -> List.of(), Optional.of(keepsPin), firstPins, List.of());
     }
     ReleaseHistory history =
         new ReleaseHistory(
@@ -164,23 +159,18 @@ public final class UpdateBaseline {
   public static UpdateBaseline ofRevision(
       SyncRevision base, SyncProject project, DiskCacheStore store) {
     List<Replaced> pinned = base.listPins();
-    return ofRevision(
-        base,
-        project,
-        store,
-        planned ->
-            !base.hasInput()
-                || pinned.stream()
-                    .anyMatch(old ->
-                        old.release().equals(planned.publicRelease())
-                            && planned
-                                .lockedFile()
-                                .mayHaveAnyHash(
-                                    Stream.concat(
-                                            old.sdistHashes().stream(), old.wheelHashes().stream())
-                                        .toList())),
-        new FirstSyncPins(project, store, () -> Optional.of(base), /* usesCache= */ false),
-        pinned);
+    FirstSyncPins firstPins =
+        new FirstSyncPins(project, store, () -> Optional.of(base), /* usesCache= */ false);
+    Predicate<PlannedWheel> keepsPin =
+        planned -> !base.hasInput() || pinned.stream().anyMatch(old -> isPinOf(old, planned));
+    return ofRevision(base, project, store, keepsPin, firstPins, pinned);
+  }
+
+  private static boolean isPinOf(Replaced pin, PlannedWheel planned) {
+    List<Hash> hashes =
+        Stream.concat(pin.sdistHashes().stream(), pin.wheelHashes().stream()).toList();
+    return pin.release().equals(planned.publicRelease())
+        && planned.lockedFile().mayHaveAnyHash(hashes);
   }
 
   /// Returns the baseline of the releases in a commit. This run is treated as a first sync only if
@@ -302,9 +292,8 @@ public final class UpdateBaseline {
   }
 
   private boolean isStillLocked(Release release) {
-    return history.project().buildableLines().stream()
-        .flatMap(line -> DependencyToVerify.of(line).stream())
-        .anyMatch(pin -> pin.release().withoutLocal().equals(release));
+    return SyncRevision.mapPins(history.project().buildableLines(), (pin, _) -> pin)
+        .contains(release);
   }
 
   private synchronized List<ListedRelease> list(ProjectName name) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -86,13 +87,12 @@ public final class UpdateStep {
     }
     UpdateBaseline baseline = UpdateBaseline.ofWorkingTree(plan, engine.store());
     baseline.saveFirstPins();
-    updates
-        .values()
-        .forEach(wheels ->
-            baseline
-                .findComment(wheels.getFirst())
-                .filter(CheckComment::isInFile)
-                .ifPresent(this::addComment));
+    for (List<PlannedWheel> wheels : updates.values()) {
+      baseline
+          .findComment(wheels.getFirst())
+          .filter(CheckComment::isInFile)
+          .ifPresent(this::addComment);
+    }
     updates.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isKnown));
     if (updates.isEmpty()) {
       return;
@@ -105,21 +105,15 @@ public final class UpdateStep {
             settings,
             request.sources().mayBuild());
     if (isEnabled && request.build().bundle().isEmpty()) {
-      check(
-          updates,
-          baseline,
-          check,
-          VerificationPolicy.of(
-              Optional.empty(), UnixFileOwnership.readVerifyConfig(settingsPath).verify()));
+      VerificationConfig config = UnixFileOwnership.readVerifyConfig(settingsPath).verify();
+      check(updates, baseline, check, VerificationPolicy.of(Optional.empty(), config));
       return;
     }
-    updates
-        .values()
-        .removeIf(wheels ->
-            wheels.stream()
-                .allMatch(planned ->
-                    baseline.isFirstSync(planned)
-                        && !PackageUpdate.isRecent(planned.lockedFile(), Instant.now())));
+    Predicate<PlannedWheel> isTrusted =
+        planned ->
+            baseline.isFirstSync(planned)
+                && !PackageUpdate.isRecent(planned.lockedFile(), Instant.now());
+    updates.values().removeIf(wheels -> wheels.stream().allMatch(isTrusted));
     updates.values().stream()
         .map(new CheckCommentFactory(check, baseline)::ofSkipped)
         .forEach(this::addComment);

@@ -106,19 +106,16 @@ public final class WheelOwnership {
   /// Stores in the cache which wheels asaman wrote. It leaves out copies of local files, as the
   /// original may be gone by the next run. Earlier wheels stay listed while they are in the folder.
   void remember(Stream<WheelFile> wheels) {
-    store.putValue(
-        key,
-        Stream.concat(
-                wheels,
-                project.allWheels().stream().filter(old -> remembered.contains(identity(old))))
+    Stream<WheelFile> earlier =
+        project.allWheels().stream().filter(old -> remembered.contains(identity(old)));
+    save(
+        Stream.concat(wheels, earlier)
             .filter(wheel ->
                 wheel.isOwn()
                     || hasWheelComment(wheel)
                     || remembered.contains(identity(wheel))
                     || isDownload(wheel))
-            .map(WheelOwnership::identity)
-            .distinct()
-            .collect(Collectors.joining("\n")));
+            .map(WheelOwnership::identity));
   }
 
   /// Stores in the cache which wheels in the folder are published ones. Only asaman's lock shows
@@ -126,9 +123,11 @@ public final class WheelOwnership {
   void rememberDownloads() {
     Stream<String> downloads =
         project.allWheels().stream().filter(this::isDownload).map(WheelOwnership::identity);
-    store.putValue(
-        key,
-        Stream.concat(remembered.stream(), downloads).distinct().collect(Collectors.joining("\n")));
+    save(Stream.concat(remembered.stream(), downloads));
+  }
+
+  private void save(Stream<String> identities) {
+    store.putValue(key, identities.distinct().collect(Collectors.joining("\n")));
   }
 
   private boolean isDownload(WheelFile wheel) {

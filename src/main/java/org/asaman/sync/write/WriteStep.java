@@ -241,14 +241,10 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       return;
     }
     for (SyncTarget target : plan.project().targets()) {
+      List<Path> wheels =
+          plan.wheels(target).stream().map(planned -> planned.chosenWheel().file()).toList();
       List<ProjectName> missing =
-          MissingRuntimeDependencyCheck.findMissing(
-                  plan.wheels(target).stream()
-                      .map(planned -> planned.chosenWheel().file())
-                      .toList(),
-                  target.markers())
-              .values()
-              .stream()
+          MissingRuntimeDependencyCheck.findMissing(wheels, target.markers()).values().stream()
               .flatMap(List::stream)
               .distinct()
               .sorted()

@@ -321,12 +321,11 @@ public record CrateVendorer(
   /// Unpacks a crate into the cache and returns the directory's digest. Adds the
   /// `.cargo-checksum.json` that Cargo requires of vendored crates.
   private Digest unpack(RegistryCrate crate, Digest archive) {
-    Digest key = Digest.ofUtf8("crate 1\n" + crate);
-    Optional<Digest> cachedFolder =
-        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
-    if (cachedFolder.isPresent()) {
-      return cachedFolder.get();
-    }
+    return storeTreeOnce(
+        store, Digest.ofUtf8("crate 1\n" + crate), () -> readCrate(crate, archive));
+  }
+
+  private SourceTree readCrate(RegistryCrate crate, Digest archive) {
     SortedMap<String, SourceTree.Entry> entries =
         new TreeMap<>(SdistReader.readCrate(crate.fileName(), archive, store).entries());
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
@@ -339,7 +338,18 @@ public record CrateVendorer(
     Digest content = store.putText(checksumJson);
     entries.keySet().removeIf(path -> path.startsWith(".cargo-checksum.json/"));
     entries.put(".cargo-checksum.json", new SourceTree.Entry.File(content));
-    Digest folder = SourceFetcher.storeTree(new SourceTree(entries), store);
+    return new SourceTree(entries);
+  }
+
+  /// Returns the directory that is cached under `key`. Calls `loader` if any of its files is
+  /// missing.
+  static Digest storeTreeOnce(DiskCacheStore store, Digest key, Supplier<SourceTree> loader) {
+    Optional<Digest> cachedFolder =
+        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
+    if (cachedFolder.isPresent()) {
+      return cachedFolder.get();
+    }
+    Digest folder = SourceFetcher.storeTree(loader.get(), store);
     store.putValue(key, folder);
     return folder;
   }

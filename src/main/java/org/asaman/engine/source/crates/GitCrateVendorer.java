@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCheckoutWriter;
 import org.asaman.engine.source.git.GitCloneCache;
@@ -132,17 +131,13 @@ record GitCrateVendorer(
 
   private Digest fetchCommit(GitCrate crate) {
     Digest key = Digest.ofUtf8("git crates 1\n" + crate.commit());
-    Optional<Digest> cachedTree =
-        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
-    if (cachedTree.isPresent()) {
-      return cachedTree.get();
-    }
-    Digest archive = pack(crate, GitCommitArchiver.GitDirectory.EXCLUDE);
-    Digest commitTree =
-        SourceFetcher.storeTree(
-            SdistReader.readCrate(crate.remote().toString(), archive, store), store);
-    store.putValue(key, commitTree);
-    return commitTree;
+    return CrateVendorer.storeTreeOnce(
+        store,
+        key,
+        () -> {
+          Digest archive = pack(crate, GitCommitArchiver.GitDirectory.EXCLUDE);
+          return SdistReader.readCrate(crate.remote().toString(), archive, store);
+        });
   }
 
   /// Packs a crate's commit. A bundle needs the `.git` folder, whose objects prove the commit id.
