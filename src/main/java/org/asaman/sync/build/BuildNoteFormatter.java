@@ -42,13 +42,7 @@ record BuildNoteFormatter(
     if (entries.isEmpty() || plan.request().locked()) {
       return Optional.empty();
     }
-    return Optional.of(
-        Hint.command(
-            "to use the published wheel"
-                + (entries.size() == 1 ? "" : "s")
-                + " instead, "
-                + instruction,
-            commandLine.unlocked().withOnlyBinary(entries).arguments()));
+    return Optional.of(commandLine.onlyBinaryHint(entries, instruction));
   }
 
   /// Returns the package's plain `only-binary` entry, or else one for each Python that has a wheel.

@@ -27,11 +27,7 @@ record OnlyBinaryHintAdapter(
       return Stream.of(hint);
     }
     return Stream.concat(
-        firstSteps.stream(),
-        Stream.of(
-            Hint.command(
-                "to use the published wheel instead, run",
-                commandLine.unlocked().withOnlyBinary(List.of(entry.get())).arguments())));
+        firstSteps.stream(), Stream.of(commandLine.onlyBinaryHint(List.of(entry.get()), "run")));
   }
 
   private Optional<OnlyBinaryOptionValue> entrySuggestedBy(Hint hint) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
+import org.asaman.formats.problem.Hint;
 
 /// The command that the user typed, from which hints make the next one to run.
 record SyncCommandLine(List<String> arguments) {
@@ -30,5 +31,17 @@ record SyncCommandLine(List<String> arguments) {
         OnlyBinaryOptionValue.formatOptions(entries).stream()
             .flatMap(option -> Stream.of(option.split(" ", 2)))
             .toList());
+  }
+
+  /// Suggests this command with `--only-binary` for each entry, in a form that can save settings.
+  ///
+  /// @param instruction the words that introduce the command, such as `run`
+  Hint onlyBinaryHint(List<OnlyBinaryOptionValue> entries, String instruction) {
+    return Hint.command(
+        "to use the published wheel"
+            + (entries.size() == 1 ? "" : "s")
+            + " instead, "
+            + instruction,
+        unlocked().withOnlyBinary(entries).arguments());
   }
 }

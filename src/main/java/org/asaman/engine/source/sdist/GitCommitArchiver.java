@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.apache.commons.io.function.IOFunction;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FilePermissions;
@@ -26,14 +27,9 @@ import org.asaman.formats.requirements.PortablePath;
 /// @param epochSecond the modification time of every archive member
 public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolders) {
 
-  /// Checks out a commit into an empty folder.
-  public interface CheckoutWriter<T> {
-    T checkOut(Path folder) throws IOException;
-  }
-
   /// A git commit that was packed into a `.tar.gz` in the cache.
   ///
-  /// @param result the value that [CheckoutWriter#checkOut] returned
+  /// @param result the value that the `writer` of [#packCommit] returned
   public record PackedCommit<T>(Digest archive, T result) {}
 
   /// Selects whether the archive contains the top-level `.git` directory.
@@ -43,11 +39,16 @@ public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolder
   }
 
   /// Checks out a commit into a temporary folder, and adds an archive of it to the cache.
+  ///
+  /// @param writer checks out the commit into the empty folder that it receives
   public static <T> PackedCommit<T> packCommit(
-      DiskCacheStore store, long epochSecond, GitDirectory gitDirectory, CheckoutWriter<T> writer) {
+      DiskCacheStore store,
+      long epochSecond,
+      GitDirectory gitDirectory,
+      IOFunction<Path, T> writer) {
     try (ScratchFolder scratch = store.createScratchFolder("commit")) {
       Path tree = Files.createDirectory(scratch.resolve("tree"));
-      T result = writer.checkOut(tree);
+      T result = writer.apply(tree);
       GitCommitArchiver archiver =
           new GitCommitArchiver(
               epochSecond,
