@@ -46,7 +46,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         .retainAll(
             plan.wheels().stream()
                 .filter(PlannedWheel::isFromIndex)
-                .map(planned -> planned.publicRelease())
+                .map(PlannedWheel::publicRelease)
                 .collect(Collectors.toSet()));
     return render(plan, comments);
   }

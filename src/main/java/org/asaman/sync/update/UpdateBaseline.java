@@ -209,8 +209,7 @@ public final class UpdateBaseline {
             planned.published().stream()
                 .allMatch(file -> file.mayHaveAnyHash(List.of(planned.chosenWheel().hash()))))
         .collect(
-            Collectors.groupingBy(
-                planned -> planned.publicRelease(), TreeMap::new, Collectors.toList()));
+            Collectors.groupingBy(PlannedWheel::publicRelease, TreeMap::new, Collectors.toList()));
   }
 
   /// Returns the check comment of the wheel's release, if the baseline includes this wheel or its

@@ -1,5 +1,6 @@
 package org.asaman.engine.lock.file;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -36,12 +37,16 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
   /// Returns the locks of the Pythons that only build wheels for the targets, as `build-python`
   /// asks.
   public List<BuildLock> buildPythons() {
-    return locks.stream()
-        .flatMap(target -> target.builders().values().stream())
-        .filter(builder -> !locks.contains(builder))
-        .distinct()
-        .sorted(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST))
-        .toList();
+    List<BuildLock> found = new ArrayList<>();
+    for (BuildLock target : locks) {
+      for (BuildLock builder : target.builders().values()) {
+        if (!locks.contains(builder) && !found.contains(builder)) {
+          found.add(builder);
+        }
+      }
+    }
+    found.sort(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST));
+    return found;
   }
 
   /// Returns the locks of [#buildPythons], followed by those of the targets.

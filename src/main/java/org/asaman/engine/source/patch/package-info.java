@@ -11,8 +11,8 @@
 /// 2. [SourcePathFinder] finds each file in the sdist, whose layout may differ from the
 ///    repository's.
 /// 3. [HunkApplier] applies the hunks, and [FunctionCheck] checks that each hunk lands in the
-///    function it was written for. [HunkConflictFormatter] describes a hunk that does not match. Only
-///    changes to [AuxiliaryFiles], such as a changelog, may be skipped.
+///    function it was written for. [HunkConflictFormatter] describes a hunk that does not match.
+///    Only changes to [AuxiliaryFiles], such as a changelog, may be skipped.
 /// 4. A [PatchReport] lists what was moved or skipped, and [OutdatedCythonFiles] lists the files
 ///    that the build must regenerate. After the build, `PatchCheck` looks for each change in the
 ///    wheel.
