@@ -72,7 +72,7 @@ record DependencyEdge(
         /* optional= */ false);
   }
 
-  /// Returns a copy that applies only where the `marker` key of its TOML table is true.
+  /// Returns a copy whose condition is the environment marker in the `marker` key of `table`.
   DependencyEdge withMarkerOfTable() {
     Optional<Marker> marker = table.parseOptional("marker", Marker::parse);
     return new DependencyEdge(

@@ -24,8 +24,9 @@ public final class DependencyFileFinder {
         : preferred;
   }
 
-  /// Returns the files that a user could have meant instead of the one that [#find] returns. A lock
-  /// such as `uv.lock` has no alternatives, because requirements files beside it are its exports.
+  /// Returns the project's other dependency files, which the user may have meant instead of the
+  /// file that [#find] chose. Returns none if it chose a lock such as `uv.lock`, because
+  /// requirements files next to a lock are usually exported from it.
   public static List<Path> findAlternatives(Path project) {
     List<Path> found = find(project);
     return found.size() != 1 || DependencyFileReader.isLock(found.getFirst())
@@ -58,10 +59,11 @@ public final class DependencyFileFinder {
         : defaultFiles;
   }
 
-  /// Like [#find], but returns nothing if the project has only a `pdm.lock`, a `Pipfile.lock`, a
-  /// `requirements` folder or files such as `test-requirements.txt`.
+  /// Like [#find], but returns an empty list if the project has only low-priority files:
+  /// `pdm.lock`, `Pipfile.lock`, a `requirements` folder, or files such as `test-requirements.txt`.
   ///
-  /// `asaman build` reads the returned files even if the folder is itself a buildable project.
+  /// If a folder is a buildable project and also has a preferred file, `asaman build` reads that
+  /// file.
   public static List<Path> findPreferred(Path project) {
     return findFirstLock(
             project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)

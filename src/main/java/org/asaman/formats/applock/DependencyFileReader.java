@@ -101,8 +101,8 @@ public record DependencyFileReader(
       return lock().orElse(null) instanceof UvLock uvLock && uvLock.hasOverrides();
     }
 
-    /// Returns true if the user may have told the locking tool to ignore what other packages
-    /// require of this package.
+    /// Returns true if the project may override other packages' requirements on `name`, as with
+    /// uv's `override-dependencies`. The locked version may then violate those requirements.
     public boolean mayOverride(ProjectName name) {
       return lock.orElse(null) instanceof UvLock uvLock
           ? uvLock.mayOverride(name)
@@ -112,8 +112,8 @@ public record DependencyFileReader(
               || (lock.isEmpty() && PipCompileOutputReader.read(file).isPartial());
     }
 
-    /// Whether the file lists its overrides. An export of a lock may not, so [#mayOverride] would
-    /// miss them.
+    /// Whether [#mayOverride] is reliable for this file. It is not for `pylock.toml` and
+    /// requirements files, which may have been exported from a lock without its overrides.
     public boolean showsOverrides() {
       return lock.filter(contents -> !(contents instanceof PylockToml)).isPresent();
     }
@@ -208,7 +208,7 @@ public record DependencyFileReader(
   }
 
   /// Returns the Python versions that a lock supports. Returns empty for a requirements file, which
-  /// does not record them.
+  /// does not list them.
   public static Optional<VersionSpecifierSet> requiresPython(Path file) {
     return PackageManager.detectFormat(file)
         .flatMap(adapter -> adapter.readLock(file).requiresPython());

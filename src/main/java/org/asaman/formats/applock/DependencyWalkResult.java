@@ -18,9 +18,9 @@ record DependencyWalkResult(Set<TomlTableReader> entries, List<RequirementLine> 
     this(new HashSet<>(), new ArrayList<>());
   }
 
-  /// Runs one step of the dependency walk. If the step fails, records `entry` as invalid instead of
+  /// Runs one step of the dependency walk. If the step fails, marks `entry` as invalid instead of
   /// throwing.
-  void runRecordingError(TomlTableReader entry, Runnable step) {
+  void runOrMarkInvalid(TomlTableReader entry, Runnable step) {
     try {
       step.run();
     } catch (AsamanException e) {

@@ -19,12 +19,12 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 
-/// The packages that a project requires itself, as opposed to those that other packages require.
+/// The packages that a project depends on directly, as opposed to transitively.
 ///
-/// @param requests the known direct dependencies of all groups and platforms
-/// @param undetermined the locked packages that may be direct dependencies too, such as every line
-///   of a handwritten requirements file
-/// @param knowsAllExtras false if the project may request more extras than `requests` has
+/// @param requests the direct dependencies that were found, for all groups and platforms
+/// @param undetermined the locked packages that could be either direct or transitive, such as those
+///   in a handwritten requirements file
+/// @param knowsAllExtras false if the project may request extras that are not in `requests`
 public record DirectDependencies(
     List<Request> requests, Set<ProjectName> undetermined, boolean knowsAllExtras) {
 
@@ -34,7 +34,7 @@ public record DirectDependencies(
   public record Request(
       ProjectName name, Set<String> extras, Predicate<Map<String, String>> condition) {}
 
-  /// Returns each direct dependency with the extras that any platform requests.
+  /// Maps each direct dependency to its requested extras, merged across all platforms.
   public Map<ProjectName, Set<String>> extrasByName() {
     return requests.stream()
         .collect(
@@ -51,7 +51,8 @@ public record DirectDependencies(
           .map(lock -> lock.directDependencies(input.file()))
           .orElseGet(() -> ofRequirements(input.requirements().orElseThrow()));
     } catch (AsamanException _) {
-      // The manifest may have a requirement that only its package manager can parse.
+      // The manifest may use a requirement syntax that asaman cannot parse. Any locked package
+      // could then be a direct dependency.
       return partial(Stream.empty(), input.allEntries());
     }
   }
@@ -64,8 +65,9 @@ public record DirectDependencies(
     return new DirectDependencies(toRequests(edges), names(locked.stream()), false);
   }
 
-  /// Takes a manifest's dependencies as complete, unless the lock has a local project, which
-  /// declares more of them in its own directory.
+  /// Returns `edges` as the direct dependencies. The result is marked as partial if the lock
+  /// contains a local project, because that project's own manifest declares further direct
+  /// dependencies.
   static DirectDependencies ofManifest(Stream<DependencyEdge> edges, List<RequirementLine> locked) {
     return locked.stream().anyMatch(DirectDependencies::isLocalProject)
         ? partial(edges, locked)
@@ -81,8 +83,10 @@ public record DirectDependencies(
         : ofManifest(edges, locked);
   }
 
-  /// Reads the `# via` comments of a compiled file. A compiler may strip the extras from its
-  /// output, so they are known only if a single input such as `requirements.in` explains all lines.
+  /// Finds the direct dependencies from the `# via` comments that pip-compile or uv wrote.
+  ///
+  /// These tools may strip extras from their output. So `knowsAllExtras` is true only if the file
+  /// was compiled from a single readable input, such as `requirements.in`.
   private static DirectDependencies ofRequirements(RequirementsFile file) {
     PipCompileOutputReader compiled = PipCompileOutputReader.read(file.path());
     Set<ProjectName> packages = names(file.lines().stream().filter(line -> !isLocalProject(line)));
@@ -120,7 +124,7 @@ public record DirectDependencies(
         inputFile.isPresent()
             && problems.isEmpty()
             && inputs.size() == 1
-            // The line of a git dependency does not keep its extras.
+            // The parser drops the extras of a git requirement.
             && file.lines().stream()
                 .noneMatch(line -> line.target() instanceof RequirementTarget.Git));
   }

@@ -47,7 +47,7 @@ public interface LockFileAdapter {
   }
 
   /// Returns the path of the package manager's manifest, such as `Pipfile`, and the Python version
-  /// that it asks for. Returns empty if there is no manifest, or if it names no version.
+  /// that it asks for. Returns empty if there is no manifest, or if it does not specify a version.
   default Optional<Map.Entry<Path, String>> manifestPython(Path project) {
     return Optional.empty();
   }
@@ -58,8 +58,8 @@ public interface LockFileAdapter {
     return false;
   }
 
-  /// Checks that a `pylock.toml` satisfies the project's declared dependencies, and records the
-  /// differences in `lockCheck`.
+  /// Checks that a `pylock.toml` satisfies the project's declared dependencies, and adds the
+  /// differences to `lockCheck`.
   default void comparePylock(Path file, OutdatedLockCheck lockCheck) {
     PylockToml.compareWithProject(file, lockCheck);
   }
@@ -86,7 +86,7 @@ public interface LockFileAdapter {
   /// `pyproject.toml`.
   List<String> settingsFiles();
 
-  /// Returns the name of the file from which the package manager makes its lock.
+  /// Returns the name of the file that declares the project's dependencies, such as `Pipfile`.
   default String manifestName() {
     return "pyproject.toml";
   }
@@ -103,7 +103,7 @@ public interface LockFileAdapter {
   /// @param python the project's minor version, such as `3.12`
   List<Hint> updateLockHints(Path lock, String python);
 
-  /// Returns a hint on how to change the lock back to the given earlier releases.
+  /// Returns a hint that tells the user how to pin `releases` in the lock again, to undo an update.
   ///
   /// @param purpose the first words of the hint, such as "to stay on the old release"
   default Hint pinHint(String purpose, Path lock, List<Release> releases) {

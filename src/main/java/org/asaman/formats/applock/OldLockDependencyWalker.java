@@ -116,7 +116,7 @@ final class OldLockDependencyWalker {
       reachable.entries().add(entry);
       for (String extra : extras) {
         if (visited.add(new Visit(entry, extra))) {
-          reachable.runRecordingError(
+          reachable.runOrMarkInvalid(
               entry, () -> pendingEdges.addAll(graph.edges().apply(entry, extra)));
         }
       }

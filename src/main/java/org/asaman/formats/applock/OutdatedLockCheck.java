@@ -38,8 +38,8 @@ public final class OutdatedLockCheck {
   private boolean isHandwritten;
   private String manifestName = "pyproject.toml";
 
-  /// Which changes to a project's dependencies this check can detect. This depends on how much the
-  /// application's lock file records.
+  /// Which changes to a project's dependencies this check can detect. This depends on how much
+  /// information the application's lock file contains.
   public enum DetectableChanges {
     ALL,
     /// Only added dependencies are detected. A removed dependency goes unnoticed, because the
@@ -74,8 +74,8 @@ public final class OutdatedLockCheck {
   /// Reads the `pyproject.toml` next to a lock file. Returns empty if `pyproject.toml` is missing,
   /// declares no project or overrides dependency versions.
   ///
-  /// If the result is empty or the dependencies are `dynamic`, also records that changes to the
-  /// project may go undetected.
+  /// If the result is empty or the dependencies are `dynamic`, also sets the detectable changes to
+  /// `NOTHING`.
   Optional<PyprojectDependencies> readPyproject(Path lock) {
     Optional<PyprojectDependencies> project =
         PyprojectDependencies.readNextTo(lock).filter(pyproject -> !pyproject.hasOverrides());
@@ -146,7 +146,7 @@ public final class OutdatedLockCheck {
     return detectableChanges;
   }
 
-  /// Whether the check would notice a dependency that the manifest has gained.
+  /// Whether this check can detect that a dependency was added to the manifest but not to the lock.
   public boolean detectsAdditions() {
     return !isHandwritten && detectableChanges != DetectableChanges.NOTHING;
   }
@@ -221,8 +221,8 @@ public final class OutdatedLockCheck {
     return workspaceFolders.get();
   }
 
-  /// Records that only some kinds of changes to the project can be detected. For example, the check
-  /// may find added dependencies but miss removed ones.
+  /// Declares that only some kinds of changes to the project can be detected. For example, the
+  /// check may find added dependencies but miss removed ones.
   void limitDetectionTo(DetectableChanges limit) {
     detectableChanges = limit;
   }

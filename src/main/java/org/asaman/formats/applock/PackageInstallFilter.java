@@ -204,7 +204,7 @@ public record PackageInstallFilter(
 
   /// Throws if the project declares a conflict between the extras or groups to install.
   ///
-  /// @param firstSteps hints to show before the hint to select only one extra or group
+  /// @param firstSteps additional hints for the error, shown before the default hint
   public void requireNoConflict(
       DependencyFileReader.ParsedFile input,
       GroupAndExtraSelection buildSelection,

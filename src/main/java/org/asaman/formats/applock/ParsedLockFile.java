@@ -24,11 +24,11 @@ interface ParsedLockFile {
 
   Optional<VersionSpecifierSet> requiresPython();
 
-  /// Compares the lock with its manifest, such as `pyproject.toml`, and records the differences in
+  /// Compares the lock with its manifest, such as `pyproject.toml`, and adds the differences to
   /// `lockCheck`.
   void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck);
 
-  /// Returns what the project itself requires. By default, `pyproject.toml` declares that.
+  /// Returns the project's direct dependencies. By default, reads them from `pyproject.toml`.
   default DirectDependencies directDependencies(Path lockFile) {
     return DirectDependencies.ofPyproject(lockFile, allEntries());
   }

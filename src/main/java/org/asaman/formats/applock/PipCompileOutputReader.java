@@ -91,8 +91,8 @@ record PipCompileOutputReader(Path file, String text) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Returns the entries of each package's `# via` comment, such as `flask` or `-r
-  /// requirements.in`. Leaves out constraints files, which require nothing.
+  /// Maps each package to the entries of its `# via` comment, such as `flask` or `-r
+  /// requirements.in`. Skips `-c` entries, because a constraints file does not add dependencies.
   Map<ProjectName, List<String>> readViaComments() {
     Map<ProjectName, List<String>> sourcesByName = new HashMap<>();
     for (MatchResult pin : VIA_PATTERN.matcher(text).results().toList()) {

@@ -29,7 +29,7 @@ record Pipfile(TomlTableReader root) {
           .build();
 
   /// Reads the `Pipfile` next to a `Pipfile.lock` or `pylock.toml`, in order to check whether that
-  /// lock is outdated. If there is no `Pipfile`, records that the check is impossible.
+  /// lock is outdated. If there is no `Pipfile`, marks the check as impossible.
   static Optional<Pipfile> readForCheck(Path lock, OutdatedLockCheck lockCheck) {
     lockCheck.setManifestName("Pipfile");
     Optional<Pipfile> pipfile = readNextTo(lock);
@@ -63,7 +63,8 @@ record Pipfile(TomlTableReader root) {
         .toList();
   }
 
-  /// Returns the packages of all categories, without their versions and markers.
+  /// Returns the packages of every category, such as `[packages]` and `[dev-packages]`. Ignores
+  /// their versions and markers.
   Stream<DependencyEdge> allDependencies() {
     return root.keys().stream()
         .filter(key -> !NON_CATEGORY_KEYS.contains(key))
@@ -79,8 +80,8 @@ record Pipfile(TomlTableReader root) {
                             : List.of())));
   }
 
-  /// Returns the hashes that Pipenv may have recorded for this `Pipfile`. There are two, because
-  /// only newer Pipenv versions normalize package names.
+  /// Returns the hashes that Pipenv may have stored for this `Pipfile`. There are two, because only
+  /// newer Pipenv versions normalize package names.
   List<String> contentHashes() {
     return List.of(computeHash(ProjectName::normalize), computeHash(name -> name));
   }

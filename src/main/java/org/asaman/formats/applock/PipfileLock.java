@@ -138,7 +138,7 @@ final class PipfileLock implements ParsedLockFile {
     return lock;
   }
 
-  /// Parses the JSON token by token, to record the line number of each entry.
+  /// Parses the JSON token by token, to get the line number of each entry.
   private void parse(JsonParser parser) {
     expectObjectStart(parser);
     while (parser.nextToken() == JsonToken.PROPERTY_NAME) {

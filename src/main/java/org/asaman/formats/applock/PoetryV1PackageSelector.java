@@ -9,7 +9,7 @@ import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Selects packages from a Poetry 1 lock, whose entries record neither groups nor markers.
+/// Selects packages from a Poetry 1 lock, whose entries have neither groups nor markers.
 record PoetryV1PackageSelector(
     Map<ProjectName, List<TomlTableReader>> packages, GroupAndExtraSelection selection) {
   /// Finds the transitive dependencies of the project and its selected groups in `poetry.lock`.

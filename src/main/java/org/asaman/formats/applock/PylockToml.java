@@ -211,7 +211,8 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     }
   }
 
-  /// The file does not say what it was locked from, which may be more than `pyproject.toml`.
+  /// Returns the dependencies in `pyproject.toml` as a partial result. A `pylock.toml` does not
+  /// list its inputs, so other files may declare further direct dependencies.
   @Override
   public DirectDependencies directDependencies(Path lockFile) {
     return DirectDependencies.partial(

@@ -80,7 +80,7 @@ final class UvDependencyWalker {
       TomlTableReader entry = visit.entry();
       if (visited.add(visit)) {
         reachable.entries().add(entry);
-        reachable.runRecordingError(
+        reachable.runOrMarkInvalid(
             entry,
             () ->
                 follow(
@@ -129,7 +129,7 @@ final class UvDependencyWalker {
 
   private void follow(List<TomlTableReader> dependencies, DependencyWalkResult reachable) {
     for (TomlTableReader dependency : dependencies) {
-      reachable.runRecordingError(dependency, () -> follow(dependency));
+      reachable.runOrMarkInvalid(dependency, () -> follow(dependency));
     }
   }
 

@@ -140,7 +140,8 @@ record UvLock(
     return root.tableOrEmpty("manifest").has("overrides");
   }
 
-  /// Returns true if the user's settings replace or exclude requirements for this package.
+  /// Returns true if uv's override, exclude or `dependency-metadata` settings may change what other
+  /// packages require of `name`.
   boolean mayOverride(ProjectName name) {
     TomlTableReader manifest = root.tableOrEmpty("manifest");
     return manifest.has("dependency-metadata")
@@ -149,7 +150,8 @@ record UvLock(
             .anyMatch(name.value()::equals);
   }
 
-  /// An entry is a name, a table with a name, or a table that lists entries for one package.
+  /// Returns the package names in the array at `key`. Each element is a name, a table with a
+  /// `name`, or a table with a nested `dependencies` array of the same form.
   private static Stream<String> readNames(TomlTableReader table, String key) {
     return table
         .mapStringsAndTables(
@@ -315,8 +317,8 @@ record UvLock(
     new UvOutdatedLockCheck(this, lockCheck).run(lockFile);
   }
 
-  /// Also counts the user's `override-dependencies` and `dependency-metadata`, which replace what a
-  /// package requires.
+  /// Returns the dependencies of the lock's local projects. Also includes the requirements in
+  /// `override-dependencies` and `dependency-metadata`, because the user wrote those too.
   @Override
   public DirectDependencies directDependencies(Path lockFile) {
     TomlTableReader manifest = root.tableOrEmpty("manifest");

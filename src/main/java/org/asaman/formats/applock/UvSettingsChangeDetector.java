@@ -57,7 +57,7 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                     ::equals)
             .orElse(true));
     // Check the following settings only if uv.lock has `metadata` tables. A file without them was
-    // written by `uv lock --preview`, which does not record all constraints and overrides.
+    // written by `uv lock --preview`, which does not store all constraints and overrides.
     if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
       upToDateBySetting.put(
           "constraint-dependencies",

@@ -60,7 +60,7 @@ record ArchiveValidationRules(
 
   /// Returns the error for a member whose declared size would exceed the archive's size limit.
   ///
-  /// @param reportedName the member's name in reports, or empty to blame the whole archive
+  /// @param reportedName the member to name in reports, or empty to report only the archive
   AsamanException expandsPastLimit(String reportedName, String path, long size, long allowedBytes) {
     return limitExceeded(
         reportedName,

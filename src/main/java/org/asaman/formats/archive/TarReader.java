@@ -26,7 +26,7 @@ final class TarReader {
   /// The sizes of the regular files read so far, by path. Hard links may only point to these files.
   private final Map<String, Long> fileSizes = new HashMap<>();
 
-  /// The bytes left of the archive's size limit, after the headers and files read so far.
+  /// How many more bytes may be read before the archive exceeds its size limit.
   private long allowedBytes;
 
   private long totalHardLinkBytes;
@@ -142,8 +142,8 @@ final class TarReader {
         header.name().endsWith("/"), header.name(), "is a file with the name of a folder");
     String path = stripLeadingDotSlash(header.name());
     if (header.size() > allowedBytes) {
-      // Report an empty member name, as SizeLimitedInputStream does for the same error. The hash in
-      // `asaman-accepted.toml` covers this name, so it must not change.
+      // Report an empty member name, as SizeLimitedInputStream does for this error. Entries in
+      // `asaman-accepted.toml` contain a hash of the name, so changing it would invalidate them.
       throw rules.expandsPastLimit("", path, header.size(), allowedBytes);
     }
     allowedBytes -= header.size();

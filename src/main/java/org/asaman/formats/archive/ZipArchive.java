@@ -144,7 +144,8 @@ public final class ZipArchive implements AutoCloseable {
     return new ZipMemberInputStream(member, readCompressed(member), rules);
   }
 
-  /// Applies `reader` to a member's decompressed content, and reports an I/O error to the user.
+  /// Applies `reader` to a member's decompressed content, and converts an [IOException] to an
+  /// [AsamanException].
   public <T> T read(ZipMember member, IOFunction<InputStream, T> reader) {
     return ExceptionTranslator.read(file, () -> read(member), reader);
   }

@@ -47,9 +47,9 @@ public record AcceptedFinding(
   /// A glob pattern for files whose differences the user has accepted, whatever the files contain.
   public record Paths(PathGlob pattern) implements Subject {}
 
-  /// A release that the user has accepted as an update, including all findings that would stop it.
+  /// A release that the user has accepted as an update, despite any findings about it.
   ///
-  /// @param files the SHA-256 of the list of the locked files' hashes
+  /// @param files a SHA-256 over the hashes of the release's files in the lock
   public record LockedRelease(Version version, String files) implements Subject {}
 
   /// A cause of failed verification that the user has accepted.

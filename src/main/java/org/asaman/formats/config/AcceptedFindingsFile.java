@@ -308,9 +308,9 @@ public final class AcceptedFindingsFile {
     return text;
   }
 
-  /// Returns the lines for a user to paste at the end of the file.
+  /// Formats `findings` as TOML lines that the user can append to `asaman-accepted.toml`.
   ///
-  /// @param startsFile true to add the line that a new file needs
+  /// @param startsFile true if the file does not exist yet, and so needs a `version` line first
   public static List<String> renderEntries(List<AcceptedFinding> findings, boolean startsFile) {
     List<String> lines = new ArrayList<>();
     if (startsFile) {

@@ -40,10 +40,10 @@ public record AppliedPatch(String name, String sha256, List<String> fixes) {
         .toList();
   }
 
-  /// Like [#listedIn], but without the advisories of a patch that has `allow-unused`. A build
-  /// passes even if such a patch fixes nothing.
+  /// Like [#listedIn], but omits the advisories of each `allow-unused` patch that `isConfirmed`
+  /// rejects. Such a patch may be absent from the wheel, so it may fix nothing.
   ///
-  /// @param isConfirmed whether a check found such a patch in the wheel
+  /// @param isConfirmed tests whether the patch's changes were found in the wheel
   public static List<AppliedPatch> confirmedIn(
       List<String> lockLines,
       PackageBuildConfig config,

@@ -9,8 +9,8 @@ public enum BooleanVerificationSetting {
   ALL_GROUPS,
   ALL_EXTRAS,
   REPOSITORY,
-  /// Blocks a dependency update that installs files found neither in the new release's git commit
-  /// nor in the previous release.
+  /// Rejects a dependency update if it installs a file that is in neither the new release's git
+  /// commit nor the previous release.
   CHECK_UPDATES;
 
   /// Returns true if this flag only adds packages to verify, so it cannot fail a wheel that passed

@@ -182,9 +182,9 @@ public record InstallerBuildSettings(List<Setting> entries) {
         .findFirst();
   }
 
-  /// Pins a build requirement to the version from `match-runtime`, or returns it unchanged if that
-  /// setting does not cover it. `oldest-supported-numpy` is treated as numpy, because it only pins
-  /// numpy.
+  /// Pins a build requirement to its run-time version if `match-runtime` is set for that tool.
+  /// Otherwise returns it unchanged. `oldest-supported-numpy` is treated as numpy, because its only
+  /// purpose is to pin numpy.
   public Requirement withRuntimeVersion(Requirement requirement) {
     ProjectName tool =
         requirement.name().value().equals("oldest-supported-numpy")

@@ -36,11 +36,11 @@ public record PackageBuildConfig(
   /// A unified diff that is applied to the source before the build.
   ///
   /// @param name the path as written in the settings
-  /// @param digest the hash that the build lock pins. If the patch edits files, the hash is the
-  ///   same whether or not git has converted the patch's line ends
+  /// @param digest the hash that the build lock pins. For a patch that edits existing files, CRLF
+  ///   is converted to LF before hashing
   /// @param content the digest of the file when the settings were read
   /// @param fixes the advisories that the user says the patch fixes, such as `CVE-2025-27516`. They
-  ///   do not affect the wheel, so the build lock records only whether there are any
+  ///   do not affect the wheel, so the build lock stores only whether there are any
   /// @param allowUnused the sorted files and directories whose changes may be absent from the wheel
   public record Patch(
       String name,
@@ -95,9 +95,9 @@ public record PackageBuildConfig(
       return isConverted ? text.replace("\r\n", "\n").getBytes(ISO_8859_1) : patch;
     }
 
-    /// Returns a copy with the digest and [PatchLocking] that the build lock records. Older
-    /// versions of asaman hashed the patch without normalizing its line ends, and parsed it
-    /// leniently.
+    /// Returns a copy whose digest and [PatchLocking] match the build lock. They can differ from
+    /// the defaults if an older asaman wrote the lock: it hashed patches without normalizing line
+    /// ends, and parsed them leniently.
     Patch asLockedIn(List<String> lockLines) {
       return new Patch(
           name,
@@ -114,8 +114,8 @@ public record PackageBuildConfig(
       return allowUnused.stream().anyMatch(allowed -> (path + "/").startsWith(allowed + "/"));
     }
 
-    /// Whether the build lock requires the same patch check as the current settings. If so, the
-    /// wheels in the lock were already checked that way when `asaman sync` added them.
+    /// Whether `asaman sync` checked the locked wheels for this patch as strictly as the settings
+    /// require today. It did not if, for example, the user added `fixes` after that sync.
     public boolean isCheckedByLock() {
       return locking == (fixes.isEmpty() ? PatchLocking.APPLIED : PatchLocking.REQUIRED);
     }

@@ -6,24 +6,23 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.toml.TomlValueFormatter;
 
-/// How strictly a patch is applied and checked, as recorded in a package's entry in the build lock.
+/// How strictly a patch is applied and checked, according to the package's entry in the build lock.
 ///
-/// The lock may be less strict than the settings. A user can therefore add `fixes` without running
-/// a sync, and the entry stays unchanged until the user updates it. Checks of a wheel always follow
-/// the current settings.
+/// The entry may be less strict than the settings, so adding `fixes` to a patch does not make the
+/// build lock outdated. Verification of a wheel always follows the settings, not the entry.
 public enum PatchLocking {
-  /// The entry lacks the line `patch-rules 2`. Its patches are parsed leniently, and C files are
-  /// not regenerated when a patch changes their Cython source.
+  /// The build lock entry has no `patch-rules 2` line. Patches are parsed leniently, and C files
+  /// are not regenerated when a patch changes their Cython source.
   LENIENT,
 
   /// The patch is parsed strictly. A sync only warns if one of its changes is not in the wheel.
   APPLIED,
 
-  /// Like [#REQUIRED], but the entry lacks the line `patch-check 2`. Its wheels passed an older
-  /// check that could overlook a missing change, so they must be checked again.
+  /// Like [#REQUIRED], but the build lock entry has no `patch-check 2` line. An older asaman
+  /// checked its wheels and could overlook an unapplied change, so they must be checked again.
   WEAKLY_CHECKED,
-  /// The patch is parsed strictly, and a sync adds a wheel to the lock only if it has every change.
-  /// The entry has a line such as `require-patch fix.patch except ["src/windows.c"]`.
+  /// The patch is parsed strictly, and `asaman sync` rejects a wheel that lacks any of its changes.
+  /// The build lock has a line such as `require-patch fix.patch except ["src/windows.c"]`.
   REQUIRED;
 
   private static final String RULES_LINE = "patch-rules 2";
@@ -46,8 +45,8 @@ public enum PatchLocking {
         .flatMap(Function.identity());
   }
 
-  /// Returns the strictness that `lockLines` record for a patch. A patch whose settings have no
-  /// `fixes` is never [#REQUIRED].
+  /// Reads a patch's strictness from the package's lines in the build lock. Never returns
+  /// [#REQUIRED] for a patch without `fixes`.
   static PatchLocking read(Patch patch, List<String> lockLines) {
     if (!lockLines.contains(RULES_LINE)) {
       return LENIENT;

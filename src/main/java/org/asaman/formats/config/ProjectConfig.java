@@ -94,8 +94,8 @@ public record ProjectConfig(
             PackageBuildConfig::mergedWith);
   }
 
-  /// Returns a copy for trying out settings that are not saved yet. Its hints refer to a
-  /// `[packages.NAME]` table as existing only if `saved` has that table.
+  /// Returns a copy whose hints match the file on disk, for trying out unsaved settings. A hint
+  /// says "in the existing table" only if `saved` already has that `[packages.NAME]` table.
   public ProjectConfig asUnsavedEditOf(ProjectConfig saved) {
     List<PackageEntry> entries =
         packageEntries.stream()
@@ -115,7 +115,7 @@ public record ProjectConfig(
         file, entries, seeds, allowBinary, onlyBinary, verify, trust, options, remote, syncConfigs);
   }
 
-  /// Returns a copy that applies patches as recorded in `lockLines`, which are one package's
+  /// Returns a copy that applies patches as specified in `lockLines`, which are one package's
   /// settings in a build lock or a build record. See [PackageBuildConfig#withPatchesAsLockedIn].
   public ProjectConfig withPatchesAsLockedIn(List<String> lockLines) {
     if (packageEntries.stream().allMatch(entry -> entry.settings().patches().isEmpty())) {

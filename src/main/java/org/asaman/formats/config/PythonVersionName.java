@@ -37,7 +37,7 @@ public record PythonVersionName(String version, boolean freeThreaded) {
         freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
   }
 
-  /// Returns the oldest version that hermetic builds support, free-threaded if this version is.
+  /// Returns the oldest Python that hermetic builds support: `3.10`, or `3.13t` if free-threaded.
   public String oldestHermetic() {
     return freeThreaded ? "3.13t" : HERMETIC_VERSIONS.getFirst();
   }
@@ -79,7 +79,7 @@ public record PythonVersionName(String version, boolean freeThreaded) {
         .findFirst();
   }
 
-  /// Returns the minor versions from 3.8 on of which `range` allows a release, oldest first.
+  /// Returns the minor versions, from 3.8 on, that have a patch release in `range`. Oldest first.
   public static List<String> minorsIn(VersionSpecifierSet range) {
     return Stream.concat(Stream.of("3.8", "3.9"), HERMETIC_VERSIONS.stream())
         .filter(minor -> of(minor).newestPatchIn(range).isPresent())

@@ -12,8 +12,8 @@ public record CodedReason(ReasonCode code, List<?> fields) {
   /// [#formatLegacy] includes it; [#encode] skips it.
   public record Quote(String text) {}
 
-  /// Returns the reason for an error that is reported as part of a finding. An error without its
-  /// own [ReasonCode] is identified by the file or URL that it is about.
+  /// Converts an error to a reason, for a finding that reports the error. An error that has no
+  /// specific [ReasonCode] is identified by the file or URL that it concerns.
   public static CodedReason of(Problem problem) {
     return switch (problem) {
       case Problem.IndexFailed p ->

@@ -19,13 +19,14 @@ public sealed interface FailedBuildDirectory {
 
   /// The directory was copied to `path`.
   ///
-  /// @param omissions a line for each kind of file that the copy lacks
+  /// @param omissions messages about the files that were not copied
   record Kept(Path path, List<String> omissions) implements FailedBuildDirectory {}
 
   /// The user passed `--keep-failed`, but the directory could not be copied.
   record Lost(String reason) implements FailedBuildDirectory {}
 
-  /// Adds the copy's path, the reason why there is no copy, or a hint to the build's error message.
+  /// Adds to a build error either the path of the copied directory, the reason why it was not
+  /// copied, or a hint to pass `--keep-failed`.
   default Message addTo(Message error) {
     String lostPrefix = "the build's directory was not kept: ";
     return switch (this) {

@@ -110,15 +110,15 @@ public enum ReasonCode {
   BAD_MEMBER("%s: member '%s': %s"),
   OTHER_ERROR("%2$s"),
 
-  // Behavior that the tripwire finds in an updated release
+  // Suspicious behavior that static analysis (the tripwire check) finds in an updated release
   PROCESS_ON_IMPORT(""),
   CONNECTION_ON_IMPORT(""),
   DECODED_CODE(""),
 
-  // A locked file of an update that asaman has not read
+  // An update adds a file to the lock that asaman has not examined
   UNREAD_FILE(""),
 
-  // An update from another index than the old release's
+  // An update comes from a different index than the previous release
   OTHER_INDEX("");
 
   /// How older versions of asaman transformed a formatted sentence before hashing it.

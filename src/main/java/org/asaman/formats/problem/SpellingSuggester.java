@@ -19,16 +19,16 @@ public final class SpellingSuggester {
 
   /// Returns the Levenshtein distance between two strings.
   private static int editDistance(String source, String target) {
-    int[] row = IntStream.rangeClosed(0, target.length()).toArray();
+    int[] distances = IntStream.rangeClosed(0, target.length()).toArray();
     for (int i = 1; i <= source.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
+      int diagonal = distances[0];
+      distances[0] = i;
       for (int j = 1; j <= target.length(); j++) {
         int substitutionCost = diagonal + (source.charAt(i - 1) == target.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(substitutionCost, 1 + Math.min(row[j], row[j - 1]));
+        diagonal = distances[j];
+        distances[j] = Math.min(substitutionCost, 1 + Math.min(distances[j], distances[j - 1]));
       }
     }
-    return row[target.length()];
+    return distances[target.length()];
   }
 }

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads and writes `direct_url.json` (PEP 610), where installers record the origin of a package.
+/// Reads and writes `direct_url.json` (PEP 610), where installers store the origin of a package.
 public final class DirectUrlJson {
   public static final String FILE_NAME = "direct_url.json";
 

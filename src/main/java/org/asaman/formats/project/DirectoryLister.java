@@ -14,7 +14,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 public final class DirectoryLister {
   private DirectoryLister() {}
 
-  /// Returns a folder's direct children, sorted by name. Records their names, so that the next run
+  /// Returns a folder's direct children, sorted by name. Tracks their names, so that the next run
   /// can detect added or removed files.
   public static List<Path> list(Path folder) throws IOException {
     return listUntracked(FileAccessTracker.trackListing(folder, "*"));
@@ -41,7 +41,7 @@ public final class DirectoryLister {
     return globUntracked(FileAccessTracker.trackListing(folder, glob), glob);
   }
 
-  /// Returns a folder's direct children that match a glob. Unlike [#glob], this does not record the
+  /// Returns a folder's direct children that match a glob. Unlike [#glob], this does not track the
   /// listing, so changes to the folder do not invalidate cached results.
   public static List<Path> globUntracked(Path folder, String glob) throws IOException {
     List<Path> entries = new ArrayList<>();

@@ -31,16 +31,18 @@ public record Dockerfile(Path file, List<String> images) {
   private static final Pattern PYTHON_IMAGE =
       Pattern.compile("(?:^|/)(?:python:|uv:(?:[\\d.]++-)?python)(3\\.\\d{1,2})(?!\\d)");
 
-  /// Matches `alpine:3.21`, `python:3.12-alpine3.21` and `musllinux_1_2`, but not a registry or an
-  /// owner with such a name.
+  /// Matches `alpine:3.21`, `python:3.12-alpine3.21` and `musllinux_1_2`. Only the last path
+  /// segment is tested, so `alpine/git` does not match.
   private static final Pattern MUSL_IMAGE =
       Pattern.compile("(?<![a-z])(?:alpine|musl(?:linux)?)(?![a-z])[^/]*+$");
 
-  /// Matches the images that have Python, or into which a stage usually installs it.
+  /// Matches the base images in which a stage is likely to run Python: `python`, `pypy`, `uv`, and
+  /// `alpine`, where Python is often installed with `apk`.
   private static final Pattern PYTHON_HOST_IMAGE =
       Pattern.compile("(?:^|/)(?:python|pypy|uv|alpine)(?:[:@][^/]*+)?$");
 
-  /// Reads the files with a usual name in these folders. Skips a file that cannot be read.
+  /// Reads `Dockerfile`, `Containerfile` and `docker/Dockerfile` in each folder. Skips files that
+  /// are absent or unreadable.
   public static List<Dockerfile> findIn(List<Path> folders) {
     return folders.stream()
         .flatMap(folder ->
@@ -79,8 +81,8 @@ public record Dockerfile(Path file, List<String> images) {
     return new Dockerfile(file, List.copyOf(images));
   }
 
-  /// Returns the version of the last Python image, because that stage is closest to the final
-  /// image.
+  /// Returns the Python version of the last stage that uses a Python image, such as `3.12` for
+  /// `python:3.12-slim`. The last such stage is the most likely to run the application.
   public Optional<String> pythonVersion() {
     return images.stream()
         .flatMap(image -> PYTHON_IMAGE.matcher(image).results())
@@ -88,10 +90,10 @@ public record Dockerfile(Path file, List<String> images) {
         .map(match -> match.group(1));
   }
 
-  /// Returns the final image if its name shows that its C library is musl, as on Alpine.
+  /// Returns the final stage's image if its name indicates the musl C library, as with Alpine.
   ///
-  /// Returns empty for an image such as `nginx:alpine` if Python runs in an earlier stage without
-  /// musl, for example to build a website.
+  /// Returns empty if Python runs only in an earlier stage without musl. For example, `python:3.12`
+  /// may build a website that a final `nginx:alpine` stage serves.
   public Optional<String> findMuslImage() {
     String pythonHost =
         images.reversed().stream()

@@ -25,7 +25,8 @@ public final class GitHeadReader {
     }
   }
 
-  /// Records the tags of the repository that contains the folder as inputs of the current command.
+  /// Tracks the tags of the repository that contains `folder`, so that a changed tag invalidates
+  /// the command's cached result.
   public static void trackTags(Path folder) {
     try {
       Optional<Path> gitDir = findGitDir(folder);
@@ -35,7 +36,7 @@ public final class GitHeadReader {
         FileAccessTracker.track(commonDir.resolve("refs/tags"));
       }
     } catch (IOException | InvalidPathException _) {
-      // A repository that cannot be read has no tags.
+      // An unreadable repository is treated as having no tags.
     }
   }
 

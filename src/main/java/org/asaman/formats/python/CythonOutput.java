@@ -34,9 +34,9 @@ public final class CythonOutput {
         .flatMap(match -> Version.tryParse(match.group(1)));
   }
 
-  /// Whether every statement that Cython quoted from `fileName` in `generated` matches the same
-  /// line of `source`. If so, the file was generated from this version of the source. Returns empty
-  /// if `generated` has no quotes from `fileName`.
+  /// Checks whether the C code in `generated` was generated from this version of `source`. Cython
+  /// quotes source lines in C comments, and each quote from `fileName` must match its line in
+  /// `source`. Returns empty if there are no such quotes.
   public static Optional<Boolean> matchesQuotes(String generated, String fileName, String source) {
     List<String> sourceLines = source.lines().toList();
     int lineNumber = 0;

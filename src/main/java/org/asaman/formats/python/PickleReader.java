@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// Lists the classes and functions that a pickle loads, without loading it.
+/// Lists the classes and functions that a pickle would import, without unpickling it.
 public final class PickleReader {
   private static final String OPCODES_WITHOUT_ARGUMENT =
       "(012NRabd}el]ost)u\u0081\u0085\u0086\u0087\u0088\u0089\u008f\u0090\u0091\u0092";
@@ -15,8 +15,9 @@ public final class PickleReader {
 
   private PickleReader() {}
 
-  /// Returns names such as `collections.OrderedDict`. Returns empty unless the content is one
-  /// binary pickle that states each name outright, as protocols 2 and 3 do.
+  /// Returns the imported names, such as `collections.OrderedDict`. Returns empty unless `content`
+  /// is a single binary pickle with each name as a literal opcode argument, as in protocols 2 and
+  /// 3.
   public static Optional<Set<String>> listGlobals(byte[] content) {
     ByteBuffer in = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
     Set<String> names = new HashSet<>();

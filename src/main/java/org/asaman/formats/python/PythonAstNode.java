@@ -7,9 +7,8 @@ import java.util.List;
 
 /// A statement or expression in a simplified Python syntax tree.
 ///
-/// @param details the parts that only an analysis of all code needs, and that [#walk] skips: a
-///   class's bases, a lambda's parameter list, annotations, exception types and the parts of an
-///   f-string
+/// @param details secondary child nodes, which [#walk] skips: a class's bases, a lambda's parameter
+///   list, annotations, exception types and the parts of an f-string
 /// @param offset the index in the source of a call, decorator, import or definition; 0 for any
 ///   other node, so that equal literals are equal nodes
 public record PythonAstNode(
@@ -47,8 +46,8 @@ public record PythonAstNode(
     COMPREHENSION,
     /// Syntax that asaman does not analyze, such as a lambda, a slice or `raise`.
     OTHER,
-    /// A sequence of statements. If the text is `with`, the children are that statement's items and
-    /// its body. If it is `annotated`, they are a variable and its annotation.
+    /// A sequence of statements. Two values of `text` are special: for `with`, the children are the
+    /// context managers and the body; for `annotated`, they are a variable and its annotation.
     BLOCK,
     /// An assignment. The children are the targets followed by the value. In an augmented
     /// assignment the text is the operator, such as `+` for `+=`.

@@ -33,17 +33,18 @@ final class PythonExpressionParser {
     return current;
   }
 
-  /// Returns a later token, or the last one if the source ends before it.
+  /// Looks ahead by `distance` tokens. Returns the last token if that is past the end.
   PythonToken peek(int distance) {
     return tokens.get(Math.min(position + distance, tokens.size() - 1));
   }
 
-  /// Returns the index in the source of the next token.
+  /// Returns the character offset of the next token in the source.
   int offset() {
     return offsets.applyAsInt(position);
   }
 
-  /// Reads a name in the form in which Python compares names, so that look-alikes are equal.
+  /// Reads an identifier and applies Unicode NFKC normalization, as Python does. For example,
+  /// `ｅｖａｌ` becomes `eval`.
   String nextName() {
     String name = next().text();
     for (int i = 0; i < name.length(); i++) {
@@ -268,7 +269,8 @@ final class PythonExpressionParser {
     return new PythonAstNode(isDict ? Kind.DICT : Kind.LIST, "", children);
   }
 
-  /// Parses adjacent string literals. The details of an f-string are its texts and its fields.
+  /// Parses adjacent string literals into one node. For an f-string, the node's `details` hold the
+  /// literal parts and the `{...}` expressions.
   private PythonAstNode parseStrings() {
     if (peek().kind() == PythonToken.Kind.STRING && peek(1).kind() == PythonToken.Kind.OPERATOR) {
       return PythonAstNode.of(Kind.STRING, next().text());

@@ -15,7 +15,7 @@ public final class PythonParser {
 
   private static final int MAX_SCRIPT_DEPTH = 100;
 
-  /// Python's own parser stops at a depth of 6,000.
+  /// The nesting limit for modules. It exceeds the limit of Python's own parser, which is 6,000.
   private static final int MAX_MODULE_DEPTH = 10_000;
 
   private static final Set<String> COMPOUND_KEYWORDS =
@@ -33,17 +33,18 @@ public final class PythonParser {
     parser = new PythonExpressionParser(tokens, maxDepth);
   }
 
-  /// Parses a small script, such as `setup.py`, into a block of statements. The code in f-strings
-  /// stays text. Returns empty if the syntax is invalid, or the script is large or deeply nested.
+  /// Parses a small script, such as `setup.py`, into a block of statements. Expressions in
+  /// f-strings are not parsed. Returns empty if the syntax is invalid, or the script is large or
+  /// deeply nested.
   public static Optional<PythonAstNode> parse(String source) {
     return ExceptionTranslator.tryParse(() ->
         new PythonParser(PythonTokenizer.tokenizeScript(source), MAX_SCRIPT_DEPTH)
             .parseStatements(PythonToken.Kind.END));
   }
 
-  /// Parses all code of a module, as deeply nested as Python allows. Call this on a thread with a
-  /// stack of [#MODULE_STACK_BYTES]. Returns empty if the syntax is invalid, or the module has more
-  /// than four million tokens.
+  /// Parses a module, including expressions in f-strings, to any nesting depth that Python allows.
+  /// Call this on a thread with a stack of [#MODULE_STACK_BYTES]. Returns empty if the syntax is
+  /// invalid, or the module has more than four million tokens.
   public static Optional<PythonAstNode> parseModule(PythonSource source) {
     return ExceptionTranslator.tryParse(() ->
         new PythonParser(PythonTokenizer.tokenizeModule(source), MAX_MODULE_DEPTH)
@@ -126,8 +127,8 @@ public final class PythonParser {
     return details;
   }
 
-  /// Whether a `match` statement starts here. `match` is also a valid name, but only the
-  /// statement's line ends with a colon.
+  /// Whether the next token starts a `match` statement. `match` can also be a variable name, so
+  /// this checks that the line ends with a colon.
   private boolean isAtMatch() {
     if (!parser.peek().is("match")) {
       return false;
@@ -140,7 +141,9 @@ public final class PythonParser {
     return parser.peek(end - 1).is(":");
   }
 
-  /// Returns the subject, followed by one `if` with an unknown condition for each case.
+  /// Parses a `match` statement into a block: the matched expression, then one `if` node per
+  /// `case`. The condition of each `if` is the case's guard, or an unknown value if there is no
+  /// guard.
   private PythonAstNode parseMatch() {
     parser.next();
     List<PythonAstNode> children = new ArrayList<>(List.of(parser.parseExpressionList()));
@@ -148,7 +151,8 @@ public final class PythonParser {
     parser.next();
     parser.require(parser.next().kind() == PythonToken.Kind.INDENT);
     while (parser.skip("case")) {
-      // A pattern calls nothing, and has a colon only inside braces.
+      // Skip the pattern, which cannot call a function. It ends at the first `:` or `if` outside
+      // braces.
       for (int braces = 0; braces > 0 || !(parser.peek().is(":") || parser.peek().is("if")); ) {
         PythonToken token = parser.next();
         braces += token.is("{") ? 1 : token.is("}") ? -1 : 0;

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The text of a module as Python reads it. Every line ends with `\n`.
+/// The decoded text of a Python module, with every line ending normalized to `\n`.
 public final class PythonSource {
   /// Matches a `coding:` comment on the first line, or on the second one if the first has no code.
   private static final Pattern DECLARATION_PATTERN =
@@ -30,8 +30,9 @@ public final class PythonSource {
     this.text = lines.endsWith("\n") && !lines.endsWith("\\\n") ? lines : lines + "\n";
   }
 
-  /// Decodes a file by its `coding:` comment, because an encoding such as UTF-7 can turn an
-  /// apparent comment into code. Returns empty if asaman does not know the encoding.
+  /// Decodes a file with the encoding in its `coding:` comment, as Python does. This matters
+  /// because an encoding such as UTF-7 can hide code in what looks like a comment. Returns empty if
+  /// the encoding is unsupported.
   public static Optional<PythonSource> decode(byte[] content) {
     String bytes = new String(content, ISO_8859_1);
     if (bytes.startsWith("\u00ef\u00bb\u00bf")) {
@@ -53,7 +54,7 @@ public final class PythonSource {
   }
 
   private static Charset findCharset(String encoding) {
-    // Python ignores a suffix after these two, as in Emacs's `utf-8-unix`.
+    // Python ignores a suffix after `utf-8` or `latin-1`, as in Emacs's `utf-8-unix`.
     if (encoding.equals("utf-8") || encoding.startsWith("utf-8-")) {
       return UTF_8;
     }
@@ -86,17 +87,17 @@ public final class PythonSource {
     return text;
   }
 
-  /// Returns the number of the line that has the given index. The first line is 1.
+  /// Returns the 1-based number of the line that contains `offset`.
   public int findLineNumber(int offset) {
     return 1 + (int) text.chars().limit(offset).filter(c -> c == '\n').count();
   }
 
-  /// Returns the index at which the line with the given index starts.
+  /// Returns the start offset of the line that contains `offset`.
   public int findLineStart(int offset) {
     return text.lastIndexOf('\n', offset - 1) + 1;
   }
 
-  /// Returns the line that has the given index, without its line break.
+  /// Returns the line that contains `offset`, without its line break.
   public String findLine(int offset) {
     return text.substring(findLineStart(offset), text.indexOf('\n', offset));
   }

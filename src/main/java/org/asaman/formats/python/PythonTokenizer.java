@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.PythonStringLiteral;
 /// Splits Python source into tokens, dropping comments. Also used for Meson build files, which
 /// tokenize the same way.
 public final class PythonTokenizer {
-  /// The operator that starts a field of an f-string. The field ends with `}`.
+  /// The text of the synthetic token for a `{` that opens an expression in an f-string.
   static final String FIELD_START = "f{";
 
   private static final int MAX_SCRIPT_TOKENS = 500_000;
@@ -25,7 +25,8 @@ public final class PythonTokenizer {
   private static final int MAX_LOOKAHEAD = 4;
   private static final String STRING_PREFIX_LETTERS = "rbuftRBUFT";
 
-  /// Python allows 150 nested f-strings, each with three levels of fields.
+  /// The nesting limit for `{...}` in f-strings. Python allows 150 nested f-strings with three
+  /// levels of braces each, which stays below this limit.
   private static final int MAX_FIELD_DEPTH = 500;
 
   /// Matches a number that a keyword follows without a space, as in `1if x else 2`.
@@ -42,15 +43,16 @@ public final class PythonTokenizer {
 
   private final String source;
 
-  /// The source, padded with NULs. It is an array because `charAt` is slow without the optimizing
-  /// compiler.
+  /// The source, padded with NULs. It is an array because `String.charAt` is slow without the JVM's
+  /// optimizing JIT compiler.
   private final char[] chars;
 
   private final boolean isModule;
   private final List<PythonToken> tokens = new ArrayList<>();
   private final Deque<Integer> indents = new ArrayDeque<>(List.of(0));
 
-  /// Recent names, numbers and operators by their hash. Sharing them keeps a large tree small.
+  /// A cache of recent name, number and operator tokens, indexed by hash. Reusing equal tokens
+  /// saves memory in large modules.
   private final PythonToken[] sharedTokens = new PythonToken[1024];
 
   private int[] offsets = new int[256];
@@ -86,8 +88,8 @@ public final class PythonTokenizer {
     return new PythonTokenizer(source, /* isModule= */ false).readTokens();
   }
 
-  /// Tokenizes the code in f-strings too. Each field follows the text before it, between
-  /// [#FIELD_START] and `}`. Docstrings are left empty, to save memory.
+  /// Tokenizes a module, including the expressions in f-strings. The tokens of each expression are
+  /// enclosed in [#FIELD_START] and `}`. Docstrings become empty strings, to save memory.
   static Tokens tokenizeModule(PythonSource source) {
     return new PythonTokenizer(source.text(), /* isModule= */ true).readTokens();
   }
@@ -135,7 +137,8 @@ public final class PythonTokenizer {
     return chars[position + distance];
   }
 
-  /// Counts as Python does: a form feed starts again at 0, and a backslash ends any indentation.
+  /// Returns the width of a line's indentation. As in Python, a form feed resets the width to 0,
+  /// and a backslash after some indentation ends the measurement.
   private int measureIndentation(int lineStart) {
     int width = 0;
     for (int i = lineStart; i < position && (width == 0 || chars[i] != '\\'); i++) {
@@ -191,7 +194,8 @@ public final class PythonTokenizer {
     }
   }
 
-  /// Like Python's tokenizer, this takes every character outside ASCII for a part of a name.
+  /// Whether `c` can be part of an identifier. Python's tokenizer also accepts any non-ASCII
+  /// character.
   private static boolean isNamePart(char c) {
     return (c >= 'a' && c <= 'z')
         || (c >= 'A' && c <= 'Z')
@@ -271,7 +275,8 @@ public final class PythonTokenizer {
     position += quote.length();
   }
 
-  /// Reads `{expression!conversion:format}`. The fields in the format become fields of the string.
+  /// Reads one `{expression!conversion:format}` of an f-string. An expression nested in the format,
+  /// such as `width` in `{x:{width}}`, is emitted after the outer one.
   private void readField() {
     if (++fieldDepth > MAX_FIELD_DEPTH) {
       throw new IllegalArgumentException("f-strings are nested too deeply");
@@ -308,7 +313,8 @@ public final class PythonTokenizer {
     if (!hasEscapes) {
       add(kind, text);
     } else if (isModule) {
-      // Python accepts more than the decoder does, such as `b"\N"` and aliases of character names.
+      // Keep the raw text if unescaping fails. Python accepts escapes that `unescape` rejects, such
+      // as `b"\N"` and aliases of Unicode character names.
       add(kind, ExceptionTranslator.tryParse(() -> unescape(text)).orElse(text));
     } else {
       add(kind, unescape(text));
@@ -331,7 +337,7 @@ public final class PythonTokenizer {
     return PythonStringLiteral.unescape(line.toString());
   }
 
-  /// Adds the token that ends at the current position.
+  /// Adds the token that ends at the current position, reusing an equal one from `sharedTokens`.
   private void addShared(Kind kind) {
     int hash = 0;
     for (int i = tokenStart; i < position; i++) {

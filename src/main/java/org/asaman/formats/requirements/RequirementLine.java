@@ -99,7 +99,7 @@ public record RequirementLine(
             && files.stream().noneMatch(file -> ArchiveFileExtensions.isSdist(file.name())));
   }
 
-  /// Returns the hashes of all locked files, even if [#hashes] has only those to build.
+  /// Returns the hashes of all locked wheels and sdists. [#hashes] may contain only the sdist's.
   public List<Hash> allHashes() {
     return hashesOfFiles(_ -> true);
   }

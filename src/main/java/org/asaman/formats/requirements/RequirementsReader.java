@@ -152,11 +152,11 @@ public record RequirementsReader(
         try {
           parseLine(line, origin, file, isConstraint);
         } catch (AsamanException e) {
-          recordInvalidLine(line, origin, e.problem(), isConstraint);
+          reportInvalidLine(line, origin, e.problem(), isConstraint);
         } catch (IllegalArgumentException e) {
           Message message = redactMessage(String.valueOf(e.getMessage()), line);
           String reason = message.summary();
-          recordInvalidLine(line, origin, origin.problem(message), isConstraint);
+          reportInvalidLine(line, origin, origin.problem(message), isConstraint);
           if (!PINNED_NAME_PATTERN.matcher(line.expandedText()).lookingAt()
               && !line.expandedText().startsWith("--")) {
             unrecognizedLines.add(
@@ -177,12 +177,12 @@ public record RequirementsReader(
       }
     }
 
-    /// Records an invalid line. Normally this causes the whole requirements file to be rejected.
+    /// Reports an invalid line. Normally this causes the whole requirements file to be rejected.
     ///
     /// With `forInstall`, a bad requirement is only marked as invalid, so that the others can still
     /// be verified. A bad option or constraint is always fatal, because it can affect every
     /// requirement.
-    private void recordInvalidLine(
+    private void reportInvalidLine(
         LogicalRequirementsLine line, LineLocation origin, Problem problem, boolean isConstraint) {
       if (!forInstall || isConstraint || line.expandedText().matches("-(?!e|-editable).*")) {
         problems.add(problem);

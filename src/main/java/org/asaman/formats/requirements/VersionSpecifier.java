@@ -78,8 +78,8 @@ public record VersionSpecifier(Operator operator, String version) {
     return operator != Operator.ARBITRARY && version.endsWith(".*");
   }
 
-  /// Returns `1.0` for `==1.0` or `===1.0`, and empty for a range or wildcard. `==1.0` also matches
-  /// `1.0+cpu`.
+  /// Returns `1.0` for `==1.0` or `===1.0`, and empty for a range or wildcard. The result is not
+  /// always the only match: `==1.0` also allows `1.0+cpu`.
   Optional<Version> pinnedVersion() {
     return switch (operator) {
       case EQUAL, ARBITRARY -> Version.tryParse(version);

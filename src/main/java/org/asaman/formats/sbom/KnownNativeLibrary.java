@@ -21,9 +21,9 @@ public record KnownNativeLibrary(
   private static final List<KnownNativeLibrary> PROJECTS =
       ClasspathResources.lines("formats/sbom/libraries.tsv")
           .map(line -> line.split("\t", -1))
-          .map(row ->
+          .map(fields ->
               new KnownNativeLibrary(
-                  row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
+                  fields[0], parseList(fields[1]), parseList(fields[2]), parseList(fields[3])))
           .toList();
 
   private static final Map<String, KnownNativeLibrary> BY_NAME = indexByName();

@@ -15,11 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Records which files a command reads. If none of those files changes, asaman can skip the command
+/// Tracks which files a command reads. If none of those files changes, asaman can skip the command
 /// next time.
 ///
-/// [#run] records only the reads of the calling thread. [#runWithChildThreads] also records the
-/// reads of child threads.
+/// [#run] tracks only the reads of the calling thread. [#runWithChildThreads] also tracks the reads
+/// of child threads.
 ///
 /// This class also caches parsed files while the command runs. Child threads never use that cache.
 public final class FileAccessTracker {
@@ -44,7 +44,7 @@ public final class FileAccessTracker {
 
   private FileAccessTracker() {}
 
-  /// Calls `command`, and records which files it reads. Those files are cached for the duration of
+  /// Calls `command`, and tracks which files it reads. Those files are cached for the duration of
   /// the call. A nested call to this method reuses the outer call's tracker.
   public static <T, X extends Throwable> T run(ScopedValue.CallableOp<T, X> command) throws X {
     return CURRENT.isBound()
@@ -52,7 +52,7 @@ public final class FileAccessTracker {
         : ScopedValue.where(CURRENT, new FileAccessTracker()).call(command);
   }
 
-  /// Runs `command` and records which files it reads, including reads by its child threads.
+  /// Runs `command` and tracks which files it reads, including reads by its child threads.
   ///
   /// Do not use this for a long-running server, because the list of files would grow forever.
   public static <T, X extends Throwable> T runWithChildThreads(ScopedValue.CallableOp<T, X> command)
@@ -68,7 +68,8 @@ public final class FileAccessTracker {
     });
   }
 
-  /// Calls `action` without recording its reads, as for temporary files that the next run lacks.
+  /// Calls `action` without tracking its reads. Use this for temporary files, which would look
+  /// deleted to the next run.
   public static <T, X extends Throwable> T runUntracked(ScopedValue.CallableOp<T, X> action)
       throws X {
     return ScopedValue.where(CURRENT, new FileAccessTracker()).call(action);
@@ -110,7 +111,7 @@ public final class FileAccessTracker {
         });
   }
 
-  /// Records a file as an input of the current asaman command, so that the next run can detect a
+  /// Tracks a file as an input of the current asaman command, so that the next run can detect a
   /// change. Track missing files too, as they may be created later. Returns the given path.
   public static Path track(Path file) {
     FileAccessTracker tracker = current();
@@ -120,46 +121,45 @@ public final class FileAccessTracker {
     return file;
   }
 
-  /// Records that the command depends on a path's existence and file type, but not on its content.
-  /// Returns the path.
+  /// Tracks a path's existence and file type, but not its content. Returns the path.
   public static Path trackType(Path path) {
-    recordProbe(new FileChangeProbe.FileType(path.toAbsolutePath()));
+    trackProbe(new FileChangeProbe.FileType(path.toAbsolutePath()));
     return path;
   }
 
-  /// Records that the command depends on a path's ctime, or on its absence. Unlike [#track], this
-  /// leaves out what a folder contains. Returns the path.
+  /// Tracks a path's ctime, or the fact that the path does not exist. Unlike [#track], this does
+  /// not track a folder's contents. Returns the path.
   public static Path trackChangeTime(Path path) {
-    recordProbe(
+    trackProbe(
         Files.exists(path)
             ? new FileChangeProbe.ChangeTime(path.toAbsolutePath())
             : new FileChangeProbe.FileType(path.toAbsolutePath()));
     return path;
   }
 
-  /// Like [Files#exists], but records the result so that the next run can detect a change.
+  /// Like [Files#exists], but saves the result so that the next run can detect a change.
   public static boolean exists(Path path) {
     return Files.exists(trackType(path));
   }
 
-  /// Like [Files#isRegularFile], but records the result so that the next run can detect a change.
+  /// Like [Files#isRegularFile], but saves the result so that the next run can detect a change.
   public static boolean isRegularFile(Path path) {
     return Files.isRegularFile(trackType(path));
   }
 
-  /// Like [Files#isDirectory], but records the result so that the next run can detect a change.
+  /// Like [Files#isDirectory], but saves the result so that the next run can detect a change.
   public static boolean isDirectory(Path path) {
     return Files.isDirectory(trackType(path));
   }
 
-  /// Records which files in a folder match a glob, so that the next run can detect added or removed
+  /// Tracks which files in a folder match a glob, so that the next run can detect added or removed
   /// files. Returns `folder`.
   public static Path trackListing(Path folder, String glob) {
-    recordProbe(new FileChangeProbe.Listing(folder.toAbsolutePath(), glob));
+    trackProbe(new FileChangeProbe.Listing(folder.toAbsolutePath(), glob));
     return folder;
   }
 
-  private static void recordProbe(FileChangeProbe probe) {
+  private static void trackProbe(FileChangeProbe probe) {
     FileAccessTracker tracker = current();
     if (tracker != null) {
       tracker.probeResults.computeIfAbsent(probe.serialize(), _ -> probe.execute());

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.jspecify.annotations.Nullable;
 
-/// A thread-safe map of environment variables that records which variables are read. asaman reuses
-/// a command's cached result only if those variables are unchanged.
+/// A thread-safe map of environment variables that tracks which variables are read. asaman reuses a
+/// command's cached result only if those variables are unchanged.
 ///
-/// Iterating over the map records nothing, so iterate only to pass the variables to a child
-/// process. To search for variables, use [#matching].
+/// Iterating over the map tracks nothing, so iterate only to pass the variables to a child process.
+/// To search for variables, use [#matching].
 public final class TrackedEnvironmentVariables extends AbstractMap<String, String> {
   private final Map<String, String> variables;
   private final Set<String> accessedNames;
@@ -38,8 +38,7 @@ public final class TrackedEnvironmentVariables extends AbstractMap<String, Strin
             variables, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
   }
 
-  /// Returns a copy with one variable set. The copy and the original share one log of which
-  /// variables were read.
+  /// Returns a copy with one variable set. Reads through the copy are tracked in the original too.
   public TrackedEnvironmentVariables with(String name, String value) {
     Map<String, String> copy = new HashMap<>(variables);
     copy.put(name, value);

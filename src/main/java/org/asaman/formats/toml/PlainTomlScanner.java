@@ -3,9 +3,9 @@ package org.asaman.formats.toml;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Recognizes the plain subset of TOML that tools write into lock files. It runs in linear time,
-/// and is much faster than tomlj. An accepted statement has no syntax error, but a rejected
-/// statement may still be valid TOML.
+/// A fast syntax check for "plain" TOML: the simple subset that tools write into lock files. It
+/// runs in linear time, unlike tomlj. A statement that it accepts is valid syntax, but one that it
+/// rejects may be valid too.
 final class PlainTomlScanner {
   private static final int MAX_DEPTH = 16;
   private static final String CONTROL = "\\x00-\\x08\\x0a-\\x1f\\x7f\\p{Cs}";
@@ -42,7 +42,7 @@ final class PlainTomlScanner {
     this.matcher = SPACE_PATTERN.matcher(text);
   }
 
-  /// Returns true if `text` uses only the plain subset of TOML.
+  /// Returns true if this scanner accepts every statement in `text`.
   static boolean isPlain(String text) {
     PlainTomlScanner scanner = new PlainTomlScanner(text);
     while (scanner.position < text.length()) {
@@ -53,7 +53,7 @@ final class PlainTomlScanner {
     return true;
   }
 
-  /// Removes the statements that are outside the plain subset. Line numbers are not preserved.
+  /// Returns only the statements that this scanner accepts. Line numbers are not preserved.
   static String keepPlainStatements(String text) {
     PlainTomlScanner scanner = new PlainTomlScanner(text);
     StringBuilder statements = new StringBuilder();

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 /// Detects binaries compiled with `-march=native` or `-mtune=native`, which depend on the build
 /// machine's CPU.
 ///
-/// GCC records its flags in the debug information, but expands `-march=native` to something like
+/// GCC stores its flags in the debug information, but expands `-march=native` to something like
 /// `-march=haswell --param=l1-cache-size=32`. This class looks for `l1-cache-size`, because an
 /// explicit `-march=haswell` does not add that parameter.
 final class CpuSpecificCodeDetector {
-  /// The start of the debug string in which GCC records its version and flags (`DW_AT_producer`).
+  /// The start of the debug string in which GCC stores its version and flags (`DW_AT_producer`).
   private static final byte[] PRODUCER_PREFIX = "GNU ".getBytes(StandardCharsets.US_ASCII);
 
   private static final int MAX_PRODUCER_LENGTH = 8192;

@@ -76,8 +76,8 @@ public final class ElfSectionReader {
     }
   }
 
-  /// Returns the entry point and the program headers. The loader follows these, and ignores the
-  /// table of sections.
+  /// Returns the bytes of the entry point address and the program headers. These determine how the
+  /// file is loaded, because the dynamic loader ignores the section table.
   public static byte[] readLoaderHeaders(byte[] content) throws IOException {
     try {
       return new ElfSectionReader(content).readLoaderHeaders();

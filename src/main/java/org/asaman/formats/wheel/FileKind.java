@@ -53,8 +53,8 @@ public enum FileKind {
     return path.matches("(?s)(.*/)?" + STARTUP_FILE_REGEX);
   }
 
-  /// Returns true for a module that the `.pth` file of virtualenv, uv or setuptools imports. Python
-  /// runs it at startup too, but [#STARTUP] does not include it.
+  /// Returns true for a module such as `_virtualenv`, which a `.pth` file of virtualenv, uv or
+  /// setuptools imports. Such a module runs at Python startup, but is not classified as [#STARTUP].
   public static boolean isImportedAtPythonStartup(String moduleName) {
     return moduleName.matches("_virtualenv|_distutils_hack|__editable__.*");
   }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.Release;
 
-/// Names a wheel's files by where they are installed, so that a wheel can be compared with its
+/// Maps the paths in a wheel to their install locations, so that a wheel can be compared with its
 /// source. A *layout path* is relative to `site-packages`, such as `a.py` for
 /// `demo-1.0.data/purelib/a.py`. The layout paths of metadata and of files outside `site-packages`
 /// start with [#DIST_INFO] or [#DATA].
@@ -30,8 +30,8 @@ public record InstalledLayout(String prefix) {
   /// The prefix for files in `.data/data/`, which are installed into the root of the environment.
   public static final String ENVIRONMENT_ROOT = DATA + "data/";
 
-  /// Finds the release's `.dist-info` directory among a wheel's paths. If it is missing, derives
-  /// the prefix from the release's name and version.
+  /// Creates the layout from the release's `.dist-info` directory in `paths`. If there is no such
+  /// directory, derives the prefix from the release's name and version.
   public static InstalledLayout of(Collection<String> paths, Release release) {
     return new InstalledLayout(
         paths.stream()
@@ -59,8 +59,8 @@ public record InstalledLayout(String prefix) {
         members.put(path, path);
       }
     }
-    // Some systems install `purelib` and `platlib` into different directories, so a package must
-    // not be split between the two.
+    // Track the scheme of each top-level package, and omit its files from any other scheme. Some
+    // systems install `purelib` and `platlib` into different directories.
     Map<String, WheelPath.Scheme> schemesByTopLevelName = new HashMap<>();
     members
         .keySet()

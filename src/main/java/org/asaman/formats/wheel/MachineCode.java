@@ -43,7 +43,7 @@ public final class MachineCode {
 
   private MachineCode() {}
 
-  /// Returns true for the programs and shared libraries of Linux.
+  /// Returns true if the content starts with the magic number of ELF, Linux's binary format.
   public static boolean isElf(byte[] content) {
     return Arrays.equals(Arrays.copyOf(content, ELF_MAGIC.length), ELF_MAGIC);
   }
@@ -105,7 +105,8 @@ public final class MachineCode {
     return hasLibraryName(path.substring(Math.max(0, path.lastIndexOf('.'))));
   }
 
-  /// Like [#hasLibraryName], but also true for `libz.a`. Only `.so` may have a version.
+  /// Returns true for a shared or static library name, such as `libz.so.1`, `z.dll` or `libz.a`. A
+  /// version suffix is accepted only after `.so`.
   public static boolean hasSharedOrStaticLibraryName(String path) {
     return LINKABLE_LIBRARY_PATTERN.matcher(path).matches();
   }

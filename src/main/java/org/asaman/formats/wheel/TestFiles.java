@@ -45,8 +45,8 @@ public final class TestFiles {
   /// Returns true if the path might belong to tests or samples, including less common names such as
   /// `fixtures/`.
   public static boolean mayBeTestOrSample(String path) {
-    // Match broadly, because an overlooked test file could be accepted as the source of an
-    // installed file.
+    // Prefer false positives. Callers refuse a test file as the source of an installed file, so an
+    // unrecognized test file would weaken that check.
     return isTestOrSample(path.toLowerCase(Locale.ROOT))
         || BROAD_TEST_OR_SAMPLE_PATTERN.matcher(path).find();
   }
@@ -65,7 +65,7 @@ public final class TestFiles {
   }
 
   /// Returns true if the path contains `/test/`, `/tests/` or `/Tests/`. A top-level `tests/`
-  /// directory does not count.
+  /// directory does not match.
   public static boolean isInTestSubdirectory(String path) {
     return Stream.of("/test/", "/tests/", "/Tests/").anyMatch(path::contains);
   }

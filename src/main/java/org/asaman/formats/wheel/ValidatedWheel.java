@@ -140,7 +140,7 @@ public final class ValidatedWheel implements AutoCloseable {
         WheelRecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
   }
 
-  /// Passes a file to `validator`. Records an error if the file is missing, too large or malformed.
+  /// Passes a file to `validator`. Adds an error if the file is missing, too large or malformed.
   private void checkRequiredFile(String path, int maxBytes, BiConsumer<String, byte[]> validator) {
     ZipMember member = membersByPath.get(path);
     if (member == null) {

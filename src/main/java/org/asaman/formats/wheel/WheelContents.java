@@ -33,7 +33,8 @@ public record WheelContents(
   public static final WheelContents UNKNOWN =
       new WheelContents(0, new TreeMap<>(), Optional.empty());
 
-  /// Only the first MiB of a metadata file is read. The rest is the package's description.
+  /// The read limit for a metadata file. Anything beyond it is normally just the package's
+  /// description.
   private static final int MAX_METADATA_BYTES = 1 << 20;
 
   private static final int MAX_ENTRY_POINT_LENGTH = 500;
@@ -101,7 +102,7 @@ public record WheelContents(
     return EntryPoints.parseLeniently(text).toList();
   }
 
-  /// Returns an empty array if the wheel has no such file.
+  /// Reads a file from `.dist-info`, or returns an empty array if the wheel has no such file.
   private static byte[] readDistInfoFile(ZipFile zip, Set<String> paths, String fileName)
       throws IOException {
     Optional<ZipEntry> entry =
@@ -135,8 +136,8 @@ public record WheelContents(
     return path.length() <= 1024 && !IGNORED_PATTERN.matcher(path).matches();
   }
 
-  /// Whether a file is named like an extension module or a `.so` library. This misses programs,
-  /// `.dll` files and `.dylib` files.
+  /// Whether any file is named like an extension module or a `.so` library. Does not detect
+  /// executables, `.dll` files or `.dylib` files.
   public boolean hasMachineCode() {
     return files.keySet().stream()
         .anyMatch(path -> MachineCode.isExtensionModule(path) || path.contains(".so."));
@@ -148,8 +149,8 @@ public record WheelContents(
         .anyMatch(normalizedPaths()::containsKey);
   }
 
-  /// Like [#hasModule], but any file in a directory of that name counts, as part of a namespace
-  /// package. A `.pyd` file does not count.
+  /// Like [#hasModule], but also true for a namespace package: a directory of that name with any
+  /// file in it. A module that exists only as a `.pyd` file is not found.
   public boolean hasModuleOrNamespace(String name) {
     Pattern pattern =
         Pattern.compile(Pattern.quote(name.replace('.', '/')) + "(/.+|\\.py|(\\.[^/.]+)?\\.so)");
@@ -170,7 +171,7 @@ public record WheelContents(
         .toList();
   }
 
-  /// Returns the shared libraries that this wheel bundles and `other` lacks.
+  /// conda-forge's libsz includes the code of libaec, so a wheel with libsz needs no libaec.
   List<String> librariesNotIn(WheelContents other) {
     List<String> otherStems = libraryStems(other.files.keySet()).toList();
     return libraryStems(bundledLibraryPaths())

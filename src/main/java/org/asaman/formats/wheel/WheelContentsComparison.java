@@ -20,8 +20,8 @@ public final class WheelContentsComparison {
   private static final Pattern EXTRA_PATTERN =
       Pattern.compile("extra *== *['\"]([\\w.-]{1,100})['\"]");
 
-  /// Matches the extras that only a package's developers install. They are not compared, because
-  /// build scripts often read their requirements from files that the sdist lacks.
+  /// Matches development extras such as `dev` and `test`. They are not compared, because `setup.py`
+  /// often reads their requirements from files that are not in the sdist.
   private static final Pattern DEVELOPMENT_EXTRA_PATTERN =
       Pattern.compile("dev(el(op(ment)?)?)?|test(s|ing)?|doc(s|umentation)?|lint(ing)?");
 
@@ -52,7 +52,7 @@ public final class WheelContentsComparison {
     return built;
   }
 
-  /// Returns the comparison in which the two wheels have changed places.
+  /// Returns a comparison with the built and the published wheel swapped.
   public WheelContentsComparison reversed() {
     return new WheelContentsComparison(published, built);
   }
@@ -90,8 +90,8 @@ public final class WheelContentsComparison {
         .toList();
   }
 
-  /// Returns the packages that the built wheel no longer requires, or requires with fewer extras.
-  /// Version bounds are not compared.
+  /// Returns the published wheel's dependencies that the built wheel omits, or requires with fewer
+  /// extras. Version bounds are not compared.
   ///
   /// @param markers the environment markers of the Python that the wheel is installed for
   public Set<ProjectName> lostRequirements(ProjectName project, Map<String, String> markers) {
@@ -109,8 +109,8 @@ public final class WheelContentsComparison {
     for (Optional<String> extra :
         Stream.concat(Stream.of(Optional.<String>empty()), extras).toList()) {
       Set<String> builtNames = requiredNames(builtRequirements, markers, extra);
-      // Skip an extra that refers to the package itself, as in `all = ["demo[cache]"]`. It may get
-      // the missing requirements through the other extras.
+      // Skip an extra that requires the package itself, as in `all = ["demo[cache]"]`. Its
+      // requirements may come indirectly, here through the `cache` extra.
       if (extra.isEmpty() || !builtNames.contains(project.value())) {
         requiredNames(publishedRequirements, markers, extra).stream()
             .filter(name -> !builtNames.contains(name))
@@ -148,15 +148,15 @@ public final class WheelContentsComparison {
     return wheel.metadata().map(field).stream().flatMap(List::stream);
   }
 
-  /// Returns the built wheel's modules and data that the published wheel lacks, or has with other
-  /// content. An added file does not count if it is empty.
+  /// Returns the modules and data files of the built wheel that are new or changed, compared with
+  /// the published wheel. New empty files are ignored.
   ///
   /// @return a map from each path in the built wheel to its path in the published wheel, if any
   public SortedMap<String, Optional<String>> changedFiles() {
     return changedFiles;
   }
 
-  /// An absent file has the checksum of an empty one.
+  /// Returns a file's checksum. If `path` is absent, returns the checksum of an empty file.
   private static WheelContents.Checksum checksum(WheelContents wheel, Optional<String> path) {
     return path.map(name -> wheel.files().get(name)).orElse(WheelContents.Checksum.EMPTY);
   }

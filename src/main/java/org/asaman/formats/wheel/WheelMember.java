@@ -11,9 +11,9 @@ import org.asaman.formats.digest.Digest;
 /// A file in a wheel, with the digest of its content. [WheelPath] gives the file's install
 /// location, and [FileKind] classifies the file by its name.
 ///
-/// @param entry the ZIP headers, which tell whether the file is executable
+/// @param entry the ZIP headers, which include whether the file is executable
 public record WheelMember(ZipMember entry, Digest digest, boolean isElf) {
-  /// Reads all of `content`, without keeping it in memory.
+  /// Hashes `content` as a stream, and detects whether it is an ELF file.
   public static WheelMember read(ZipMember entry, InputStream content) throws IOException {
     byte[] header = content.readNBytes(4);
     InputStream whole = new SequenceInputStream(new ByteArrayInputStream(header), content);

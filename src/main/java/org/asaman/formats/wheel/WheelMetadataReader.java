@@ -15,7 +15,7 @@ import org.asaman.formats.requirements.Requirement;
 /// Reads files from a wheel's `.dist-info` folder without validating the wheel.
 public final class WheelMetadataReader {
   private static final int MAX_METADATA_BYTES = 16 << 20;
-  private static final int MAX_RECORD_ROWS = 1_000_000;
+  private static final int MAX_RECORD_LINES = 1_000_000;
 
   /// Matches characters that pip and uv parse differently in RECORD. pip treats some control
   /// characters as line breaks, even inside quotes. uv treats `"` as an escape character.
@@ -57,12 +57,12 @@ public final class WheelMetadataReader {
   /// has characters that installers disagree on how to parse.
   public static Optional<List<String>> parseRecordPaths(byte[] record) {
     String csv = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
-    return ExceptionTranslator.tryParse(() -> WheelRecordCsv.parse(csv, MAX_RECORD_ROWS))
-        .filter(rows ->
-            rows.stream()
+    return ExceptionTranslator.tryParse(() -> WheelRecordCsv.parse(csv, MAX_RECORD_LINES))
+        .filter(lines ->
+            lines.stream()
                 .flatMap(List::stream)
                 .noneMatch(AMBIGUOUS_CHARACTER_PATTERN.asPredicate()))
-        .filter(rows -> rows.stream().allMatch(WheelRecordFile::hasValidSize))
-        .map(rows -> rows.stream().map(List::getFirst).toList());
+        .filter(lines -> lines.stream().allMatch(WheelRecordFile::hasValidSize))
+        .map(lines -> lines.stream().map(List::getFirst).toList());
   }
 }

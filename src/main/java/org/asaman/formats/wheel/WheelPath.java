@@ -24,7 +24,7 @@ public record WheelPath(String path, Scheme scheme, String installedPath) {
     HEADERS,
     /// The root of the environment.
     DATA,
-    /// A subdirectory of `.data` that installers do not know.
+    /// A subdirectory of `.data` that the wheel specification does not define.
     UNKNOWN
   }
 
@@ -109,13 +109,13 @@ public record WheelPath(String path, Scheme scheme, String installedPath) {
   }
 
   /// Returns true if the path is in a `*.data/scripts/` directory at any depth. [Scheme#SCRIPTS]
-  /// covers only the top level.
+  /// applies only to a top-level `.data` directory.
   public static boolean mayBeScript(String path) {
     return path.contains(".data/scripts/");
   }
 
-  /// Returns true if a directory at any depth ends in `.data`, although installers look only at the
-  /// top level.
+  /// Returns true if any directory in the path ends in `.data`. This is deliberately broader than
+  /// installers, which look only at the top-level directory.
   public static boolean mayBeInDataDirectory(String path) {
     return path.contains(".data/");
   }

@@ -19,17 +19,17 @@ final class WheelRecordCsv {
 
   private WheelRecordCsv() {}
 
-  /// Splits CSV text into rows of fields.
+  /// Splits CSV text into lines of fields.
   ///
-  /// @throws IllegalArgumentException if the text is malformed or has more than `maxRows` rows
-  static List<List<String>> parse(String text, int maxRows) {
-    List<List<String>> rows = new ArrayList<>();
+  /// @thlines IllegalArgumentException if the text is malformed or has more than `maxLines` lines
+  static List<List<String>> parse(String text, int maxLines) {
+    List<List<String>> lines = new ArrayList<>();
     List<String> fields = new ArrayList<>();
     Matcher matcher = FIELD_PATTERN.matcher(text);
     for (int offset = 0; offset < text.length() || !fields.isEmpty(); offset = matcher.end()) {
-      int line = rows.size() + 1;
-      if (line > maxRows) {
-        throw new IllegalArgumentException("has more than " + maxRows + " lines");
+      int line = lines.size() + 1;
+      if (line > maxLines) {
+        throw new IllegalArgumentException("has more than " + maxLines + " lines");
       }
       if (!matcher.find(offset)) {
         throw new IllegalArgumentException(
@@ -38,11 +38,11 @@ final class WheelRecordCsv {
       String quotedValue = matcher.group("quoted");
       fields.add(quotedValue == null ? matcher.group("plain") : quotedValue.replace("\"\"", "\""));
       if (!matcher.group("end").equals(",")) {
-        rows.add(fields);
+        lines.add(fields);
         fields = new ArrayList<>();
       }
     }
-    return rows;
+    return lines;
   }
 
   /// Explains why `text` does not start with a valid field.
@@ -55,8 +55,8 @@ final class WheelRecordCsv {
         : "text after a closing quote, or a bare carriage return";
   }
 
-  /// Formats a row as Python's `csv` module does, with a trailing newline.
-  static String formatRow(List<String> fields) {
+  /// Formats a line as Python's `csv` module does, with a trailing newline.
+  static String formatLine(List<String> fields) {
     return fields.stream()
         .map(WheelRecordCsv::quoteIfNeeded)
         .collect(Collectors.joining(",", "", "\n"));

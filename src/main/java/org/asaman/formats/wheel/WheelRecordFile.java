@@ -26,22 +26,23 @@ public final class WheelRecordFile {
 
   private WheelRecordFile() {}
 
-  /// One row of RECORD. `hash` has the form `algorithm=value`, and `size` is a decimal number. Both
-  /// may be empty.
+  /// One line of RECORD. `hash` has the form `algorithm=value`, and `size` is a decimal number.
+  /// Both may be empty.
   public record Entry(int line, String path, String hash, String size) {
     public boolean hasSha256(String hex) {
       return hash.equals("sha256=" + encodeHash(HexFormat.of().parseHex(hex)));
     }
   }
 
-  /// uv refuses a wheel if a size in RECORD is not a number, although pip installs it.
-  static boolean hasValidSize(List<String> row) {
-    return row.size() < 3 || SIZE_PATTERN.matcher(row.get(2)).matches();
+  /// Whether the size field of a RECORD line is absent or a number. uv rejects a wheel with any
+  /// other size, although pip installs it.
+  static boolean hasValidSize(List<String> fields) {
+    return fields.size() < 3 || SIZE_PATTERN.matcher(fields.get(2)).matches();
   }
 
   /// Parses a RECORD file strictly.
   ///
-  /// @throws IllegalArgumentException if it is malformed or has more than `maxEntries` rows
+  /// @thlines IllegalArgumentException if it is malformed or has more than `maxEntries` lines
   public static List<Entry> parse(byte[] content, int maxEntries) {
     List<Entry> entries = new ArrayList<>();
     for (List<String> fields : WheelRecordCsv.parse(decodeUtf8(content), maxEntries)) {
@@ -67,17 +68,17 @@ public final class WheelRecordFile {
     return Set.of(path(distInfo), path(distInfo) + ".jws", path(distInfo) + ".p7s");
   }
 
-  /// Generates a RECORD file with one row per file, sorted by path. The row for RECORD has no hash
-  /// or size. Signature files such as `RECORD.jws` get no row.
+  /// Generates a RECORD file with one line per file, sorted by path. The line for RECORD has no
+  /// hash or size. Signature files such as `RECORD.jws` get no line.
   static byte[] renderCanonical(String distInfo, SortedMap<String, Digest> files) {
     Set<String> unhashedPaths = unhashedPaths(distInfo);
     StringBuilder text = new StringBuilder();
     files.forEach((path, digest) -> {
       if (path.equals(path(distInfo))) {
-        text.append(WheelRecordCsv.formatRow(List.of(path, "", "")));
+        text.append(WheelRecordCsv.formatLine(List.of(path, "", "")));
       } else if (!unhashedPaths.contains(path)) {
         String hash = "sha256=" + encodeHash(HexFormat.of().parseHex(digest.hash()));
-        text.append(WheelRecordCsv.formatRow(List.of(path, hash, Long.toString(digest.size()))));
+        text.append(WheelRecordCsv.formatLine(List.of(path, hash, Long.toString(digest.size()))));
       }
     });
     return text.toString().getBytes(StandardCharsets.UTF_8);

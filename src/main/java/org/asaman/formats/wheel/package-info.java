@@ -5,8 +5,8 @@
 ///
 /// [WheelContents] lists the files of a local or remote wheel, and a [WheelMember] is a file whose
 /// content was read. [WheelPath] and [InstalledLayout] give a file's install location. [FileKind],
-/// [MachineCode] and [TestFiles] classify files. Where checks disagree on what counts as, say, a
-/// test file, each definition has its own method, whose comment says how it differs.
+/// [MachineCode] and [TestFiles] classify files. Different checks need slightly different
+/// definitions, for example of a test file, so these classes have one method per definition.
 ///
 /// [BundledLibrary] is a shared library that was copied into a wheel, as by `auditwheel repair`.
 /// [RuntimeLibraries] lists the libraries that every Linux system has.

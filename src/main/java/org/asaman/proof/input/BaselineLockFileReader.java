@@ -139,7 +139,7 @@ public final class BaselineLockFileReader {
         baseline.reference(), List.copyOf(loosenedSettings));
   }
 
-  /// Returns the file's path below the real path of its directory.
+  /// Returns the file's absolute path, with symlinks resolved in its parent directories only.
   private static Path resolveDirectory(Path file) throws IOException {
     Path absolutePath = file.toAbsolutePath();
     return absolutePath
@@ -152,8 +152,8 @@ public final class BaselineLockFileReader {
     return List.copyOf(baselineIndexes);
   }
 
-  /// Returns the requirements that a file had in the baseline, for all platforms. Returns none if
-  /// the baseline lacks the file, and warns if it cannot be read there.
+  /// Returns the requirements of `input` at the baseline, for all platforms. Returns an empty list
+  /// if the file did not exist then. If it existed but is unreadable, also prints a warning.
   List<RequirementLine> readEarlierLines(
       InterpreterFilteredRequirements input, DiskCacheStore store) {
     try (ScratchFolder scratch = store.createScratchFolder("since")) {
@@ -216,8 +216,8 @@ public final class BaselineLockFileReader {
     return earlier;
   }
 
-  /// Returns the requirements that the project's other files had in the baseline, in any format. A
-  /// file that cannot be read there has none.
+  /// Returns the baseline's requirements from the project's dependency files other than `input`.
+  /// Skips unreadable files.
   List<RequirementLine> readEarlierLinesOfOtherFiles(
       InterpreterFilteredRequirements input, DiskCacheStore store) {
     List<RequirementLine> lines = new ArrayList<>();
@@ -268,8 +268,8 @@ public final class BaselineLockFileReader {
     return lines;
   }
 
-  /// Whether a review can use the file's indexes. If not, it skipped the file, and so never checked
-  /// its releases.
+  /// Whether the earlier file has the same options as `input`, or uses only valid HTTP indexes.
+  /// `asaman review` skips any other file, so its releases must not be treated as already reviewed.
   private boolean hasUsableIndexes(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
     RequirementsFileOptions options = earlier.file().options();
@@ -282,8 +282,8 @@ public final class BaselineLockFileReader {
                         .isPresent()));
   }
 
-  /// Reports the packages that `--no-binary` newly covers. An installer now builds their sdists,
-  /// which no review has read in full.
+  /// Reports the packages that were added to `--no-binary` since the baseline. Installers will
+  /// build them from their sdists, which earlier reviews did not fully check.
   private void compareNoBinary(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
     List<String> names =
@@ -306,8 +306,8 @@ public final class BaselineLockFileReader {
     }
   }
 
-  /// Saves the baseline's indexes. Skips a file that the user passed with `--since`: it is not a
-  /// trusted setting, so asaman contacts none of its URLs.
+  /// Saves the baseline's index URLs, so that old releases can be looked up there. Does nothing if
+  /// `--since` is a file instead of a git revision, because the URLs in such a file are untrusted.
   private void rememberIndexes(
       InterpreterFilteredRequirements earlier, LockFileBaseline.FileSnapshot snapshot) {
     if (snapshot.revision().isPresent()) {
@@ -317,7 +317,7 @@ public final class BaselineLockFileReader {
     }
   }
 
-  /// Returns the indexes that a file and its installer's settings name.
+  /// Returns the index URLs configured in a dependency file or in its package manager's settings.
   private Stream<IndexUrl> listIndexUrls(InterpreterFilteredRequirements input) {
     RequirementsFileOptions options = input.file().options();
     IndexUrl placeholder = IndexUrl.of(input.path().toString());
@@ -339,7 +339,8 @@ public final class BaselineLockFileReader {
         .flatMap(List::stream);
   }
 
-  /// Returns the exact versions that a constraints file gives to indirect dependencies.
+  /// Returns the `==` pins in constraints files (`-c`) for packages that `input` does not require
+  /// directly.
   static List<RequirementLine> listIndirectPins(InterpreterFilteredRequirements input) {
     Set<Optional<ProjectName>> names =
         input.file().lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
@@ -348,8 +349,8 @@ public final class BaselineLockFileReader {
         .toList();
   }
 
-  /// Returns a file that both the baseline and the current file include. Its earlier content is
-  /// unknown.
+  /// Finds a file on disk that both `earlier` and `current` include, as with `-r base.txt`. Changes
+  /// to that file cannot be detected, because both sides read its present content.
   private static Optional<Path> findSharedFile(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements current)
       throws IOException {
@@ -525,7 +526,7 @@ public final class BaselineLockFileReader {
   }
 
   /// Returns true if a lock or requirements file uses the same package indexes as its earlier
-  /// version. Otherwise records the change for the user to review.
+  /// version. Otherwise reports the change for the user to review.
   private boolean checkIndexesUnchanged(
       InterpreterFilteredRequirements input,
       List<String> baselineIndexes,

@@ -41,14 +41,15 @@ public final class ChangedDependencyFileFinder {
   private final LocalGitRevision base;
   private final Set<Path> changedFiles;
 
-  /// Each dependency file of the working tree, with the real paths of all that it includes.
+  /// Maps each dependency file in the working tree to the real paths of itself and its `-r` and
+  /// `-c` includes.
   private final Map<Path, Set<Path>> includes = new TreeMap<>();
 
   private final Set<Path> affectedFiles = new TreeSet<>();
   private final Map<Path, UnreviewedFile> leftOut = new TreeMap<>();
   private final Set<Path> locksOfChangedManifests = new HashSet<>();
 
-  /// @param mainFiles the files that the review reads in any case, whatever their names
+  /// @param mainFiles files to treat as dependency files even if their names are unusual
   public ChangedDependencyFileFinder(LocalGitRevision base, List<Path> mainFiles) {
     this.base = base;
     this.changedFiles = base.listChangedFiles(ChangedDependencyFileFinder::mayHaveDependencies);
@@ -97,9 +98,10 @@ public final class ChangedDependencyFileFinder {
     return roots.stream().map(PathCanonicalizer::of).anyMatch(file::startsWith);
   }
 
-  /// Finds the affected files below these folders.
+  /// Finds the dependency files under `roots` that are affected by the changes since the base
+  /// commit.
   ///
-  /// @param namesOthers whether to list the changed files outside `roots` as left out
+  /// @param namesOthers true to also report changed files outside `roots`, as unreviewed
   public ChangedDependencyFiles find(List<Path> roots, boolean namesOthers) {
     includes.forEach((file, parts) -> {
       if (changedFiles.contains(file) || !Collections.disjoint(parts, changedFiles)) {
@@ -131,9 +133,10 @@ public final class ChangedDependencyFileFinder {
             .toList());
   }
 
-  /// Whether an affected file of the same project includes this one. It must then be read with that
-  /// file's options, such as its index. A file of another project does not count, because that
-  /// project may have other settings, or may have had the release before.
+  /// Whether another affected file of the same project includes `file` with `-r` or `-c`. `file` is
+  /// then reviewed through that file, whose options (such as the index) apply to it.
+  ///
+  /// Includes from other projects are ignored, because their settings and earlier pins may differ.
   private boolean isPartOfAnother(Path file, List<Path> roots) {
     Path realFile = PathCanonicalizer.of(file);
     return affectedFiles.stream()
@@ -191,7 +194,7 @@ public final class ChangedDependencyFileFinder {
       affectedFiles.addAll(listFilesOf(project));
     }
     if (file.endsWith("uv.toml")) {
-      // uv also reads this file for the folders below it.
+      // A `uv.toml` also applies to projects in its subdirectories.
       includes.keySet().stream()
           .filter(other -> other.startsWith(project))
           .forEach(affectedFiles::add);
@@ -202,7 +205,8 @@ public final class ChangedDependencyFileFinder {
     if (Files.isDirectory(file) && !DependencyFileFinder.find(file).isEmpty()) {
       leaveOut(file, Reason.OUTSIDE, "it is a link or another repository");
     } else if (DependencyFileNames.isDependencyFile(file) && !includes.containsKey(file)) {
-      // A removed file adds no release, but an installer may now resolve its manifest again.
+      // The dependency file was deleted. Installers may fall back to the project's other dependency
+      // files, or resolve its manifest without any pins.
       affectedFiles.addAll(listFilesOf(project));
       if (listFilesOf(project).isEmpty() && hasManifest(file)) {
         leaveOut(file, Reason.NOT_LOCKED, "it was removed, and nothing else locks the project");
@@ -233,8 +237,8 @@ public final class ChangedDependencyFileFinder {
     }
   }
 
-  /// Checks for removed constraints. Without its constraint, an indirect dependency gets the newest
-  /// release, which no file names.
+  /// Reports `file` as unreviewed if a constraint was removed from it. Installers may then pick the
+  /// newest release of that package, and no file shows which release that is.
   private void checkConstraints(Path file) {
     Set<String> lost =
         new TreeSet<>(DependencyFileNames.listConstraints(file, base.readText(file)));

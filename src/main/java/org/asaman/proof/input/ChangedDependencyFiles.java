@@ -10,14 +10,14 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.UnreviewedFile;
 
-/// The dependency files that a change of the repository affects. A file counts if it has changed,
-/// or if a file that it includes, its manifest or its project's settings have.
+/// The dependency files that are affected by the changes since a commit. A file is affected by a
+/// change to itself, a file that it includes, its manifest, or its project's settings.
 ///
 /// @param files the files to review, relative to the working directory
-/// @param leftOut the changed files that no review can cover
-/// @param locksOfChangedManifests the absolute paths of the files whose manifest has new
-///   declarations
-/// @param changedSettings see [SettingsFileComparer]
+/// @param leftOut the changed files that cannot be reviewed
+/// @param locksOfChangedManifests the absolute paths of the locks whose manifest, such as
+///   `pyproject.toml`, has new or changed dependencies
+/// @param changedSettings the settings changes that [SettingsFileComparer] found
 public record ChangedDependencyFiles(
     List<Path> files,
     List<UnreviewedFile> leftOut,
@@ -26,9 +26,10 @@ public record ChangedDependencyFiles(
   public static final ChangedDependencyFiles NONE =
       new ChangedDependencyFiles(List.of(), List.of(), Set.of(), List.of());
 
-  /// Returns the root of the project that the working directory is in. That is the nearest folder
-  /// with a lock, or with settings and a requirements file. Otherwise it is the outermost folder
-  /// with either.
+  /// Finds the root of the project that contains the working directory.
+  ///
+  /// Prefers the nearest ancestor that has a lock, or both settings and a requirements file. Falls
+  /// back to the outermost ancestor in the repository that has settings or a dependency file.
   public static Path findRoot() {
     List<Path> folders = ProjectRootFinder.ancestorsInRepository(Path.of(""));
     if (!Files.exists(folders.getLast().resolve(".git"))) {

@@ -10,7 +10,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
-/// Recognizes the files that say what a project installs, anywhere in a repository.
+/// Recognizes lock, requirements and constraints files anywhere in a repository.
 final class DependencyFileNames {
   private static final Pattern REQUIREMENTS_PATTERN =
       Pattern.compile(
@@ -42,7 +42,8 @@ final class DependencyFileNames {
                 .matches());
   }
 
-  /// Whether a text file with any other name pins a version, as `deps/prod.txt` may.
+  /// Whether a `.txt` or `.pip` file contains a `==` pin. This finds requirements files with
+  /// unusual names, such as `deps/prod.txt`.
   static boolean hasPins(Path file) {
     String name = String.valueOf(file.getFileName());
     return name.matches("(?s).*\\.(txt|pip)")
@@ -50,8 +51,8 @@ final class DependencyFileNames {
         && PIN_PATTERN.matcher(ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES)).find();
   }
 
-  /// Returns the file's `-c` options and, for a constraints file, the names that it pins. The
-  /// caller only compares two such sets, to detect a removed constraint.
+  /// Returns the file's `-c` options and, if it is a constraints file, the names of its pinned
+  /// packages. Comparing the results for two versions of the file reveals removed constraints.
   static Set<String> listConstraints(Path file, String text) {
     boolean isConstraintsFile = String.valueOf(file.getFileName()).contains("constraints");
     return Stream.concat(
@@ -63,7 +64,8 @@ final class DependencyFileNames {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the project's folder. A script is its own project, which its lock's path identifies.
+  /// Returns the project folder of a dependency file. For a script's lock such as `tool.py.lock`,
+  /// returns the lock's own path, because each script is a separate project.
   static Path findProject(Path dependencyFile) {
     return dependencyFile.toString().endsWith(".py" + InlineScriptMetadata.LOCK_SUFFIX)
         ? dependencyFile

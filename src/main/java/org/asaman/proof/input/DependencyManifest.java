@@ -56,13 +56,15 @@ record DependencyManifest(Path file) {
             .matches();
   }
 
-  /// Whether the file declares something that it did not in an earlier commit.
+  /// Whether a dependency declaration was added or changed since `earlierText`, the file's old
+  /// content.
   boolean hasNewDeclarations(String earlierText) {
     return !readDeclarations(earlierText)
         .containsAll(readDeclarations(ProjectDependencyFiles.readText(file)));
   }
 
-  /// Whether the file has gained build requirements, which an installer runs to build the project.
+  /// Whether `build-system.requires` has an entry that is not in `earlierText`. Installers run
+  /// these packages when they build the project.
   boolean hasNewBuildRequirements(String earlierText) {
     Function<String, List<String>> read =
         text ->
@@ -104,7 +106,8 @@ record DependencyManifest(Path file) {
     return lines.collect(Collectors.toSet());
   }
 
-  /// Returns those of a repository's dependency files that were made from this file.
+  /// Returns the locks and compiled requirements files in `dependencyFiles` that were generated
+  /// from this manifest.
   List<Path> findLocks(Collection<Path> dependencyFiles) {
     if (!hasStandardName()) {
       return dependencyFiles.stream()

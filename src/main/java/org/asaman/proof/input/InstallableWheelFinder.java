@@ -82,8 +82,8 @@ public record InstallableWheelFinder(
           .toList();
     }
 
-    /// Returns a copy that also has the wheels of `other`. A file that only `other` reports as
-    /// missing stays left out.
+    /// Returns a copy with the wheels of `other` added, and removed from `leftOut`. The `missing`
+    /// files of `other` are not added.
     WheelSelection add(WheelSelection other) {
       List<WheelToVerify.Published> allWheels =
           Stream.concat(wheels.stream(), other.wheels.stream()).distinct().toList();
@@ -122,7 +122,8 @@ public record InstallableWheelFinder(
     return select(dependency, /* mustBeInstallable= */ true);
   }
 
-  /// Like [#select], but selects nothing from a release that has only wheels for other platforms.
+  /// Like [#select], but returns no wheels instead of throwing if the release has only wheels for
+  /// other platforms.
   WheelSelection selectOrNone(DependencyToVerify dependency) {
     return select(dependency, /* mustBeInstallable= */ false);
   }

@@ -137,8 +137,8 @@ public record LockFileBaseline(String reference, Map<String, String> environment
         directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
   }
 
-  /// Returns the commit to compare with. Returns empty if `--since` names none in this directory's
-  /// repository, as when it names a file.
+  /// Returns the merge base of `HEAD` and the `--since` revision. Returns empty if `--since` is not
+  /// a revision in the repository of `directory`, for example because it is a file.
   public Optional<LocalGitRevision> findMergeBase(Path directory) {
     return ExceptionTranslator.tryGet(
         () -> LocalGitRevision.findMergeBase(directory, reference, environment));
@@ -184,7 +184,8 @@ public record LockFileBaseline(String reference, Map<String, String> environment
     return extract(revision, input, scratchDirectory);
   }
 
-  /// Extracts the lock file `input` and the settings files above it into `scratchDirectory`.
+  /// Extracts `input` from `revision` into `scratchDirectory`, together with the settings files in
+  /// its parent directories.
   public static FileSnapshot extract(LocalGitRevision revision, Path input, Path scratchDirectory)
       throws IOException {
     // An empty pyproject.toml stops the upward search for uv's settings. Otherwise the search could

@@ -27,7 +27,7 @@ import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 /// @param baselineLines all of the baseline's requirements
 /// @param skippableUrlLines the baseline's Git and URL dependencies that may be skipped if
 ///   unchanged
-/// @param baselineIndexes the indexes that the project's settings named at the baseline
+/// @param baselineIndexes the indexes that the project's settings configured at the baseline
 public record LockFileChangeDetector(
     LoosenedVerificationSettingsReport loosenedSettings,
     List<DependencyToVerify> skippableDependencies,
@@ -63,13 +63,14 @@ public record LockFileChangeDetector(
         .flatMap(line -> DependencyToVerify.of(line).stream());
   }
 
-  /// Like [#findReplacedDependency(Release)], but prefers an entry from the same index, and then
-  /// one that is a local build too. A lock may have both `2.0` and `2.0+cpu`.
+  /// Like [#findReplacedDependency(Release)], but for a lock with variants such as `2.0` and
+  /// `2.0+cpu`. Prefers an entry from the same index as `current`. Failing that, prefers one that
+  /// has a local version label (`+cpu`) if and only if `current` has one.
   public Optional<DependencyToVerify> findReplacedDependency(DependencyToVerify current) {
     List<DependencyToVerify> candidates =
         listBaselineEntries(current.release())
-            // `selectReplaced` takes the last of equal versions. Make that one with hashes, because
-            // an entry without any allows every file.
+            // Sort entries with hashes last, because `selectReplaced` picks the last of equal
+            // versions. An entry without hashes would make any file look previously allowed.
             .sorted(Comparator.comparing(old -> !old.hashes().isEmpty()))
             .toList();
     Predicate<DependencyToVerify> isLocal =
@@ -85,8 +86,8 @@ public record LockFileChangeDetector(
         .findFirst();
   }
 
-  /// Returns false if the earlier lock file has the same release, with the same hashes or with
-  /// none.
+  /// Whether `dependency` may allow files that the baseline did not. That is the case if the
+  /// release is new, or if the baseline pinned it to a different set of hashes.
   public boolean mayAllowNewFiles(DependencyToVerify dependency) {
     return findReplacedDependency(dependency)
         .filter(old -> old.release().equals(dependency.release()))

@@ -14,9 +14,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
 
-/// Finds what lock files have gained since a baseline, in any group or extra and for any Python or
-/// platform. Unlike `verify --since`, it does not treat a release as new because the settings have
-/// changed.
+/// Finds the requirements that were added to lock files since a baseline, in any group or extra and
+/// for any Python or platform. Unlike `verify --since`, it does not treat an unchanged release as
+/// new when the settings change.
 final class LockFileUpdateFinder {
   private final List<RequirementLine> earlierLines = new ArrayList<>();
   private final List<RequirementLine> gainedLines = new ArrayList<>();
@@ -27,7 +27,8 @@ final class LockFileUpdateFinder {
       BaselineLockFileReader reader,
       DiskCacheStore store) {
     this.reader = reader;
-    // A release that one project had is still new to another, which may not accept its findings.
+    // Compare each project separately. A release must be reviewed for each project that adds it,
+    // because projects accept different findings.
     Map<Path, List<InterpreterFilteredRequirements>> inputsByProject =
         inputs.stream()
             .collect(
@@ -49,9 +50,10 @@ final class LockFileUpdateFinder {
     }
   }
 
-  /// Drops the new lines that the project's other files already had, but only for releases that the
-  /// compared files never named. So a requirement without hashes cannot justify a new file in a
-  /// lock beside it.
+  /// Removes from `newLines` the requirements that merely moved from another file of the project.
+  ///
+  /// Ignores `otherLines` for a release that is also in `ownLines`, the baseline of the compared
+  /// files. Otherwise an old entry in a second file could hide a change to the locked hashes.
   private List<RequirementLine> compareWithOtherFiles(
       List<RequirementLine> newLines,
       List<RequirementLine> ownLines,
@@ -83,15 +85,16 @@ final class LockFileUpdateFinder {
         .toList();
   }
 
-  /// Returns the release that a line pins, or else all that it asks for.
+  /// Returns a key for matching old and new lines: the pinned release, or the whole requirement if
+  /// it is not pinned.
   private static Object identify(RequirementLine line) {
     return DependencyToVerify.of(line)
         .<Object>map(DependencyToVerify::release)
         .orElse(line.target());
   }
 
-  /// Whether an earlier line for the same release allowed the same files. A lost file counts too,
-  /// because an installer may now build the sdist in place of a wheel.
+  /// Whether two lines for the same release allow exactly the same files. Removing a hash is a
+  /// change too, because an installer may then build the sdist instead of using a wheel.
   private boolean covers(RequirementLine old, RequirementLine current) {
     return old.hashes().isEmpty()
         ? current.hashes().isEmpty()

@@ -21,7 +21,10 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
 
-/// Finds the hashes with which a project locks a release, or locked it in an earlier commit.
+/// Finds the hashes that a project pins for a release, in its lock files or in their git history.
+///
+/// `asaman diff` must compare exactly the locked files. An attacker can upload more files to the
+/// old or the new release, and comparing those could hide malicious code.
 ///
 /// An uploader can add files to any release. A diff could then show a harmless file in place of the
 /// new one, or an old file that already has the new code.
@@ -34,7 +37,7 @@ public record LockedReleaseFinder(
       new GroupAndExtraSelection(
           /* forInstall= */ true, Set.of(), Set.of(), /* allGroups= */ true, /* allExtras= */ true);
 
-  /// How many commits that add or remove the version number are searched.
+  /// The maximum number of commits to search, among those that add or remove the version number.
   private static final int MAX_COMMITS = 20;
 
   /// The files of a release that a lock allows.
@@ -43,7 +46,8 @@ public record LockedReleaseFinder(
   /// @param location the lock, such as `uv.lock` or `uv.lock at commit 3f1c9a7`
   public record LockedRelease(List<Hash> hashes, List<LockedFile> files, String location) {}
 
-  /// Returns empty if the project has never locked a hash of the release.
+  /// Looks up the release in the dependency files, and then in their git history. Returns empty if
+  /// no hash is found for it.
   public Optional<LockedRelease> find(Release release) {
     return dependencyFiles.stream()
         .flatMap(file -> findIn(file, release, file.toString()).stream())
@@ -61,7 +65,8 @@ public record LockedReleaseFinder(
     LocalGitRevision head = LocalGitRevision.resolve(directory, "HEAD", environment);
     String versionPattern =
         "[-=] *" + release.version().toString().replaceAll("[.+]", "[$0]") + "([^.0-9]|[.][a-z]|$)";
-    // Start where `asaman review` does, as nobody has reviewed the later commits of a branch.
+    // Try the merge base with the default branch first, as `asaman review` does. Later commits on
+    // this branch are unreviewed, so their hashes are less trustworthy.
     return LocalGitRevision.findDefaultBranch(directory, environment)
         .map(branch -> LocalGitRevision.findMergeBase(directory, branch, environment))
         .flatMap(base -> findInCommit(base, realFile, release))

@@ -47,7 +47,7 @@ public final class ProjectSettingsComparer {
   private final Set<ProjectName> packagesWithRevokedAcceptance;
   private final List<LoosenedVerificationSetting> loosenedSettings = new ArrayList<>();
 
-  /// Compares a project's earlier and current settings, and records each setting that became less
+  /// Compares a project's earlier and current settings, and collects each setting that became less
   /// strict.
   ///
   /// @param baselineConfig the earlier settings, read from a temporary Git checkout
@@ -75,13 +75,15 @@ public final class ProjectSettingsComparer {
         baselineConfig.options().stream().map(toWorkingTreePaths).toList();
     currentConfig.options().stream()
         .filter(option -> !baselineOptions.contains(option))
-        .forEach(option -> recordLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+        .forEach(option -> addLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
     compareOtherSettings();
   }
 
-  /// Reports the settings changes that the other methods do not cover, except the harmless ones
-  /// that docs/concepts/review.md lists. It uses a record pattern, so that a new setting is a
-  /// compile error.
+  /// Reports removed options and build settings, new seeds, and a changed `remote` table. Skips the
+  /// harmless changes that docs/concepts/review.md lists.
+  ///
+  /// The record pattern stops compiling if [ProjectConfig] gains a component, so that a new setting
+  /// cannot be forgotten here.
   private void compareOtherSettings() {
     if (baselineConfig
         instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _)) {
@@ -97,23 +99,22 @@ public final class ProjectSettingsComparer {
               Stream.concat(
                   listRemovedBuildSettings(),
                   baselineConfig.syncConfigs().stream().flatMap(this::listRemovedSyncSettings)))
-          .forEach(
-              setting -> recordLoosenedSetting(Kind.REMOVED, "", "", stripCredentials(setting)));
+          .forEach(setting -> addLoosenedSetting(Kind.REMOVED, "", "", stripCredentials(setting)));
       currentConfig.seeds().stream()
           .filter(name -> !seeds.contains(name))
           .sorted()
-          .forEach(name -> recordLoosenedSetting(Kind.OPTION, "", "", "--seed=" + name));
+          .forEach(name -> addLoosenedSetting(Kind.OPTION, "", "", "--seed=" + name));
       if (currentConfig.remote().isPresent()
           && !toWorkingTreePaths
               .apply(remote.toString())
               .equals(currentConfig.remote().toString())) {
-        recordLoosenedSetting(Kind.REMOTE, "", "", "");
+        addLoosenedSetting(Kind.REMOTE, "", "", "");
       }
     }
   }
 
-  /// Lists the packages that have lost build settings. Omits one that has also gained a setting,
-  /// because it is already reported.
+  /// Lists the per-package build settings that were removed. Skips a package that also has a new
+  /// setting, because [#compareBuildSettings] already reports that package.
   private Stream<String> listRemovedBuildSettings() {
     BiFunction<ProjectConfig, ProjectName, List<String>> linesOf =
         (config, name) ->
@@ -132,7 +133,8 @@ public final class ProjectSettingsComparer {
                 .map(line -> "packages." + name + ": " + line));
   }
 
-  /// Returns the options that a `sync` table has lost, and any downgrade of its build rules.
+  /// Lists the options that were removed from a `sync` table, and its `build-rules` if that was
+  /// lowered.
   private Stream<String> listRemovedSyncSettings(SyncCommandConfig before) {
     return currentConfig.syncConfigs().stream()
         .filter(table -> table.name().equals(before.name()))
@@ -167,14 +169,15 @@ public final class ProjectSettingsComparer {
         snapshot::toWorkingTreePaths);
   }
 
-  /// Returns the loosened settings, including those that only a sync of this lock file reads.
+  /// Returns the loosened settings, including new options that only `asaman sync` uses for this
+  /// lock file, such as `only-binary`.
   public List<LoosenedVerificationSetting> loosenedSettingsOfSync(
       Path baselineInput, Path currentInput) {
     List<String> baselineOptions =
         listSyncOptions(baselineConfig, baselineInput).map(toWorkingTreePaths).toList();
     listSyncOptions(currentConfig, currentInput)
         .filter(option -> !baselineOptions.contains(option))
-        .forEach(option -> recordLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+        .forEach(option -> addLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
     return loosenedSettings();
   }
 
@@ -259,7 +262,7 @@ public final class ProjectSettingsComparer {
       VerificationConfig oldSettings, VerificationConfig newSettings) {
     findExemptionsOnlyIn(newSettings, oldSettings)
         .forEach(entry ->
-            recordLoosenedSetting(
+            addLoosenedSetting(
                 Kind.ALLOW_ENTRY,
                 entry.requirement(),
                 "",
@@ -292,13 +295,13 @@ public final class ProjectSettingsComparer {
                         + key.getLast()
                         + ")")));
     if (requiredLevelOf(currentConfig).compareTo(requiredLevelOf(baselineConfig)) > 0) {
-      recordLoosenedSetting(
+      addLoosenedSetting(
           Kind.REQUIRED_LEVEL, "", requiredLevelOf(baselineConfig), requiredLevelOf(currentConfig));
     }
     oldSettings.flags().stream()
         .filter(flag -> !newSettings.isEnabled(flag))
         .sorted()
-        .forEach(flag -> recordLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
+        .forEach(flag -> addLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
   }
 
   /// Returns the exemptions that `settings` grants and `otherSettings` does not. An exemption is an
@@ -331,17 +334,18 @@ public final class ProjectSettingsComparer {
 
     newSettings.hosts().stream()
         .filter(host -> !oldSettings.hosts().contains(host))
-        .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST, "", "", host));
-    // Removing a host loosens the check: its packages become unchecked, and can no longer stop.
+        .forEach(host -> addLoosenedSetting(Kind.REPOSITORY_HOST, "", "", host));
+    // Removing a host also loosens verification: releases hosted there are not compared with their
+    // repositories, so a mismatch cannot block an update.
     oldSettings.hosts().stream()
         .filter(host -> !newSettings.hosts().contains(host))
-        .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST_REMOVED, "", "", host));
+        .forEach(host -> addLoosenedSetting(Kind.REPOSITORY_HOST_REMOVED, "", "", host));
     Set<ProjectName> names = new TreeSet<>(oldSettings.repositories().keySet());
     names.addAll(newSettings.repositories().keySet());
     for (ProjectName name : names) {
       String oldRepository = toWorkingTreePaths.apply(describeRepository(baselineConfig, name));
       if (!oldRepository.equals(describeRepository(currentConfig, name))) {
-        recordLoosenedSetting(
+        addLoosenedSetting(
             Kind.REPOSITORY,
             name.value(),
             stripCredentials(oldRepository),
@@ -360,14 +364,14 @@ public final class ProjectSettingsComparer {
 
   private void compareTrustedBuilders() {
     if (quorumOf(currentConfig) < quorumOf(baselineConfig)) {
-      recordLoosenedSetting(Kind.QUORUM, "", quorumOf(baselineConfig), quorumOf(currentConfig));
+      addLoosenedSetting(Kind.QUORUM, "", quorumOf(baselineConfig), quorumOf(currentConfig));
     }
     Map<String, TrustedBuildersConfig.TrustedBuilder> oldBuildersByName = new TreeMap<>();
     listBaselineBuilders().forEach(builder -> oldBuildersByName.put(builder.name(), builder));
     for (TrustedBuildersConfig.TrustedBuilder newBuilder : trustedBuildersOf(currentConfig)) {
       TrustedBuildersConfig.TrustedBuilder oldBuilder = oldBuildersByName.remove(newBuilder.name());
       if (oldBuilder == null) {
-        recordLoosenedSetting(
+        addLoosenedSetting(
             Kind.BUILDER, newBuilder.name(), "", formatAttestationLocation(newBuilder));
       } else {
         compareBuilder(oldBuilder, newBuilder);
@@ -377,7 +381,7 @@ public final class ProjectSettingsComparer {
     // mismatch.
     oldBuildersByName
         .keySet()
-        .forEach(name -> recordLoosenedSetting(Kind.BUILDER_REMOVED, name, "", ""));
+        .forEach(name -> addLoosenedSetting(Kind.BUILDER_REMOVED, name, "", ""));
   }
 
   private void compareBuilder(
@@ -385,10 +389,10 @@ public final class ProjectSettingsComparer {
       TrustedBuildersConfig.TrustedBuilder newBuilder) {
     newBuilder.keys().stream()
         .filter(key -> !oldBuilder.keys().contains(key))
-        .forEach(key -> recordLoosenedSetting(Kind.BUILDER_KEY, newBuilder.name(), "", key.id()));
+        .forEach(key -> addLoosenedSetting(Kind.BUILDER_KEY, newBuilder.name(), "", key.id()));
     if (!oldBuilder.evidenceLocation().equals(newBuilder.evidenceLocation())
         || oldBuilder.ossRebuild() != newBuilder.ossRebuild()) {
-      recordLoosenedSetting(
+      addLoosenedSetting(
           Kind.BUILDER_EVIDENCE,
           newBuilder.name(),
           formatAttestationLocation(oldBuilder),
@@ -402,7 +406,7 @@ public final class ProjectSettingsComparer {
             .validUntil()
             .orElse(Instant.MAX)
             .isAfter(oldBuilder.validUntil().orElse(Instant.MAX))) {
-      recordLoosenedSetting(
+      addLoosenedSetting(
           Kind.BUILDER_PERIOD,
           newBuilder.name(),
           formatValidityPeriod(oldBuilder),
@@ -411,7 +415,7 @@ public final class ProjectSettingsComparer {
     if (!oldBuilder.projects().isEmpty()
         && (newBuilder.projects().isEmpty()
             || !oldBuilder.projects().containsAll(newBuilder.projects()))) {
-      recordLoosenedSetting(
+      addLoosenedSetting(
           Kind.BUILDER_PROJECTS,
           newBuilder.name(),
           formatProjects(oldBuilder),
@@ -430,14 +434,14 @@ public final class ProjectSettingsComparer {
     newEntry.settings().lockLines().stream()
         .filter(settingLine -> !baselineLines.contains(settingLine))
         .forEach(settingLine ->
-            recordLoosenedSetting(
+            addLoosenedSetting(
                 Kind.BUILD_SETTING,
                 newEntry.name().value() + newEntry.versions(),
                 "",
                 stripCredentials(settingLine)));
   }
 
-  private void recordLoosenedSetting(Kind kind, String subject, Object oldValue, Object newValue) {
+  private void addLoosenedSetting(Kind kind, String subject, Object oldValue, Object newValue) {
     loosenedSettings.add(
         new LoosenedVerificationSetting(
             kind, settingsFile, subject, oldValue.toString(), newValue.toString()));

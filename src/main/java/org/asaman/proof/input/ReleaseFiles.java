@@ -53,7 +53,8 @@ public final class ReleaseFiles {
     files.addAll(remainingFiles);
   }
 
-  /// Lists the files that the lock names, or else those of the index that may have a locked hash.
+  /// Returns the release's files as listed in the lock. If the lock has no file names, returns the
+  /// files on the index that could match a locked hash.
   private List<DistributionFile> listFiles() {
     List<DistributionFile> indexFiles = fetcher.index().listFilesFromAllIndexes(release.name());
     List<LockedFile> lockedFiles =
@@ -72,8 +73,9 @@ public final class ReleaseFiles {
         .toList();
   }
 
-  /// Returns a locked file with its URL. A file that the index no longer lists stays a candidate,
-  /// because the cache may have it, and because its deletion must not change the choice.
+  /// Looks up the URL of a locked file. If the index does not list the file, uses a placeholder URL
+  /// instead of dropping it: the file may be cached, and deleting it from the index must not change
+  /// which file is compared.
   private static DistributionFile locate(LockedFile lockedFile, List<DistributionFile> indexFiles) {
     List<Hash> hashes = List.of(lockedFile.hash());
     return new DistributionFile(
@@ -104,7 +106,7 @@ public final class ReleaseFiles {
     return release;
   }
 
-  /// Returns the lock that names the files, such as `uv.lock`.
+  /// Returns the location of the lock that pins this release, such as `uv.lock`.
   public Optional<String> lockLocation() {
     return lock.map(LockedReleaseFinder.LockedRelease::location);
   }
@@ -113,13 +115,13 @@ public final class ReleaseFiles {
     return files.size();
   }
 
-  /// Returns the wheel that an installer would take here.
+  /// Returns the wheel that an installer would pick on this machine.
   public Optional<DistributionFile> findInstallableWheel() {
     return findFirst(wheelSelector::isCompatible);
   }
 
-  /// Chooses the file that is best compared with one of `older`. That is the installable wheel,
-  /// another wheel or the sdist, but the sdist if `older` has no wheel.
+  /// Chooses the file to compare with the `older` release. Prefers the wheel for this machine, then
+  /// a wheel whose tags `older` also has. If `older` has no wheels, prefers the sdist.
   public DistributionFile chooseToCompareWith(ReleaseFiles older) {
     return older.findFirst(DistributionFile::isWheel).isEmpty()
         ? chooseSdistOrAny()
@@ -130,14 +132,16 @@ public final class ReleaseFiles {
             .orElseGet(this::chooseAny);
   }
 
-  /// Chooses the file that `newFile` replaces: the installable wheel for an installable wheel.
+  /// Chooses this release's counterpart of `newFile`. If `newFile` is installable on this machine,
+  /// prefers the wheel that an installer would pick here. Otherwise see [#chooseLike].
   public DistributionFile chooseReplacedBy(DistributionFile newFile) {
     return findInstallableWheel()
         .filter(_ -> wheelSelector.isCompatible(newFile))
         .orElseGet(() -> chooseLike(newFile.filename()));
   }
 
-  /// Chooses a file of the same kind as `filename`, and if possible a wheel with the same tags.
+  /// Chooses a wheel if `filename` is a wheel, preferably with the same tags. Otherwise prefers the
+  /// sdist.
   public DistributionFile chooseLike(String filename) {
     return filename.endsWith(".whl")
         ? findFirst(file -> hasSameTags(file, filename)).orElseGet(this::chooseAny)
@@ -170,7 +174,7 @@ public final class ReleaseFiles {
   }
 
   private Optional<DistributionFile> findFirst(Predicate<DistributionFile> condition) {
-    // A file must be downloaded if the index lists no hash that can be compared with the lock.
+    // If the index lists no hash with the lock's algorithm, download the file to hash it.
     return files.stream()
         .filter(condition)
         .filter(file ->

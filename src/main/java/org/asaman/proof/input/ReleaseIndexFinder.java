@@ -23,8 +23,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.proof.result.DependencyToVerify;
 
-/// Finds the index that a locked release comes from. Another index may have an unrelated project of
-/// the same name, and its outage must not affect the release. This class is thread-safe.
+/// Finds the index that a locked release comes from, so that only that index is queried. Other
+/// indexes may have an unrelated project of the same name, or may be down. This class is
+/// thread-safe.
 public final class ReleaseIndexFinder {
   private final PackageIndexClient allIndexes;
   private final List<IndexUrl> earlierIndexes;
@@ -32,12 +33,12 @@ public final class ReleaseIndexFinder {
   private final Map<List<IndexUrl>, PackageIndexClient> clients = new ConcurrentHashMap<>();
   private final Map<IndexUrl, AsamanException> failures = new ConcurrentHashMap<>();
 
-  /// Where an update and the release that it replaces come from.
+  /// The indexes of an update's new and previous release.
   ///
-  /// @param client asks only the indexes of the two releases
+  /// @param client a client that queries only those indexes
   public record UpdateIndexes(PackageIndexClient client, Optional<IndexChange> change) {}
 
-  /// @param earlierIndexes the indexes that the project's settings named at the baseline
+  /// @param earlierIndexes the indexes that the project's settings configured at the baseline
   public ReleaseIndexFinder(
       PackageIndexClient allIndexes,
       List<IndexUrl> earlierIndexes,
@@ -47,7 +48,8 @@ public final class ReleaseIndexFinder {
     this.environment = environment;
   }
 
-  /// Asks the old release's index only if the update's index lacks the old files.
+  /// Finds the indexes of `update` and of the release that it replaces. Searches for the replaced
+  /// release's index only if the update's index does not have that release's locked files.
   ///
   /// @throws AsamanException if an index that the update needs does not answer
   public UpdateIndexes find(DependencyToVerify update, Optional<DependencyToVerify> replaced) {
@@ -56,8 +58,8 @@ public final class ReleaseIndexFinder {
     }
     List<IndexUrl> indexes = findIndexes(update, List.of());
     if (indexes.isEmpty()) {
-      // No index has the release. The check either finds it through `--find-links`, or reports it
-      // as missing.
+      // No index has the release. The update check will either find it through `--find-links` or
+      // report it as not found.
       return new UpdateIndexes(allIndexes, Optional.empty());
     }
     DependencyToVerify old = replaced.orElse(null);
@@ -65,7 +67,7 @@ public final class ReleaseIndexFinder {
       return new UpdateIndexes(clientFor(indexes), Optional.empty());
     }
     List<IndexUrl> oldIndexes = findIndexes(old, earlierIndexes);
-    // The old index may be gone from all settings, or have deleted the release.
+    // If no configured index has the old release, fall back to the index URL in the old lock.
     Optional<String> oldIndex =
         oldIndexes.stream()
             .findFirst()
@@ -88,7 +90,8 @@ public final class ReleaseIndexFinder {
                 .map(index -> new IndexChange(before, index.toString()))));
   }
 
-  /// Whether a lock has only added hashes to a release, and the index has each of these files.
+  /// Whether `update` merely adds hashes to a release that `old` pinned without any, and the old
+  /// index lists all of those hashes.
   public boolean addsOnlyHashes(DependencyToVerify update, DependencyToVerify old) {
     return old.release().equals(update.release())
         && old.hashes().isEmpty()
@@ -99,8 +102,8 @@ public final class ReleaseIndexFinder {
             .containsAll(update.hashes());
   }
 
-  /// Returns the index that the lock names. A lock is untrusted, so its URL counts only if the
-  /// settings have it too. Otherwise this searches the indexes for the release's files.
+  /// Returns the indexes that a dependency comes from. Uses the index URL in the lock only if it is
+  /// also configured, because a lock is untrusted. Otherwise searches the configured indexes.
   private List<IndexUrl> findIndexes(DependencyToVerify dependency, List<IndexUrl> otherIndexes) {
     IndexConfiguration configuration = allIndexes.configuration();
     Optional<IndexUrl> named =
@@ -123,8 +126,8 @@ public final class ReleaseIndexFinder {
                 .indexSelector()
                 .selectIndexes(dependency.release().name(), configuration.indexes()));
     if (!dependency.files().isEmpty()) {
-      // A package from the default index or its mirror matches no configured URL, so try those
-      // first.
+      // Try the default index first. If the user has configured a mirror of it, the lock's URL
+      // matched no index above although the package comes from there.
       candidates.addAll(
           0,
           configuration
@@ -137,8 +140,8 @@ public final class ReleaseIndexFinder {
     return search(dependency, candidates.stream().distinct().toList());
   }
 
-  /// Searches the indexes for the release. Without hashes, an installer may take it from any of
-  /// them, so each must answer.
+  /// Returns the candidates that have the release, stopping once all locked hashes are found.
+  /// Otherwise throws if any candidate failed, because an installer might get the release from it.
   private List<IndexUrl> search(DependencyToVerify dependency, List<IndexUrl> candidates) {
     List<IndexUrl> found = new ArrayList<>();
     Set<Hash> missingHashes = new HashSet<>(dependency.hashes());
@@ -196,7 +199,8 @@ public final class ReleaseIndexFinder {
                   .isPresent())
           .toList();
     } catch (MachineSetupException e) {
-      // Missing credentials end a whole build, but here they fail only the packages of this index.
+      // Missing credentials normally abort the run. Unwrap the error, so that only the packages
+      // from this index fail.
       throw e.error();
     }
   }

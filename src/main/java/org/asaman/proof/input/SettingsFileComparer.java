@@ -14,12 +14,12 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 
-/// Names the changed keys of a settings file that [ProjectSettingsComparer] does not see. These are
-/// uv's settings, which can change what a lock or requirements file installs, and asaman's settings
-/// in a folder that has no dependency file yet.
+/// Reports the changed keys in a settings file that [ProjectSettingsComparer] does not compare. It
+/// handles uv's settings, which can affect what gets installed, and asaman's settings in a folder
+/// that has no dependency file yet.
 final class SettingsFileComparer {
-  /// Matches uv's settings that cannot change which files are installed, or that a review checks
-  /// elsewhere.
+  /// Matches the uv settings to ignore. They either do not affect which files are installed, or are
+  /// checked by another part of `asaman review`.
   private static final Pattern HARMLESS_UV_KEY =
       Pattern.compile(
           "(pip\\.)?(cache-dir|cache-keys|compile-bytecode|concurrent-.*|link-mode|native-tls|generate-hashes|universal"
@@ -61,7 +61,8 @@ final class SettingsFileComparer {
         .filter(_ -> !keys.isEmpty());
   }
 
-  /// Returns each value under the key that it would have in `pyproject.toml`.
+  /// Flattens a settings file into dotted keys, prefixed as in `pyproject.toml`. For example,
+  /// `offline` in `uv.toml` becomes `tool.uv.offline`.
   private static Map<String, Object> read(String name, String text) {
     String prefix =
         switch (name) {

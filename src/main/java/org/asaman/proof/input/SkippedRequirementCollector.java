@@ -153,13 +153,13 @@ public record SkippedRequirementCollector(
   }
 
   private void warnOfSkippedGroups(Path file, SkippedDependencyReport omissions) {
-    String uvDefaultsNote =
+    String uvDefaults =
         omissions.uvDefaultGroups().isEmpty()
             ? ""
             : " (`uv sync` installs " + String.join(", ", omissions.uvDefaultGroups()) + ")";
     listener.warn(
         "%s: dependency groups not verified: %s%s"
-            .formatted(file, String.join(", ", omissions.unselectedGroups()), uvDefaultsNote),
+            .formatted(file, String.join(", ", omissions.unselectedGroups()), uvDefaults),
         Hint.of("to verify them too, pass `--all-groups`"));
   }
 

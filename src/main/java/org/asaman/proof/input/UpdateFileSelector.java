@@ -24,7 +24,7 @@ import org.asaman.proof.input.InstallableWheelFinder.WheelSelection;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.VerificationScope;
 
-/// Chooses the files of an update that the check of updates reads.
+/// Chooses which wheels and sdists of an updated dependency to download and check.
 ///
 /// @param finder finds the wheels for this machine, or for all platforms if the user asks for them
 public record UpdateFileSelector(
@@ -33,21 +33,22 @@ public record UpdateFileSelector(
 
   /// Which wheels for other Pythons and platforms to read.
   public enum OtherWheels {
-    /// Reads the pure wheels, and one platform wheel if none fits this machine. A release with
-    /// machine code can have a hundred wheels, which stay unchecked whether or not they are read.
+    /// Selects the pure wheels, plus one platform wheel if none is installable on this machine. A
+    /// release can have a hundred platform wheels, and downloading more would not help, because
+    /// their machine code cannot be checked.
     SAMPLE,
-    /// Like [#SAMPLE], plus one wheel for another platform. If that wheel has machine code that
-    /// asaman cannot check, the update cannot get `passed`, so the caller skips the remaining
+    /// Like [#SAMPLE], plus one wheel for another platform. If asaman cannot check that wheel's
+    /// machine code, the result cannot be `passed`, so the caller need not download the other
     /// wheels.
     SECOND_PLATFORM,
     ALL
   }
 
-  /// The files to read.
+  /// The files of an update to check.
   ///
-  /// @param sdists the sdists to check in full, because an installer may now build them instead of
+  /// @param sdists the sdists to check in full, because an installer may build them instead of
   ///   using a wheel
-  /// @param sdistUse who may build the wheels' own sdist, if `sdists` lacks it
+  /// @param sdistUse whether an installer may build the release's sdist, if it is not in `sdists`
   public record Selection(
       WheelSelection wheels, List<DistributionFile> sdists, SdistUse sdistUse) {}
 
@@ -62,7 +63,8 @@ public record UpdateFileSelector(
       return selectChangedFiles(update, sameRelease.get());
     }
     WheelSelection wheels = addOtherWheels(update, finder.selectOrNone(update), otherWheels);
-    // An uploader can leave out a wheel, so that installers run the sdist's build script.
+    // Check the sdist if the release has no wheel for this machine. An attacker could omit the
+    // wheel to make installers run the sdist's build script.
     boolean needsWheelHere =
         isInstalledHere(update) || replaced.filter(old -> hasWheel(old, false)).isPresent();
     Optional<DistributionFile> sdist =
@@ -80,7 +82,8 @@ public record UpdateFileSelector(
             .orElse(SdistUse.NONE));
   }
 
-  /// Whether the project has built the release's sdist. If not, no review has read that file.
+  /// Whether the project installed the `old` release from its sdist. If it used a wheel instead,
+  /// the old sdist was never reviewed and cannot be trusted.
   public boolean buildsSdist(DependencyToVerify old, DependencyToVerify update) {
     return isNoBinary(update) || !hasWheel(old, /* onAnyPlatform= */ !isInstalledHere(update));
   }
@@ -107,8 +110,8 @@ public record UpdateFileSelector(
                         wheel.name().tags().stream()
                             .anyMatch(tag -> tag.interpreter().startsWith("cp")))
                     .thenComparing(WheelToVerify.Published::filename));
-    // Prefer the last name. It is usually a Windows wheel, whose machine code differs in every
-    // build.
+    // As the second platform, take the alphabetically last wheel. That is usually a Windows wheel,
+    // whose machine code differs in every build.
     Optional<String> lastName =
         otherNames.stream()
             .filter(name -> !name.endsWith("-any.whl"))
@@ -124,8 +127,8 @@ public record UpdateFileSelector(
             VerificationScope.SkipReason.PLATFORM));
   }
 
-  /// Selects every file that the lock has added to an existing release, which is rare. Also selects
-  /// the old sdist if an installer would now use it instead of a wheel.
+  /// Handles the rare update that keeps the version but changes its locked hashes. Selects every
+  /// added file, and also the sdist if installers would switch to it because a wheel was removed.
   private Selection selectChangedFiles(DependencyToVerify update, DependencyToVerify old) {
     boolean onAnyPlatform = !isInstalledHere(update);
     if (!update.hashes().isEmpty()
@@ -158,7 +161,8 @@ public record UpdateFileSelector(
   /// Returns the locked sdist, unless the lock has a wheel that every installer prefers to it.
   private Optional<DistributionFile> findSdistToBuild(
       DependencyToVerify dependency, boolean onAnyPlatform) {
-    // The finder also accepts the odd names and tags that only some installers take.
+    // Match wheel tags strictly here. `finder` also accepts malformed names that only some
+    // installers use, and the others would build the sdist.
     return findLockedSdist(dependency)
         .filter(sdist ->
             listPreferredWheels(dependency, sdist)
@@ -169,14 +173,15 @@ public record UpdateFileSelector(
                             WheelName.parse(wheel.filename()).tags(), python.tags())));
   }
 
-  /// Returns the locked sdist if some platform now lacks the wheel that it had.
+  /// Returns the locked sdist if `old` may have had a `py3-none-any` wheel and `update` has none.
+  /// Some platforms would then switch to building the sdist.
   private Optional<DistributionFile> findSdistForOtherPlatforms(
       DependencyToVerify update, DependencyToVerify old) {
     return findLockedSdist(update)
         .filter(sdist -> !hasUniversalWheel(update, sdist) && mayHaveHadUniversalWheel(old));
   }
 
-  /// Whether every Python 3 on every platform takes a wheel.
+  /// Whether a `py3-none-any` wheel is locked that supports the same Python versions as the sdist.
   private boolean hasUniversalWheel(DependencyToVerify dependency, DistributionFile sdist) {
     Function<DistributionFile, Optional<Set<String>>> pythons =
         file ->
@@ -189,8 +194,8 @@ public record UpdateFileSelector(
                     || pythons.apply(wheel).equals(pythons.apply(sdist))));
   }
 
-  /// Whether the old release may have had a wheel for all platforms. A locked hash without a file
-  /// counts, because an uploader may have deleted that wheel.
+  /// Whether the old release may have had a `py3-none-any` wheel. Also true if a locked hash
+  /// matches no file on the index, because an attacker may have deleted that wheel.
   private boolean mayHaveHadUniversalWheel(DependencyToVerify old) {
     List<DistributionFile> files = listLockedFiles(old).toList();
     return namesUniversalWheel(old)
@@ -209,17 +214,17 @@ public record UpdateFileSelector(
         .isPresent();
   }
 
-  /// Returns the locked wheels that an installer takes before the sdist, if they fit.
+  /// Returns the locked wheels that both pip and uv prefer to the sdist on a matching platform.
   private Stream<DistributionFile> listPreferredWheels(
       DependencyToVerify dependency, DistributionFile sdist) {
     return listLockedFiles(dependency)
         .filter(file -> WheelName.tryParse(file.filename()).isPresent())
-        // pip ignores the case of a tag, but uv does not.
+        // Exclude wheels with upper-case tags, which pip accepts but uv does not.
         .filter(wheel -> wheel.filename().matches(".*(-[^-A-Z]+){3}"))
         .filter(wheel -> wheel.yanked().isEmpty() || sdist.yanked().isPresent());
   }
 
-  /// Returns the locked sdists beside the one that the wheels are compared with.
+  /// Returns the locked sdists other than the main one, such as a `.zip` next to a `.tar.gz`.
   private Stream<DistributionFile> listFurtherSdists(DependencyToVerify dependency) {
     Optional<String> firstName = finder.findSdist(dependency).map(DistributionFile::filename);
     return listLockedFiles(dependency)
@@ -257,8 +262,8 @@ public record UpdateFileSelector(
         .allMatch(text -> SdistFinder.allowsPython(text, Version.parse(python.version())));
   }
 
-  /// Whether the lock allows this wheel. The finder also returns wheels that were uploaded after
-  /// locking. A lock with hashes other than SHA-256 is assumed to allow them.
+  /// Whether the lock allows this wheel, as opposed to a wheel uploaded after locking. Always true
+  /// if the lock has hashes other than SHA-256, because those cannot be compared here.
   private static boolean isLocked(DependencyToVerify dependency, WheelToVerify.Published wheel) {
     return dependency.allows(dependency.release(), wheel.sha256())
         || dependency.hashes().stream().anyMatch(hash -> !hash.algorithm().equals("sha256"));
@@ -282,8 +287,8 @@ public record UpdateFileSelector(
         .selectOrNone(dependency);
   }
 
-  /// Whether the release has a wheel. A deleted release is assumed to have had one, because an
-  /// uploader can delete it.
+  /// Whether the release has a wheel. Also true if the lookup fails, because an attacker could
+  /// delete a release to hide that it had wheels.
   private boolean hasWheel(DependencyToVerify dependency, boolean onAnyPlatform) {
     return namesWheel(dependency, onAnyPlatform)
         || ExceptionTranslator.tryGet(() -> selectWheels(dependency, onAnyPlatform)).stream()

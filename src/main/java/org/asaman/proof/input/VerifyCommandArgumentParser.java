@@ -159,10 +159,11 @@ public final class VerifyCommandArgumentParser {
         : List.of();
   }
 
-  /// Returns the dependency files with a standard name, whatever the settings say, so that an edit
-  /// of the settings cannot hide one. It adds the files that `[tool.asaman.sync]` names, so that a
-  /// new `requirements-docs.txt` cannot hide them. It adds none if the project syncs its one main
-  /// file, such as `uv.lock`.
+  /// Returns the project's dependency files: those with standard names, plus those configured under
+  /// `[tool.asaman.sync]`. Using both means that neither a settings change nor a new file such as
+  /// `requirements-docs.txt` can exclude a file from verification.
+  ///
+  /// If the project has one main file, such as `uv.lock`, and syncs it, returns only that file.
   private static List<Path> findProjectFiles(Path directory) {
     List<Path> files = DependencyFileFinder.find(directory);
     List<Path> realFiles = files.stream().map(PathCanonicalizer::of).toList();

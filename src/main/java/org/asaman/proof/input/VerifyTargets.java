@@ -177,7 +177,7 @@ public record VerifyTargets(
       return _ -> true;
     }
     Path directory = projectFile.resolveSibling("");
-    // VerifyTargetsResolver must have run first, because it records which files were read.
+    // VerifyTargetsResolver must have run first, because it collects which files were read.
     String unreadFilesText =
         Stream.of(
                 ProjectDependencyFiles.glob(directory, "*.{txt,in,lock}"),

@@ -199,7 +199,7 @@ public final class VerifyTargetsResolver {
                 VerificationScope.SkipReason.UNCHANGED, dependency.release().displayName())));
   }
 
-  /// Collects only the requirements that the lock and requirements files have gained since the
+  /// Like [#resolve], but collects only the requirements that were added or changed since the
   /// baseline, for all platforms.
   public void resolveUpdates(
       WheelBuildService.RebuildSession session,
@@ -233,8 +233,8 @@ public final class VerifyTargetsResolver {
         result -> !finder.gainedLines().contains(linesByUnverifiableResult.get(result)));
   }
 
-  /// Whether the result is for an entry that asaman cannot read. An installer may still take a
-  /// release from it.
+  /// Whether `result` is for a lock or requirements entry that asaman cannot parse. An installer
+  /// may still accept that entry and install a package.
   public boolean isInvalid(WheelVerificationResult result) {
     RequirementLine line = linesByUnverifiableResult.get(result);
     return line != null && line.target() instanceof RequirementTarget.Invalid;
