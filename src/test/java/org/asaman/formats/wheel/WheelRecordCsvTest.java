@@ -32,7 +32,7 @@ class WheelRecordCsvTest {
   }
 
   private static String toCsv(List<List<String>> rows) {
-    return rows.stream().map(WheelRecordCsv::formatRow).collect(Collectors.joining());
+    return rows.stream().map(WheelRecordCsv::formatLine).collect(Collectors.joining());
   }
 
   @Test
