@@ -163,34 +163,29 @@ public record DependencyFileReader(
   /// Filters a file's requirements by group, extra and platform. The result also lists the packages
   /// that were filtered out.
   public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {
-    Optional<LockedPackageSelector> selector =
-        parsedFile
-            .lock()
-            .map(contents -> new LockedPackageSelector(parsedFile.file(), contents, markers));
-    RequirementsFile selectedRequirements = selectRequirements(parsedFile, problems);
+    RequirementsFile selected = selectRequirements(parsedFile, problems);
     Set<ProjectName> nonIndexPackages =
-        (selector.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
+        (parsedFile.lock().isPresent() ? parsedFile.allEntries() : selected.lines())
             .stream()
                 .filter(line ->
                     !(line.target() instanceof RequirementTarget.Named
                         || line.target() instanceof RequirementTarget.Invalid))
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
-    if (!problems.isEmpty() || (selector.isEmpty() && !selection.forInstall())) {
-      return new SelectionResult(
-          selectedRequirements, SkippedDependencyReport.NONE, nonIndexPackages);
+    SkippedDependencyReport omissions = SkippedDependencyReport.NONE;
+    if (problems.isEmpty() && parsedFile.lock().isPresent()) {
+      omissions =
+          new LockedPackageSelector(parsedFile.file(), parsedFile.lock().get(), markers)
+              .findOmissions(selection, selected);
+    } else if (problems.isEmpty() && selection.forInstall()) {
+      omissions =
+          SkippedDependencyReport.ofMarkers(
+              selected.lines().stream()
+                  .filter(line -> !line.appliesTo(markers.get()))
+                  .map(SkippedDependencyReport::displayName)
+                  .toList());
     }
-    return new SelectionResult(
-        selectedRequirements,
-        selector
-            .map(packageSelector -> packageSelector.findOmissions(selection, selectedRequirements))
-            .orElseGet(() ->
-                SkippedDependencyReport.ofMarkers(
-                    selectedRequirements.lines().stream()
-                        .filter(line -> !line.appliesTo(markers.get()))
-                        .map(SkippedDependencyReport::displayName)
-                        .toList())),
-        nonIndexPackages);
+    return new SelectionResult(selected, omissions, nonIndexPackages);
   }
 
   /// Returns a made-up path for a lock file that was read from a pipe, because the file name

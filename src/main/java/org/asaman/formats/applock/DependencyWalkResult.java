@@ -3,7 +3,6 @@ package org.asaman.formats.applock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,9 +32,7 @@ record DependencyWalkResult(Set<TomlTableReader> entries, List<RequirementLine> 
   List<RequirementLine> toRequirements(
       List<TomlTableReader> candidates, Function<TomlTableReader, RequirementLine> converter) {
     return Stream.concat(
-            TomlLockEntryParser.convertEntries(
-                candidates, entry -> Optional.of(entry).filter(entries::contains).map(converter))
-                .stream(),
+            TomlLockEntryParser.convertMatching(candidates, entries::contains, converter).stream(),
             invalidEntries.stream())
         .toList();
   }

@@ -27,34 +27,35 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
     if (readMode == LockFileReadMode.BUILD && isFolder()) {
       return TomlLockEntryParser.workspaceProject(entry, marker);
     }
-    Optional<Version> version = TomlLockEntryParser.versionIfValid(entry);
+    Optional<RequirementTarget> buildableTarget =
+        readMode == LockFileReadMode.BUILD ? parseGitOrArchive() : Optional.empty();
+    return buildableTarget.isPresent()
+        ? TomlLockEntryParser.create(entry, buildableTarget.get(), hashes())
+        : TomlLockEntryParser.create(
+            entry,
+            new RequirementTarget.NonIndexDependency(name, version(), marker, directSource()),
+            List.of());
+  }
+
+  private Optional<Version> version() {
+    return TomlLockEntryParser.versionIfValid(entry);
+  }
+
+  private Optional<RequirementTarget> parseGitOrArchive() {
     Optional<String> gitUrl =
         findFirstString("git")
             .or(() ->
                 findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
-    Optional<RequirementTarget> buildableTarget =
-        readMode == LockFileReadMode.INSTALL
-            ? Optional.empty()
-            : gitUrl.isEmpty()
-                ? parseArchive()
-                : GitSource.parse(
-                        gitUrl.get(),
-                        findFirstString("resolved_reference", "commit-id", "revision"),
-                        findFirstString("subdirectory"))
-                    .map(gitSource ->
-                        new RequirementTarget.Git(
-                            name,
-                            version,
-                            marker,
-                            gitSource.withRevision(
-                                findFirstString("reference", "requested-revision", "ref"))));
-    return buildableTarget
-        .map(target -> TomlLockEntryParser.create(entry, target, hashes()))
-        .orElseGet(() ->
-            TomlLockEntryParser.create(
-                entry,
-                new RequirementTarget.NonIndexDependency(name, version, marker, directSource()),
-                List.of()));
+    if (gitUrl.isEmpty()) {
+      return parseArchive();
+    }
+    return GitSource.parse(
+            gitUrl.get(),
+            findFirstString("resolved_reference", "commit-id", "revision"),
+            findFirstString("subdirectory"))
+        .map(source ->
+            source.withRevision(findFirstString("reference", "requested-revision", "ref")))
+        .map(source -> new RequirementTarget.Git(name, version(), marker, source));
   }
 
   private boolean isFolder() {
@@ -71,7 +72,7 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
                 findFirstString("subdirectory"),
                 Path.of(entry.file()),
                 name,
-                TomlLockEntryParser.versionIfValid(entry),
+                version(),
                 marker));
   }
 

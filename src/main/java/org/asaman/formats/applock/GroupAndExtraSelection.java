@@ -28,22 +28,8 @@ public record GroupAndExtraSelection(
 
   /// Creates a selection of groups and extras whose packages will be built from source.
   public static GroupAndExtraSelection toBuild(Set<String> groups, Set<String> extras) {
-    return of(LockFileReadMode.BUILD, groups, extras);
-  }
-
-  /// Creates a selection of groups and extras for installing packages, as opposed to building them.
-  static GroupAndExtraSelection toInstall(Set<String> groups, Set<String> extras) {
-    return of(LockFileReadMode.INSTALL, groups, extras);
-  }
-
-  private static GroupAndExtraSelection of(
-      LockFileReadMode readMode, Set<String> groups, Set<String> extras) {
     return new GroupAndExtraSelection(
-        readMode == LockFileReadMode.INSTALL,
-        groups,
-        extras,
-        /* allGroups= */ false,
-        /* allExtras= */ false);
+        /* forInstall= */ false, groups, extras, /* allGroups= */ false, /* allExtras= */ false);
   }
 
   LockFileReadMode readMode() {
@@ -65,7 +51,7 @@ public record GroupAndExtraSelection(
   }
 
   GroupAndExtraSelection withInstallMode() {
-    return toInstall(groups, extras).withAll(allGroups, allExtras);
+    return new GroupAndExtraSelection(/* forInstall= */ true, groups, extras, allGroups, allExtras);
   }
 
   /// Returns the equivalent command-line options, such as `--group=dev`.

@@ -28,8 +28,12 @@ record MarkerSatisfiabilitySolver(
 
   private record Assignment(String variable, String name, boolean enabled) {}
 
-  boolean isSatisfiable(Marker marker) {
-    return !solve(marker).isEmpty();
+  /// Evaluates a marker with all of `selectableNames` enabled. With `anySubset`, returns true if
+  /// any conflict-free subset of them makes the marker true.
+  boolean evaluate(Marker marker, boolean anySubset) {
+    return anySubset
+        ? !solve(marker).isEmpty()
+        : TomlLockEntryParser.evaluateMarker(table, marker, markers, selectableNames);
   }
 
   /// Returns every way to make the marker true. For example, `extra == 'a' and extra != 'b'` has

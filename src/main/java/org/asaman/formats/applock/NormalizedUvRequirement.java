@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,28 +48,22 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
 
   static Set<NormalizedUvRequirement> fromDeclared(
       TomlTableReader pyproject, Map<String, String> markers) {
-    Set<NormalizedUvRequirement> result = new LinkedHashSet<>();
-    BiConsumer<String, List<Requirement>> addSection =
-        (section, requirements) -> result.addAll(fromDeclared(section, requirements, markers));
     TomlTableReader extras = pyproject.tableAt("project.optional-dependencies");
     TomlTableReader groups = pyproject.tableOrEmpty("dependency-groups");
-    addSection.accept(
-        "", pyproject.tableAt("project").parseEach("dependencies", Requirement::parse));
-    addSection.accept(
-        "group dev",
-        pyproject.tableAt("tool.uv").parseEach("dev-dependencies", Requirement::parse));
-    extras
-        .keys()
-        .forEach(name ->
-            addSection.accept(
-                "extra " + ProjectName.normalize(name),
-                extras.parseEach(name, Requirement::parse)));
-    groups
-        .keys()
-        .forEach(name ->
-            addSection.accept(
-                "group " + ProjectName.normalize(name),
-                expandGroup(groups, name, new HashSet<>())));
+    List<Requirement> main =
+        pyproject.tableAt("project").parseEach("dependencies", Requirement::parse);
+    Set<NormalizedUvRequirement> result = fromDeclared("", main, markers);
+    List<Requirement> dev =
+        pyproject.tableAt("tool.uv").parseEach("dev-dependencies", Requirement::parse);
+    result.addAll(fromDeclared("group dev", dev, markers));
+    for (String name : extras.keys()) {
+      List<Requirement> requirements = extras.parseEach(name, Requirement::parse);
+      result.addAll(fromDeclared("extra " + ProjectName.normalize(name), requirements, markers));
+    }
+    for (String name : groups.keys()) {
+      List<Requirement> requirements = expandGroup(groups, name, new HashSet<>());
+      result.addAll(fromDeclared("group " + ProjectName.normalize(name), requirements, markers));
+    }
     return result;
   }
 
@@ -99,15 +92,15 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
 
   static Set<NormalizedUvRequirement> fromLocked(
       TomlTableReader member, Map<String, String> markers) {
-    Set<NormalizedUvRequirement> result = new LinkedHashSet<>();
-    BiConsumer<String, List<TomlTableReader>> addSection =
-        (section, entries) -> result.addAll(fromLocked(section, entries, markers));
-    addSection.accept("", member.tableAt("metadata").tables("requires-dist"));
+    Set<NormalizedUvRequirement> result =
+        fromLocked("", member.tableAt("metadata").tables("requires-dist"), markers);
     for (TomlTableReader groups :
         List.of(
             member.tableAt("metadata.requires-dev"),
             member.tableAt("metadata.dependency-groups"))) {
-      groups.keys().forEach(name -> addSection.accept("group " + name, groups.tables(name)));
+      for (String name : groups.keys()) {
+        result.addAll(fromLocked("group " + name, groups.tables(name), markers));
+      }
     }
     return result;
   }

@@ -182,15 +182,8 @@ public final class OutdatedLockCheck {
   void checkLockedVersion(ProjectName name, Predicate<Version> versionConstraint) {
     if (lockedRequirements.stream()
         .map(RequirementLine::target)
-        .noneMatch(target ->
-            target.name().equals(Optional.of(name))
-                && (!(target instanceof RequirementTarget.Named namedTarget)
-                    || namedTarget
-                        .requirement()
-                        .specifier()
-                        .pinnedVersion()
-                        .map(versionConstraint::test)
-                        .orElse(true)))) {
+        .filter(target -> target.name().equals(Optional.of(name)))
+        .noneMatch(target -> target.pinnedVersion().map(versionConstraint::test).orElse(true))) {
       unmetDependencies.add(name.value());
     }
   }

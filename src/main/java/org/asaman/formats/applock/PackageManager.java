@@ -90,9 +90,7 @@ public enum PackageManager {
         .or(() ->
             PipedInputBuffer.capturedText(file)
                 .flatMap(text ->
-                    lockAdapters()
-                        .filter(adapter -> adapter.lockSignature().matcher(text).find())
-                        .findFirst()));
+                    lockAdapters().filter(adapter -> adapter.recognizesContent(text)).findFirst()));
   }
 
   private static Optional<PackageManager> find(Predicate<PackageManager> condition) {

@@ -2,11 +2,13 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
@@ -33,8 +35,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
           "unsupported pdm.lock version " + version + " (expected 3.x or 4.x)",
           Hint.of("upgrade asaman if the file is newer, or else regenerate it with `pdm lock`"));
     }
-    List<TomlTableReader> entries = root.tables("package");
-    return new PdmLock(file, metadata, entries);
+    return new PdmLock(file, metadata, root.tables("package"));
   }
 
   @Override
@@ -51,27 +52,24 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     selectedGroups.addAll(selection.filterGroups(optionalGroups()));
     selectedGroups.addAll(selection.filterExtras(extras));
     selection.groups().forEach(group -> selectedGroups.add(ProjectName.normalize(group)));
+    Function<TomlTableReader, RequirementLine> converter =
+        entry -> toRequirement(entry, Optional.empty(), selection.readMode());
     if (project.isPresent() && !metadata.strings("strategy").contains("inherit_metadata")) {
       return findReachable(project.get(), selectedGroups, markers.get())
-          .toRequirements(
-              entries, entry -> toRequirement(entry, Optional.empty(), selection.readMode()));
+          .toRequirements(entries, converter);
     }
-    return TomlLockEntryParser.convertEntries(
+    return TomlLockEntryParser.convertMatching(
         entries,
-        entry -> {
-          List<String> entryGroups = entry.parseEach("groups", ProjectName::normalize);
-          boolean isNeeded =
-              (entryGroups.isEmpty() || entryGroups.stream().anyMatch(selectedGroups::contains))
-                  && entry
-                      .parseOptional("marker", Marker::parse)
-                      .map(marker ->
-                          TomlLockEntryParser.evaluateMarker(
-                              entry, marker, markers.get(), Map.of()))
-                      .orElse(true);
-          return isNeeded
-              ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
-              : Optional.empty();
-        });
+        entry ->
+            isInGroups(entry, selectedGroups)
+                && TomlLockEntryParser.appliesTo(
+                    entry, entry.parseOptional("marker", Marker::parse), markers),
+        converter);
+  }
+
+  private static boolean isInGroups(TomlTableReader entry, Set<String> groups) {
+    List<String> entryGroups = entry.parseEach("groups", ProjectName::normalize);
+    return entryGroups.isEmpty() || !Collections.disjoint(entryGroups, groups);
   }
 
   private DependencyWalkResult findReachable(
@@ -97,14 +95,12 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   @Override
   public List<RequirementLine> allEntries() {
-    return TomlLockEntryParser.convertEntries(
+    return TomlLockEntryParser.convertMatching(
         entries,
+        _ -> true,
         entry ->
-            Optional.of(
-                toRequirement(
-                    entry,
-                    entry.parseOptional("marker", Marker::parse),
-                    LockFileReadMode.INSTALL)));
+            toRequirement(
+                entry, entry.parseOptional("marker", Marker::parse), LockFileReadMode.INSTALL));
   }
 
   @Override
@@ -155,9 +151,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
           entry.has("files")
               ? entry.tables("files")
               : metadata.tableOrEmpty("files").tables(name + " " + entry.string("version"));
-      return files.isEmpty()
-          ? TomlLockEntryParser.pinned(entry, name, List.of(), marker)
-          : TomlLockEntryParser.indexRelease(entry, files, marker, readMode);
+      return TomlLockEntryParser.indexRelease(
+          entry, Optional.empty(), files, TomlLockEntryParser::readHash, marker, readMode);
     }
     String key = sourceKey.get();
     if (Set.of("url", "path").contains(key)

@@ -3,24 +3,21 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `pdm.lock`, and supplies the PDM commands to suggest to the user.
-final class PdmLockFileAdapter implements LockFileAdapter {
-  private static final Pattern SIGNATURE = Pattern.compile("(?m)^lock_version *= *[\"']");
+final class PdmLockFileAdapter extends LockFileAdapter {
 
-  @Override
-  public String lockName() {
-    return "pdm.lock";
-  }
-
-  @Override
-  public Pattern lockSignature() {
-    return SIGNATURE;
+  PdmLockFileAdapter() {
+    super(
+        "pdm.lock",
+        "(?m)^lock_version *= *[\"']",
+        Precedence.AFTER_REQUIREMENTS,
+        List.of("pdm.toml"),
+        "pdm sync");
   }
 
   @Override
@@ -34,28 +31,13 @@ final class PdmLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> settingsFiles() {
-    return List.of("pdm.toml");
-  }
-
-  @Override
   public List<Hint> updateLockHints(Path lock, String python) {
-    return List.of(
-        CommandSuggestionInputs.updateLockHint(lock, "-p", "pdm", "lock", "--update-reuse"));
-  }
-
-  @Override
-  public String installCommand() {
-    return "pdm sync";
+    return List.of(updateLockHint(lock, "-p", "pdm", "lock", "--update-reuse"));
   }
 
   @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    return CommandSuggestionInputs.addFromGitHint(
-        purpose,
-        CommandSuggestionInputs.commandFor(lock, "-p", "pdm", "add", "--no-sync"),
-        line,
-        url);
+    return addFromGitHint(purpose, commandFor(lock, "-p", "pdm", "add", "--no-sync"), line, url);
   }
 
   @Override

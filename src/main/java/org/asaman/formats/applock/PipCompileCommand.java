@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -115,27 +116,17 @@ public final class PipCompileCommand {
   ///
   /// @param python the project's minor version, such as `3.12`; empty if it asks for none
   public List<Hint> hintsToAddHashes(Optional<String> python) {
+    Optional<String> oldestPython =
+        Stream.concat(python.stream(), findAll(HEADER_PYTHON))
+            .min(Comparator.comparing(Version::parse));
     List<Hint> hints =
-        hints(
-            "to add hashes",
-            Stream.concat(
-                    python.stream(),
-                    HEADER_PYTHON
-                        .matcher(requirements.text())
-                        .results()
-                        .map(match -> match.group(1)))
-                .min(Comparator.comparing(Version::parse)),
-            allowing(UNSAFE_PACKAGES, withHashes(header())));
-    return Stream.concat(
-            hints.stream(),
-            findCustomCommand()
-                .map(command ->
-                    Hint.of(
-                        "to keep the hashes, change `"
-                            + command
-                            + "` so that it generates them too"))
-                .stream())
-        .toList();
+        new ArrayList<>(
+            hints("to add hashes", oldestPython, allowing(UNSAFE_PACKAGES, withHashes(header()))));
+    findCustomCommand()
+        .map(
+            command -> "to keep the hashes, change `" + command + "` so that it generates them too")
+        .ifPresent(text -> hints.add(Hint.of(text)));
+    return hints;
   }
 
   public boolean hasHashes() {
@@ -218,20 +209,19 @@ public final class PipCompileCommand {
   }
 
   private Optional<String> findTool() {
-    return HEADER_TOOL
-        .matcher(requirements.text())
-        .results()
-        .findFirst()
-        .map(match -> match.group(1));
+    return findAll(HEADER_TOOL).findFirst();
   }
 
   private Optional<String> findCustomCommand() {
-    return CUSTOM_COMMAND
-        .matcher(requirements.text())
-        .results()
+    return findAll(CUSTOM_COMMAND)
         .findFirst()
         .filter(_ -> findTool().isPresent() && !HEADER_COMMAND.matcher(requirements.text()).find())
-        .map(match -> SecretRedactor.redact(match.group(1).strip()));
+        .map(command -> SecretRedactor.redact(command.strip()));
+  }
+
+  /// Returns group 1 of each match of `pattern` in the file.
+  private Stream<String> findAll(Pattern pattern) {
+    return pattern.matcher(requirements.text()).results().map(match -> match.group(1));
   }
 
   /// Infers pip-compile's options from the file's content, if the header has no usable command.
@@ -250,12 +240,8 @@ public final class PipCompileCommand {
     // Recover the input files from comments such as `# via -r requirements.in`. Their paths are
     // relative to the directory where pip-compile ran. A source such as `demo (pyproject.toml)` is
     // unusable, because it does not show which extras were selected.
-    List<String> sources =
-        requirements.readViaComments().values().stream()
-            .flatMap(List::stream)
-            .distinct()
-            .sorted()
-            .toList();
+    Set<String> sources = new TreeSet<>();
+    requirements.readViaComments().values().forEach(sources::addAll);
     List<String> inputs =
         sources.stream()
             .filter(source -> source.startsWith("-r "))
@@ -279,11 +265,10 @@ public final class PipCompileCommand {
   private Header withoutHeader() {
     // Pass `--universal`, unless a custom command compiled the file and it has no markers. uv
     // writes markers only with `--universal`, so that command did not use the option.
-    List<String> arguments =
-        new ArrayList<>(
-            findCustomCommand().isEmpty() || hasLine("[^#\\n]* ; ")
-                ? List.of("--universal")
-                : List.of());
+    List<String> arguments = new ArrayList<>();
+    if (findCustomCommand().isEmpty() || hasLine("[^#\\n]* ; ")) {
+      arguments.add("--universal");
+    }
     if (hasOptionLine("-i|--index-url|--extra-index-url")) {
       arguments.add("--emit-index-url");
     }

@@ -3,23 +3,20 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Recognizes and reads `pylock.toml`, and supplies the pip or `uv pip` commands to suggest to the
 /// user.
-final class PipLockFileAdapter implements LockFileAdapter {
-  private static final Pattern SIGNATURE = Pattern.compile("(?m)^lock-version *= *[\"']");
+final class PipLockFileAdapter extends LockFileAdapter {
 
-  @Override
-  public String lockName() {
-    return "pylock.toml";
-  }
-
-  @Override
-  public Pattern lockSignature() {
-    return SIGNATURE;
+  PipLockFileAdapter() {
+    super(
+        "pylock.toml",
+        "(?m)^lock-version *= *[\"']",
+        Precedence.PYLOCK,
+        List.of(),
+        "pip install -r");
   }
 
   @Override
@@ -28,20 +25,10 @@ final class PipLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> settingsFiles() {
-    return List.of();
-  }
-
-  @Override
   public List<Hint> updateLockHints(Path lock, String python) {
     return DependencyFileReader.isLock(lock)
         ? List.of(Hint.of("regenerate it with the tool that created it"))
         : new PipCompileCommand(lock).hintsToUpdate(python);
-  }
-
-  @Override
-  public String installCommand() {
-    return "pip install -r";
   }
 
   @Override
@@ -76,10 +63,5 @@ final class PipLockFileAdapter implements LockFileAdapter {
   @Override
   public boolean recognizesName(Path file) {
     return String.valueOf(file.getFileName()).matches("pylock(\\.[^.]+)?\\.toml");
-  }
-
-  @Override
-  public Precedence precedence() {
-    return Precedence.PYLOCK;
   }
 }

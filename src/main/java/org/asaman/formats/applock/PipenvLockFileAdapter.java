@@ -4,34 +4,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Recognizes and reads `Pipfile.lock`, and supplies the Pipenv commands to suggest to the user.
-final class PipenvLockFileAdapter implements LockFileAdapter {
-  private static final Pattern SIGNATURE = Pattern.compile("\"pipfile-spec\" *:");
+final class PipenvLockFileAdapter extends LockFileAdapter {
 
-  @Override
-  public String lockName() {
-    return "Pipfile.lock";
-  }
-
-  @Override
-  public Pattern lockSignature() {
-    return SIGNATURE;
+  PipenvLockFileAdapter() {
+    super(
+        "Pipfile.lock",
+        "\"pipfile-spec\" *:",
+        Precedence.AFTER_REQUIREMENTS,
+        List.of("Pipfile"),
+        "pipenv sync --dev");
   }
 
   @Override
   public ParsedLockFile readLock(Path file) {
     return PipfileLock.read(file);
-  }
-
-  @Override
-  public List<String> settingsFiles() {
-    return List.of("Pipfile");
   }
 
   @Override
@@ -48,20 +40,15 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
     return List.of(
         Hint.command(
             "first install the locked packages, or Pipenv may drop their dependencies",
-            commandFor(lock, "sync", "--dev")),
+            pipenvCommand(lock, "sync", "--dev")),
         Hint.of(
             "if you deleted a package from " + pipfile + ", run `pipenv uninstall` with its name"),
-        Hint.command("to update it, run", commandFor(lock, "upgrade", "--dev")));
-  }
-
-  @Override
-  public String installCommand() {
-    return "pipenv sync --dev";
+        Hint.command("to update it, run", pipenvCommand(lock, "upgrade", "--dev")));
   }
 
   @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    return CommandSuggestionInputs.addFromGitHint(purpose, commandFor(lock, "upgrade"), line, url);
+    return addFromGitHint(purpose, pipenvCommand(lock, "upgrade"), line, url);
   }
 
   @Override
@@ -98,7 +85,7 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   }
 
   /// Returns a Pipenv command that finds the `Pipfile` beside `lock`.
-  private static List<String> commandFor(Path lock, String... arguments) {
+  private static List<String> pipenvCommand(Path lock, String... arguments) {
     Stream<String> program =
         lock.getParent() == null
             ? Stream.of("pipenv")

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
@@ -82,16 +82,6 @@ final class PipfileLock implements ParsedLockFile {
         throw new IllegalArgumentException("'hashes' must be an array of strings");
       }
       return hashes.valueStream().map(hash -> Hash.parse(hash.stringValue())).distinct().toList();
-    }
-
-    RequirementLine toRequirement(RequirementTarget target) {
-      return new RequirementLine(origin, target, List.of(), Map.of());
-    }
-
-    RequirementLine toInvalidRequirement(String message, Hint... hints) {
-      return toRequirement(
-          new RequirementTarget.Invalid(
-              ProjectName.tryParse(name), version(), origin.problem(message, hints)));
     }
   }
 
@@ -233,8 +223,12 @@ final class PipfileLock implements ParsedLockFile {
       try {
         converter.apply(entry).ifPresent(requirements::add);
       } catch (IllegalArgumentException e) {
+        Problem problem = entry.origin().problem(entry.name() + ": " + e.getMessage(), RELOCK_HINT);
         requirements.add(
-            entry.toInvalidRequirement(entry.name() + ": " + e.getMessage(), RELOCK_HINT));
+            new RequirementLine(
+                entry.origin(),
+                new RequirementTarget.Invalid(
+                    ProjectName.tryParse(entry.name()), entry.version(), problem)));
       }
     }
     return requirements;
@@ -264,48 +258,49 @@ final class PipfileLock implements ParsedLockFile {
           findIndex(entry.text("index")));
     }
     boolean editable = entry.fields().path("editable").booleanValue(false);
-    if (sourceKey
-        .filter(Set.of("file", "path")::contains)
-        .flatMap(entry::text)
-        .filter(path ->
-            TomlLockEntryParser.isWorkspaceProjectPath(path, editable)
-                || (readMode == LockFileReadMode.BUILD
-                    && !path.contains("://")
-                    && parseArchive(entry, path, name, marker).isEmpty()))
-        .isPresent()) {
-      return entry.toRequirement(
+    String key = sourceKey.get();
+    Optional<String> location = entry.text(key);
+    Optional<String> projectPath =
+        location
+            .filter(_ -> key.equals("file") || key.equals("path"))
+            .filter(path ->
+                TomlLockEntryParser.isWorkspaceProjectPath(path, editable)
+                    || (readMode == LockFileReadMode.BUILD
+                        && !path.contains("://")
+                        && parseArchive(entry, path, name, marker).isEmpty()));
+    if (projectPath.isPresent()) {
+      return new RequirementLine(
+          entry.origin(),
           new RequirementTarget.WorkspaceProject(
               Optional.of(name),
               marker,
-              sourceKey
-                  .flatMap(entry::text)
-                  .flatMap(location -> LocalProjectFolder.resolve(location, editable, file))));
+              LocalProjectFolder.resolve(projectPath.get(), editable, file)));
     }
     Optional<RequirementTarget> buildableTarget =
-        readMode == LockFileReadMode.INSTALL
-            ? Optional.empty()
-            : entry
-                .text(sourceKey.get())
-                .flatMap(location ->
-                    sourceKey.get().equals("git")
-                        ? GitSource.parse(location, entry.text("ref"), entry.text("subdirectory"))
-                            .map(gitSource ->
-                                new RequirementTarget.Git(
-                                    name,
-                                    entry.version(),
-                                    marker,
-                                    gitSource.withRevision(entry.text("ref"))))
-                        : parseArchive(entry, location, name, marker));
+        location
+            .filter(_ -> readMode == LockFileReadMode.BUILD)
+            .flatMap(url ->
+                key.equals("git")
+                    ? parseGit(entry, url, name, marker)
+                    : parseArchive(entry, url, name, marker));
     if (buildableTarget.isPresent()) {
       return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
     }
     DependencyUrlOrPath directSource =
         new DependencyUrlOrPath(
-            Stream.of(sourceKey.get(), "ref", "subdirectory")
-                .flatMap(key -> entry.text(key).stream())
+            Stream.of(key, "ref", "subdirectory")
+                .flatMap(field -> entry.text(field).stream())
                 .collect(Collectors.joining(" ")));
-    return entry.toRequirement(
+    return new RequirementLine(
+        entry.origin(),
         new RequirementTarget.NonIndexDependency(name, entry.version(), marker, directSource));
+  }
+
+  private static Optional<RequirementTarget> parseGit(
+      Entry entry, String url, ProjectName name, Optional<Marker> marker) {
+    return GitSource.parse(url, entry.text("ref"), entry.text("subdirectory"))
+        .map(source -> source.withRevision(entry.text("ref")))
+        .map(source -> new RequirementTarget.Git(name, entry.version(), marker, source));
   }
 
   private Optional<RequirementTarget> parseArchive(

@@ -91,12 +91,9 @@ record PoetryLock(
               groupMarkers.stream()
                   .anyMatch(marker ->
                       marker.isEmpty()
-                          || (selection.hasAllGroupsOrExtras()
-                              ? new MarkerSatisfiabilitySolver(
-                                      entry, markers.get(), selectedExtras, List.of())
-                                  .isSatisfiable(marker.get())
-                              : TomlLockEntryParser.evaluateMarker(
-                                  entry, marker.get(), markers.get(), selectedExtras)));
+                          || new MarkerSatisfiabilitySolver(
+                                  entry, markers.get(), selectedExtras, List.of())
+                              .evaluate(marker.get(), selection.hasAllGroupsOrExtras()));
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
               : Optional.empty();
@@ -115,24 +112,22 @@ record PoetryLock(
             .orElseGet(() -> new DependencyWalkResult(new HashSet<>(entries), new ArrayList<>()));
     Set<ProjectName> extraPackages = selector.packagesOfSelectedExtras(root.tableOrEmpty("extras"));
     List<RequirementLine> requirements =
-        TomlLockEntryParser.convertEntries(
+        TomlLockEntryParser.convertMatching(
             entries,
             entry ->
                 reachable.entries().contains(entry)
-                        && (!entry.isTrue("optional")
-                            || extraPackages.contains(entry.parseRequired("name", ProjectName::of)))
-                    ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
-                    : Optional.empty());
+                    && (!entry.isTrue("optional")
+                        || extraPackages.contains(entry.parseRequired("name", ProjectName::of))),
+            entry -> toRequirement(entry, Optional.empty(), selection.readMode()));
     return Stream.concat(requirements.stream(), reachable.invalidEntries().stream()).toList();
   }
 
   @Override
   public List<RequirementLine> allEntries() {
-    return TomlLockEntryParser.convertEntries(
+    return TomlLockEntryParser.convertMatching(
         entries,
-        entry ->
-            Optional.of(
-                toRequirement(entry, markerForGroup(entry, MAIN_GROUP), LockFileReadMode.INSTALL)));
+        _ -> true,
+        entry -> toRequirement(entry, markerForGroup(entry, MAIN_GROUP), LockFileReadMode.INSTALL));
   }
 
   @Override
@@ -178,9 +173,13 @@ record PoetryLock(
     if (DIRECT_SOURCE_TYPES.contains(type)) {
       return new DirectUrlLockEntry(entry, name, marker).toRequirement(readMode);
     }
-    return TomlLockEntryParser.withIndex(
+    return TomlLockEntryParser.indexRelease(
+        entry,
         LockedPackageIndex.of(source.optionalString("url"), source.optionalString("reference")),
-        TomlLockEntryParser.indexRelease(entry, filesOf(entry, name), marker, readMode));
+        filesOf(entry, name),
+        TomlLockEntryParser::readHash,
+        marker,
+        readMode);
   }
 
   /// Returns the wheels and sdists of a locked package. Old locks (format 1.x) put all versions of

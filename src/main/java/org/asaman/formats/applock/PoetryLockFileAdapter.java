@@ -10,21 +10,19 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `poetry.lock`, and supplies the Poetry commands to suggest to the user.
-final class PoetryLockFileAdapter implements LockFileAdapter {
-  private static final Pattern SIGNATURE = Pattern.compile("(?m)^content-hash *= *[\"']");
+final class PoetryLockFileAdapter extends LockFileAdapter {
 
   /// Matches the lock formats from 2.1 on, which only Poetry 2 writes.
   private static final Pattern VERSION_2_LOCK =
       Pattern.compile("(?m)^lock-version *= *[\"'](?!1\\.|2\\.0)");
 
-  @Override
-  public String lockName() {
-    return "poetry.lock";
-  }
-
-  @Override
-  public Pattern lockSignature() {
-    return SIGNATURE;
+  PoetryLockFileAdapter() {
+    super(
+        "poetry.lock",
+        "(?m)^content-hash *= *[\"']",
+        Precedence.BEFORE_REQUIREMENTS,
+        List.of("poetry.toml"),
+        "poetry install");
   }
 
   @Override
@@ -38,32 +36,21 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> settingsFiles() {
-    return List.of("poetry.toml");
-  }
-
-  @Override
   public List<Hint> updateLockHints(Path lock, String python) {
     // Poetry 1 upgrades every package unless it gets `--no-update`, which Poetry 2 rejects.
-    Hint current = CommandSuggestionInputs.updateLockHint(lock, "-P", "poetry", "lock");
+    Hint current = updateLockHint(lock, "-P", "poetry", "lock");
     return isVersion2(lock)
         ? List.of(current)
         : List.of(
-            CommandSuggestionInputs.updateLockHint(lock, "-C", "poetry", "lock", "--no-update"),
+            updateLockHint(lock, "-C", "poetry", "lock", "--no-update"),
             Hint.of("with Poetry 2, leave out `--no-update`"));
   }
 
   @Override
-  public String installCommand() {
-    return "poetry install";
-  }
-
-  @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    return CommandSuggestionInputs.addFromGitHint(
+    return addFromGitHint(
         purpose,
-        CommandSuggestionInputs.commandFor(
-            lock, isVersion2(lock) ? "-P" : "-C", "poetry", "add", "--lock"),
+        commandFor(lock, isVersion2(lock) ? "-P" : "-C", "poetry", "add", "--lock"),
         line,
         url);
   }
@@ -80,11 +67,6 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   @Override
   public String environmentExpression(CommandSuggestionInputs inputs) {
     return "\"$(" + baseCommand(inputs) + " env info --path)\"";
-  }
-
-  @Override
-  public Precedence precedence() {
-    return Precedence.BEFORE_REQUIREMENTS;
   }
 
   @Override

@@ -64,11 +64,8 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                 entry, marker, markers, () -> toRequirement(entry, marker, selection.readMode()));
           }
           boolean isNeeded =
-              selection.hasAllGroupsOrExtras()
-                  ? new MarkerSatisfiabilitySolver(entry, markers.get(), extrasAndGroups, List.of())
-                      .isSatisfiable(marker.get())
-                  : TomlLockEntryParser.evaluateMarker(
-                      entry, marker.get(), markers.get(), extrasAndGroups);
+              new MarkerSatisfiabilitySolver(entry, markers.get(), extrasAndGroups, List.of())
+                  .evaluate(marker.get(), selection.hasAllGroupsOrExtras());
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
               : Optional.empty();
@@ -77,14 +74,12 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
 
   @Override
   public List<RequirementLine> allEntries() {
-    return TomlLockEntryParser.convertEntries(
+    return TomlLockEntryParser.convertMatching(
         root.tables("packages"),
+        _ -> true,
         entry ->
-            Optional.of(
-                toRequirement(
-                    entry,
-                    entry.parseOptional("marker", Marker::parse),
-                    LockFileReadMode.INSTALL)));
+            toRequirement(
+                entry, entry.parseOptional("marker", Marker::parse), LockFileReadMode.INSTALL));
   }
 
   @Override
@@ -119,18 +114,16 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
           ? toArchiveRequirement(entry, name, marker)
           : new DirectUrlLockEntry(entry, name, marker).toRequirement(readMode);
     }
-    return TomlLockEntryParser.withIndex(
+    return TomlLockEntryParser.indexRelease(
+        entry,
         LockedPackageIndex.of(entry.optionalString("index"), Optional.empty()),
-        TomlLockEntryParser.pinnedWithFiles(
-            entry,
-            name,
-            files,
-            file ->
-                readMode == LockFileReadMode.INSTALL || sdist.contains(file)
-                    ? requireStrongHashes(file, "a file of " + name)
-                    : readStrongHashes(file),
-            marker,
-            readMode));
+        files,
+        file ->
+            readMode == LockFileReadMode.INSTALL || sdist.contains(file)
+                ? requireStrongHashes(file, "a file of " + name)
+                : readStrongHashes(file),
+        marker,
+        readMode);
   }
 
   private static List<Hash> requireStrongHashes(TomlTableReader file, String description) {

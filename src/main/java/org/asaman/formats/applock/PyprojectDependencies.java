@@ -19,13 +19,18 @@ record PyprojectDependencies(TomlTableReader root) {
   /// Reads the `pyproject.toml` next to a lock file such as `poetry.lock`. Returns empty if
   /// `pyproject.toml` is missing or declares no project.
   static Optional<PyprojectDependencies> readNextTo(Path lock) {
-    return Optional.of(lock.resolveSibling("pyproject.toml"))
-        .filter(FileAccessTracker::isRegularFile)
-        .map(file ->
-            new PyprojectDependencies(TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)))
+    return readTomlNextTo(lock)
+        .map(PyprojectDependencies::new)
         .filter(pyproject ->
             pyproject.root.has("project")
                 || pyproject.toolSections().anyMatch(PyprojectToolSection::describesProject));
+  }
+
+  /// Like [#readNextTo], but also returns a `pyproject.toml` that declares no project.
+  static Optional<TomlTableReader> readTomlNextTo(Path lock) {
+    return Optional.of(lock.resolveSibling("pyproject.toml"))
+        .filter(FileAccessTracker::isRegularFile)
+        .map(file -> TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES));
   }
 
   /// Returns the project's dependencies, including those of all extras and groups.

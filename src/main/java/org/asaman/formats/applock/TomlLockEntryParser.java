@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
@@ -54,6 +55,14 @@ final class TomlLockEntryParser {
     return requirements;
   }
 
+  /// Like [#convertEntries], but converts exactly the entries that pass `filter`.
+  static List<RequirementLine> convertMatching(
+      List<TomlTableReader> entries,
+      Predicate<TomlTableReader> filter,
+      Function<TomlTableReader, RequirementLine> converter) {
+    return convertEntries(entries, entry -> Optional.of(entry).filter(filter).map(converter));
+  }
+
   static RequirementLine invalid(TomlTableReader entry, AsamanException error) {
     return create(
         entry,
@@ -84,13 +93,8 @@ final class TomlLockEntryParser {
   static List<String> collectNames(
       List<TomlTableReader> entries, Function<TomlTableReader, List<String>> namesOf) {
     return entries.stream()
-        .flatMap(entry -> {
-          try {
-            return namesOf.apply(entry).stream();
-          } catch (AsamanException _) {
-            return Stream.<String>empty();
-          }
-        })
+        .flatMap(entry -> ExceptionTranslator.tryGet(() -> namesOf.apply(entry)).stream())
+        .flatMap(List::stream)
         .distinct()
         .toList();
   }
@@ -105,7 +109,7 @@ final class TomlLockEntryParser {
     try {
       return Optional.of(converter.get());
     } catch (AsamanException e) {
-      if (marker.isEmpty() || evaluateMarker(entry, marker.get(), markers.get(), Map.of())) {
+      if (appliesTo(entry, marker, markers)) {
         throw e;
       }
       return Optional.empty();
@@ -148,24 +152,8 @@ final class TomlLockEntryParser {
         List.of());
   }
 
-  /// Creates a `name==version` requirement for a package that `poetry.lock` or `pdm.lock` takes
-  /// from an index.
-  static RequirementLine indexRelease(
-      TomlTableReader entry,
-      List<TomlTableReader> files,
-      Optional<Marker> marker,
-      LockFileReadMode readMode) {
-    ProjectName name = entry.parseRequired("name", ProjectName::of);
-    return pinnedWithFiles(entry, name, files, TomlLockEntryParser::readHash, marker, readMode);
-  }
-
-  private static List<Hash> readHash(TomlTableReader file) {
+  static List<Hash> readHash(TomlTableReader file) {
     return List.of(file.parseRequired("hash", Hash::parse));
-  }
-
-  static RequirementLine withIndex(Optional<LockedPackageIndex> index, RequirementLine line) {
-    return new RequirementLine(
-        line.origin(), line.target(), line.hashes(), Map.of(), line.files(), index);
   }
 
   /// Reads a file's upload time, which is a string in `uv.lock` and a TOML date-time in PEP 751.
@@ -181,20 +169,11 @@ final class TomlLockEntryParser {
     }
   }
 
-  /// Creates a `name==version` requirement for a lock entry, with the given hashes.
-  static RequirementLine pinned(
-      TomlTableReader entry, ProjectName name, List<Hash> hashes, Optional<Marker> marker) {
-    VersionSpecifierSet pin =
-        VersionSpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse));
-    Requirement requirement = new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty());
-    return create(entry, new RequirementTarget.Named(requirement), hashes);
-  }
-
   /// Converts a lock file entry to a `name==version` requirement with hashes. If the package will
   /// be built from an sdist, only the sdist's hashes are allowed.
-  static RequirementLine pinnedWithFiles(
+  static RequirementLine indexRelease(
       TomlTableReader entry,
-      ProjectName name,
+      Optional<LockedPackageIndex> index,
       List<TomlTableReader> files,
       Function<TomlTableReader, List<Hash>> hashesOf,
       Optional<Marker> marker,
@@ -209,15 +188,22 @@ final class TomlLockEntryParser {
     }
     List<LockedFile> sdists =
         lockedFiles.stream().filter(file -> ArchiveFileExtensions.isSdist(file.name())).toList();
-    RequirementLine line =
-        pinned(
-            entry,
-            name,
-            (readMode == LockFileReadMode.INSTALL || sdists.isEmpty() ? lockedFiles : sdists)
-                .stream().map(LockedFile::hash).distinct().toList(),
-            marker);
+    Requirement requirement =
+        new Requirement(
+            entry.parseRequired("name", ProjectName::of),
+            new TreeSet<>(),
+            VersionSpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse)),
+            marker,
+            Optional.empty());
+    List<LockedFile> allowedFiles =
+        readMode == LockFileReadMode.INSTALL || sdists.isEmpty() ? lockedFiles : sdists;
     return new RequirementLine(
-        line.origin(), line.target(), line.hashes(), Map.of(), lockedFiles, Optional.empty());
+        new LineLocation(entry.file(), entry.line()),
+        new RequirementTarget.Named(requirement),
+        allowedFiles.stream().map(LockedFile::hash).distinct().toList(),
+        Map.of(),
+        lockedFiles,
+        index);
   }
 
   /// Returns the file names that a lock file entry gives for one wheel or sdist. There can be
@@ -246,6 +232,12 @@ final class TomlLockEntryParser {
       TomlTableReader table, RequirementTarget target, List<Hash> hashes) {
     return new RequirementLine(
         new LineLocation(table.file(), table.line()), target, hashes, Map.of());
+  }
+
+  /// Returns true if an entry has no marker, or its marker is true for the target platform.
+  static boolean appliesTo(
+      TomlTableReader entry, Optional<Marker> marker, Supplier<Map<String, String>> markers) {
+    return marker.isEmpty() || evaluateMarker(entry, marker.get(), markers.get(), Map.of());
   }
 
   static boolean evaluateMarker(

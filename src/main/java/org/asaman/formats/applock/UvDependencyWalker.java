@@ -159,10 +159,8 @@ final class UvDependencyWalker {
   }
 
   private boolean evaluate(TomlTableReader entry, Marker marker) {
-    return selectionMayConflict
-        ? new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
-            .isSatisfiable(marker)
-        : TomlLockEntryParser.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
+    return new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
+        .evaluate(marker, selectionMayConflict);
   }
 
   /// Finds the `[[package]]` entry of a dependency in `uv.lock`. Returns several entries if

@@ -17,7 +17,6 @@ import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// A parsed `uv.lock`.
@@ -277,10 +276,13 @@ record UvLock(
       boolean sdistLacksHash = entry.has("sdist") && !entry.table("sdist").has("hash");
       files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
-    return TomlLockEntryParser.withIndex(
+    return TomlLockEntryParser.indexRelease(
+        entry,
         LockedPackageIndex.of(source.optionalString("registry"), Optional.empty()),
-        TomlLockEntryParser.pinnedWithFiles(
-            entry, name, files, file -> requireHash(file, name), Optional.empty(), readMode));
+        files,
+        file -> requireHash(file, name),
+        Optional.empty(),
+        readMode);
   }
 
   private static List<Hash> requireHash(TomlTableReader file, ProjectName name) {
@@ -290,17 +292,14 @@ record UvLock(
           "a file of " + name + " has no hash, so uv would install it unchecked",
           Hint.of("lock " + name + " from an index that provides hashes"));
     }
-    return List.of(file.parseRequired("hash", Hash::parse));
+    return TomlLockEntryParser.readHash(file);
   }
 
   /// Filters `groups` to those that `uv sync` installs by default.
   static List<String> defaultGroups(Path lock, List<String> groups) {
-    Path pyproject = lock.resolveSibling("pyproject.toml");
     List<String> defaults =
-        Optional.of(pyproject)
-            .filter(FileAccessTracker::isRegularFile)
-            .map(file ->
-                TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv"))
+        PyprojectDependencies.readTomlNextTo(lock)
+            .map(pyproject -> pyproject.tableAt("tool.uv"))
             .filter(uvSettings -> uvSettings.has("default-groups"))
             .map(uvSettings ->
                 uvSettings.stringOrStrings("default-groups").stream()

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
@@ -15,17 +14,15 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `uv.lock`, and supplies the uv commands to suggest to the user.
-final class UvLockFileAdapter implements LockFileAdapter {
-  private static final Pattern SIGNATURE = Pattern.compile("(?m)^version *= *\\d+$");
+final class UvLockFileAdapter extends LockFileAdapter {
 
-  @Override
-  public String lockName() {
-    return "uv.lock";
-  }
-
-  @Override
-  public Pattern lockSignature() {
-    return SIGNATURE;
+  UvLockFileAdapter() {
+    super(
+        "uv.lock",
+        "(?m)^version *= *\\d+$",
+        Precedence.BEFORE_PYLOCK,
+        List.of("uv.toml"),
+        "uv sync");
   }
 
   @Override
@@ -39,34 +36,22 @@ final class UvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> settingsFiles() {
-    return List.of("uv.toml");
-  }
-
-  @Override
   public List<Hint> updateLockHints(Path lock, String python) {
     return List.of(
         InlineScriptMetadata.readForLock(lock)
             .map(script ->
                 Hint.command("to update it, run", "uv", "lock", "--script", script.file()))
-            .orElseGet(
-                () -> CommandSuggestionInputs.updateLockHint(lock, "--project", "uv", "lock")));
+            .orElseGet(() -> updateLockHint(lock, "--project", "uv", "lock")));
   }
 
   @Override
   public Hint pinHint(String purpose, Path lock, List<Release> releases) {
     if (!lock.endsWith(lockName())) {
-      return LockFileAdapter.super.pinHint(purpose, lock, releases);
+      return super.pinHint(purpose, lock, releases);
     }
-    List<String> command =
-        new ArrayList<>(CommandSuggestionInputs.commandFor(lock, "--project", "uv", "lock"));
+    List<String> command = new ArrayList<>(commandFor(lock, "--project", "uv", "lock"));
     releases.forEach(release -> command.addAll(List.of("--upgrade-package", release.toString())));
     return Hint.command(purpose + ", run", command);
-  }
-
-  @Override
-  public String installCommand() {
-    return "uv sync";
   }
 
   @Override
@@ -75,9 +60,8 @@ final class UvLockFileAdapter implements LockFileAdapter {
         InlineScriptMetadata.scriptPath(lock)
             .filter(_ -> !lock.endsWith(lockName()))
             .map(script -> List.of("uv", "add", "--script", script.toString()))
-            .orElseGet(() ->
-                CommandSuggestionInputs.commandFor(lock, "--project", "uv", "add", "--no-sync"));
-    return CommandSuggestionInputs.addFromGitHint(purpose, command, line, url);
+            .orElseGet(() -> commandFor(lock, "--project", "uv", "add", "--no-sync"));
+    return addFromGitHint(purpose, command, line, url);
   }
 
   @Override
@@ -106,11 +90,6 @@ final class UvLockFileAdapter implements LockFileAdapter {
     return name.equals(lockName())
         || name.endsWith(".py.lock")
         || InlineScriptMetadata.readForLock(file).isPresent();
-  }
-
-  @Override
-  public Precedence precedence() {
-    return Precedence.BEFORE_PYLOCK;
   }
 
   @Override

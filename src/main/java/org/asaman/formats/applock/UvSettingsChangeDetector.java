@@ -18,7 +18,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds the settings of a uv project that have changed since its `uv.lock` was generated.
@@ -30,12 +29,12 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
   ///
   /// @param workspaceFolders the member folders from `[tool.uv.workspace]`
   List<String> findChangedSettings(List<Path> workspaceFolders) {
-    Path pyproject = Path.of(lock.root().file()).resolveSibling("pyproject.toml");
-    if (!FileAccessTracker.isRegularFile(pyproject)) {
+    Optional<TomlTableReader> pyproject =
+        PyprojectDependencies.readTomlNextTo(Path.of(lock.root().file()));
+    if (pyproject.isEmpty()) {
       return List.of();
     }
-    TomlTableReader uvSettings =
-        TomlTableReader.read(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
+    TomlTableReader uvSettings = pyproject.get().tableAt("tool.uv");
     Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
     upToDateBySetting.put("requires-python", matchesRequiresPython());
     upToDateBySetting.put(

@@ -31,6 +31,10 @@ public record RequirementLine(
     this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
+  public RequirementLine(LineLocation origin, RequirementTarget target) {
+    this(origin, target, List.of(), Map.of());
+  }
+
   /// Returns true if no server can change what this requirement installs. Local archives and Git
   /// commits always qualify. Exact versions and URLs qualify only if they have a hash.
   public boolean isPinnedOrLocal() {

@@ -82,9 +82,7 @@ public record RequirementsFile(
     } catch (AsamanException e) {
       return new RequirementLine(
           line.origin(),
-          new RequirementTarget.Invalid(line.target().name(), Optional.empty(), e.problem()),
-          List.of(),
-          Map.of());
+          new RequirementTarget.Invalid(line.target().name(), Optional.empty(), e.problem()));
     }
   }
 }

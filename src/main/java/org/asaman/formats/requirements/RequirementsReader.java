@@ -193,10 +193,7 @@ public record RequirementsReader(
           matcher.lookingAt() ? ProjectName.tryParse(matcher.group(1)) : Optional.empty();
       lines.add(
           new RequirementLine(
-              origin,
-              new RequirementTarget.Invalid(name, Optional.empty(), problem),
-              List.of(),
-              Map.of()));
+              origin, new RequirementTarget.Invalid(name, Optional.empty(), problem)));
     }
 
     /// Parses a requirement that is a URL or path, such as `-e .`. Returns empty for other
@@ -242,7 +239,7 @@ public record RequirementsReader(
               : parseDirectReference(
                   editableTarget.orElse(requirement), editableTarget.isPresent());
       if (directTarget.isPresent()) {
-        lines.add(new RequirementLine(origin, directTarget.get(), List.of(), Map.of()));
+        lines.add(new RequirementLine(origin, directTarget.get()));
         return;
       }
       if (hasOption(options, PipOption.EDITABLE)) {

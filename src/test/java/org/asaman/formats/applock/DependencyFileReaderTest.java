@@ -182,8 +182,10 @@ final class DependencyFileReaderTest {
                     .map(idnaVersion -> idnaTemplate.formatted(idnaVersion, "0".repeat(64)))
                     .collect(Collectors.joining()));
     GroupAndExtraSelection selection =
-        GroupAndExtraSelection.toInstall(
-            group.isEmpty() ? Set.of() : Set.of(group), extra.isEmpty() ? Set.of() : Set.of(extra));
+        GroupAndExtraSelection.toBuild(
+                group.isEmpty() ? Set.of() : Set.of(group),
+                extra.isEmpty() ? Set.of() : Set.of(extra))
+            .withInstallMode();
     assertThat(readRequirements(lock, RequirementsFixture.LINUX_MARKERS, selection))
         .extracting(line -> line.target().toString())
         .filteredOn(target -> target.startsWith("idna"))
@@ -226,7 +228,7 @@ final class DependencyFileReaderTest {
             selectedNames(
                 lock,
                 RequirementsFixture.LINUX_MARKERS,
-                GroupAndExtraSelection.toInstall(Set.of(), Set.of())))
+                GroupAndExtraSelection.toBuild(Set.of(), Set.of()).withInstallMode()))
         .containsExactly("q");
   }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests local, git, invalid and platform-specific packages in every lock format.
 final class LockFileParsingTest {
   private static final GroupAndExtraSelection INSTALL_SELECTION =
-      GroupAndExtraSelection.toInstall(Set.of(), Set.of());
+      GroupAndExtraSelection.toBuild(Set.of(), Set.of()).withInstallMode();
   private static final Map<String, String> LOCKS_BY_FILE_NAME =
       Map.of(
           "uv.lock",

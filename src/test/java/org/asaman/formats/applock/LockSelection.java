@@ -63,7 +63,8 @@ public final class LockSelection {
 
   private static List<String> selectPackages(Query query) {
     GroupAndExtraSelection selection =
-        GroupAndExtraSelection.toInstall(query.groups(), query.extras())
+        GroupAndExtraSelection.toBuild(query.groups(), query.extras())
+            .withInstallMode()
             .withAll(query.all(), query.all());
     try {
       DependencyFileReader reader = new DependencyFileReader(Map.of(), query::markers, selection);
