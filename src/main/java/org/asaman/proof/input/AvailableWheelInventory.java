@@ -131,12 +131,11 @@ public record AvailableWheelInventory(
   public AvailableWheelInventory filter(BiPredicate<Release, CheckedWheel> predicate) {
     AvailableWheelInventory subset =
         new AvailableWheelInventory(location, hint, new TreeMap<>(), warnings, needsNoBuildRecord);
-    byRelease
-        .keySet()
-        .forEach(release ->
-            wheelsOf(release).stream()
-                .filter(wheel -> predicate.test(release, wheel))
-                .forEach(wheel -> subset.add(release, () -> wheel)));
+    for (Release release : byRelease.keySet()) {
+      wheelsOf(release).stream()
+          .filter(wheel -> predicate.test(release, wheel))
+          .forEach(wheel -> subset.add(release, () -> wheel));
+    }
     return subset;
   }
 
@@ -180,10 +179,7 @@ public record AvailableWheelInventory(
       wheel.requireRelease(release.name(), release.version());
       Digest digest = Digest.ofFile(file);
       Optional<BuildRecord> record =
-          Optional.of(file)
-              .filter(AvailableWheelInventory::hasRecord)
-              .map(AvailableWheelInventory::recordPath)
-              .map(BuildRecord::read);
+          hasRecord(file) ? Optional.of(BuildRecord.read(recordPath(file))) : Optional.empty();
       Optional<BuildRecord> ownRecord =
           record.filter(buildRecord -> buildRecord.wheel().sha256().equals(digest.hash()));
       if (record.isPresent() && ownRecord.isEmpty() && !needsNoBuildRecord.test(file)) {

@@ -17,8 +17,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -32,11 +30,6 @@ import org.asaman.proof.result.UnreviewedFile.Reason;
 /// Compares the working tree with a commit, to find the [ChangedDependencyFiles].
 public final class ChangedDependencyFileFinder {
   private static final int MAX_FILES = 200;
-  private static final Set<String> SETTINGS_NAMES =
-      Stream.concat(
-              Stream.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
-              PackageManager.lockAdapters().flatMap(adapter -> adapter.settingsFiles().stream()))
-          .collect(Collectors.toSet());
 
   private final LocalGitRevision base;
   private final Set<Path> changedFiles;
@@ -65,9 +58,13 @@ public final class ChangedDependencyFileFinder {
   private static boolean mayHaveDependencies(Path file) {
     String name = String.valueOf(file.getFileName());
     return name.matches("(?s).*\\.(txt|in|pip|lock|toml)|setup\\.(py|cfg)")
-        || SETTINGS_NAMES.contains(name)
+        || isSettingsFile(file)
         || DependencyFileNames.isDependencyFile(file)
         || (name.endsWith(".py") && Files.exists(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)));
+  }
+
+  private static boolean isSettingsFile(Path file) {
+    return LockFileBaseline.SETTINGS_FILE_NAMES.contains(String.valueOf(file.getFileName()));
   }
 
   private static Set<Path> listIncludes(Path file) {
@@ -129,6 +126,7 @@ public final class ChangedDependencyFileFinder {
         locksOfChangedManifests,
         changedFiles.stream()
             .filter(file -> isBelow(file, roots) || isAbove(file, roots))
+            .filter(ChangedDependencyFileFinder::isSettingsFile)
             .flatMap(file -> compareSettings(file).stream())
             .toList());
   }
@@ -155,14 +153,9 @@ public final class ChangedDependencyFileFinder {
   }
 
   private Optional<LoosenedVerificationSetting> compareSettings(Path file) {
-    return Optional.of(file)
-        .filter(_ -> SETTINGS_NAMES.contains(String.valueOf(file.getFileName())))
-        .flatMap(_ ->
-            SettingsFileComparer.compare(
-                toRelative(file),
-                base.readText(file),
-                readText(file),
-                listFilesOf(DependencyFileNames.findProject(file)).isEmpty()));
+    boolean includesAsaman = listFilesOf(DependencyFileNames.findProject(file)).isEmpty();
+    return SettingsFileComparer.compare(
+        toRelative(file), base.readText(file), readText(file), includesAsaman);
   }
 
   private static String readText(Path file) {
@@ -190,7 +183,7 @@ public final class ChangedDependencyFileFinder {
 
   private void addEffectsOf(Path file) {
     Path project = DependencyFileNames.findProject(file);
-    if (SETTINGS_NAMES.contains(String.valueOf(file.getFileName()))) {
+    if (isSettingsFile(file)) {
       affectedFiles.addAll(listFilesOf(project));
     }
     if (file.endsWith("uv.toml")) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,6 @@ import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.VerificationScope;
@@ -161,44 +161,39 @@ public record InstallableWheelFinder(
       List<SdistCandidate> _ =
           new SdistFinder(indexClient).findPinned(release.name(), release.version(), List.of());
     }
-    return new WheelSelection(
+    List<WheelToVerify.Published> wheels =
         validWheels.stream()
             .map(wheel -> toPublishedWheel(wheel, files, dependency))
             .distinct()
-            .toList(),
-        Stream.concat(
-                permittedWheels.stream()
-                    .filter(wheel -> !candidateWheels.contains(wheel))
-                    .map(wheel ->
-                        new VerificationScope.SkippedItem(
-                            nameMatcher.isVariant(wheel.filename())
-                                ? VerificationScope.SkipReason.VARIANT
-                                : includesAllPlatforms || nameMatcher.isInstallable(wheel)
-                                    ? VerificationScope.SkipReason.KIND
-                                    : VerificationScope.SkipReason.PLATFORM,
-                            wheel.filename())),
-                Stream.concat(
-                    hashCheck.listSkippedFiles(release),
-                    findUncomparedSdists(validWheels, files, dependency)))
-            .distinct()
-            .toList(),
-        Stream.concat(
-                hashCheck.unavailableFiles().stream(),
-                candidateWheels.stream()
-                    .filter(wheel -> !validWheels.contains(wheel))
-                    .map(wheel ->
-                        new UnavailableDistributionFile(
-                            wheel.filename(),
-                            List.of(Hash.sha256(resolveSha256(wheel))),
-                            Optional.empty())))
-            .toList(),
-        validWheels.stream()
-            .filter(wheel -> wheel.yanked().isPresent())
-            .collect(
-                Collectors.toMap(
-                    DistributionFile::filename,
-                    wheel -> DisplayTextSanitizer.truncate(wheel.yanked().orElseThrow(), 500),
-                    (first, _) -> first)));
+            .toList();
+    Set<VerificationScope.SkippedItem> leftOut = new LinkedHashSet<>();
+    permittedWheels.stream()
+        .filter(wheel -> !candidateWheels.contains(wheel))
+        .map(wheel -> new VerificationScope.SkippedItem(findSkipReason(wheel), wheel.filename()))
+        .forEach(leftOut::add);
+    hashCheck.listSkippedFiles(release).forEach(leftOut::add);
+    findUncomparedSdists(validWheels, files, dependency).forEach(leftOut::add);
+    List<UnavailableDistributionFile> missing = new ArrayList<>(hashCheck.unavailableFiles());
+    Map<String, String> yanked = new HashMap<>();
+    for (DistributionFile wheel : candidateWheels) {
+      if (!validWheels.contains(wheel)) {
+        List<Hash> hashes = List.of(Hash.sha256(resolveSha256(wheel)));
+        missing.add(new UnavailableDistributionFile(wheel.filename(), hashes, Optional.empty()));
+      } else if (wheel.yanked().isPresent()) {
+        yanked.putIfAbsent(
+            wheel.filename(), DisplayTextSanitizer.truncate(wheel.yanked().get(), 500));
+      }
+    }
+    return new WheelSelection(wheels, List.copyOf(leftOut), missing, yanked);
+  }
+
+  private VerificationScope.SkipReason findSkipReason(DistributionFile wheel) {
+    if (nameMatcher.isVariant(wheel.filename())) {
+      return VerificationScope.SkipReason.VARIANT;
+    }
+    return includesAllPlatforms || nameMatcher.isInstallable(wheel)
+        ? VerificationScope.SkipReason.KIND
+        : VerificationScope.SkipReason.PLATFORM;
   }
 
   private WheelToVerify.Published toPublishedWheel(
@@ -302,8 +297,7 @@ public record InstallableWheelFinder(
     return wheels.isEmpty() ? findSdist(release, files, dependency).stream().toList() : wheels;
   }
 
-  /// Returns the files that belong to the release, including local versions: `==1.0` also matches
-  /// `1.0+local`.
+  /// Returns the files that belong to the release. Throws if the project has no files at all.
   private List<DistributionFile> filterByRelease(
       Release release, List<DistributionFile> projectFiles) {
     if (projectFiles.isEmpty()) {
@@ -313,13 +307,7 @@ public record InstallableWheelFinder(
           "in the index",
           Hint.of("check its name and which index is configured"));
     }
-    VersionSpecifierSet specifier = VersionSpecifierSet.pinnedTo(release.version());
-    return projectFiles.stream()
-        .filter(file ->
-            InstallableWheelNameMatcher.parseVersion(file, release.name())
-                .filter(specifier::contains)
-                .isPresent())
-        .toList();
+    return InstallableWheelNameMatcher.filterByRelease(release, projectFiles);
   }
 
   /// Returns the files whose hash is in the lock file, or all of `files` if there is no match.
@@ -335,10 +323,7 @@ public record InstallableWheelFinder(
     List<DistributionFile> wheelsOfKind =
         wheels.stream()
             .filter(wheel -> !nameMatcher.isVariant(wheel.filename()))
-            .filter(wheel ->
-                wheelFilter == PublishedDistributionFetcher.WheelFilter.BEST
-                    || PublishedDistributionFetcher.isPure(wheel)
-                        == (wheelFilter == PublishedDistributionFetcher.WheelFilter.PURE))
+            .filter(wheelFilter::accepts)
             .toList();
     List<DistributionFile> installableWheels =
         wheelsOfKind.stream().filter(nameMatcher::isInstallable).toList();

@@ -1,7 +1,5 @@
 package org.asaman.proof.input;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +13,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
@@ -33,9 +34,18 @@ public final class InstallableWheelNameMatcher {
     supportedTagsByPlatform = tags.stream().collect(Collectors.groupingBy(WheelTag::platform));
   }
 
+  /// Returns the files that belong to the release, including local versions: `==1.0` also matches
+  /// `1.0+local`.
+  static List<DistributionFile> filterByRelease(Release release, List<DistributionFile> files) {
+    VersionSpecifierSet specifier = VersionSpecifierSet.pinnedTo(release.version());
+    return files.stream()
+        .filter(file -> parseVersion(file, release.name()).filter(specifier::contains).isPresent())
+        .toList();
+  }
+
   /// Parses the version from the file name of a wheel or sdist. Accepts the nonstandard wheel
   /// versions that older pip accepts, such as `1.0_1` for `1.0.post1`.
-  static Optional<Version> parseVersion(DistributionFile file, ProjectName project) {
+  private static Optional<Version> parseVersion(DistributionFile file, ProjectName project) {
     if (!file.isWheel()) {
       return file.version(project);
     }
@@ -123,11 +133,8 @@ public final class InstallableWheelNameMatcher {
   /// Splits a wheel's file name at the dashes into lowercase parts, with percent escapes decoded.
   private static List<String> splitFileName(String filename) {
     // The name was already decoded once from its URL. Decode it again, because older pip does.
-    String escapedName =
-        (filename.contains("%") ? filename.replaceAll("%(?!\\p{XDigit}{2})", "%25") : filename)
-            .replace("+", "%2B");
     return List.of(
-        URLDecoder.decode(escapedName, StandardCharsets.UTF_8)
+        UrlOrPathRequirement.percentDecode(filename)
             .toLowerCase(Locale.ROOT)
             .replaceFirst("\\.whl$", "")
             .split("-", -1));

@@ -38,15 +38,13 @@ import org.asaman.formats.toml.TomlTableReader;
 ///   file
 /// @param environment the process's environment variables
 public record LockFileBaseline(String reference, Map<String, String> environment) {
-  private static final List<String> SETTINGS_FILE_NAMES =
-      Stream.of(
-              List.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
-              PackageManager.lockAdapters()
-                  .flatMap(format -> format.settingsFiles().stream())
-                  .toList(),
-              RequestedPythonVersion.VERSION_FILE_NAMES)
-          .flatMap(List::stream)
+  /// The settings files of asaman and of all package managers.
+  static final List<String> SETTINGS_FILE_NAMES =
+      Stream.concat(
+              Stream.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
+              PackageManager.lockAdapters().flatMap(adapter -> adapter.settingsFiles().stream()))
           .toList();
+
   private static final long MAX_SETTINGS_BYTES = 4L << 20;
 
   /// An earlier version of a lock or requirements file.
@@ -65,6 +63,11 @@ public record LockFileBaseline(String reference, Map<String, String> environment
               text.replace(root.toUri().toString(), repositoryRoot.toUri().toString())
                   .replace(root.toString(), repositoryRoot.toString()))
           .orElse(text);
+    }
+
+    /// Returns true if all `files` are inside the temporary Git checkout.
+    boolean containsAll(List<Path> files) {
+      return files.stream().allMatch(path -> path.normalize().startsWith(root));
     }
 
     /// Extracts from Git every file that this requirements file includes with `-r` or `-c`,
@@ -100,22 +103,15 @@ public record LockFileBaseline(String reference, Map<String, String> environment
                       ? document
                       : document.tableOrEmpty("tool").tableOrEmpty("asaman"))
                   .tableOrEmpty("packages");
-          revision
-              .orElseThrow()
-              .extractFiles(
-                  packages.keys().stream()
-                      .flatMap(key ->
-                          packages
-                              .table(key)
-                              .mapStringsAndTables(
-                                  "patches", patch -> patch, patch -> patch.string("path"))
-                              .stream()
-                              .map(patch ->
-                                  packages
-                                      .table(key)
-                                      .parseValue("patches", patch, path::resolveSibling)))
-                      .toList(),
-                  root);
+          List<Path> patches = new ArrayList<>();
+          for (String key : packages.keys()) {
+            TomlTableReader table = packages.table(key);
+            table
+                .mapStringsAndTables("patches", patch -> patch, patch -> patch.string("path"))
+                .forEach(
+                    patch -> patches.add(table.parseValue("patches", patch, path::resolveSibling)));
+          }
+          revision.orElseThrow().extractFiles(patches, root);
         }
       }
       return UnixFileOwnership.readVerifyConfig(extractedFile);
@@ -199,6 +195,9 @@ public record LockFileBaseline(String reference, Map<String, String> environment
         directory != null && directory.startsWith(root);
         directory = directory.getParent()) {
       SETTINGS_FILE_NAMES.stream().map(directory::resolve).forEach(files::add);
+      RequestedPythonVersion.VERSION_FILE_NAMES.stream()
+          .map(directory::resolve)
+          .forEach(files::add);
     }
     InlineScriptMetadata.readForLock(input)
         .flatMap(_ -> InlineScriptMetadata.scriptPath(file))

@@ -1,5 +1,7 @@
 package org.asaman.proof.input;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,12 +9,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.DiskCacheStore;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
+import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.LoosenedVerificationSetting;
 
 /// Finds the requirements that were added to lock files since a baseline, in any group or extra and
 /// for any Python or platform. Unlike `verify --since`, it does not treat an unchanged release as
@@ -23,9 +39,7 @@ final class LockFileUpdateFinder {
   private final BaselineLockFileReader reader;
 
   LockFileUpdateFinder(
-      List<InterpreterFilteredRequirements> inputs,
-      BaselineLockFileReader reader,
-      DiskCacheStore store) {
+      List<InterpreterFilteredRequirements> inputs, BaselineLockFileReader reader) {
     this.reader = reader;
     // Compare each project separately. A release must be reviewed for each project that adds it,
     // because projects accept different findings.
@@ -37,15 +51,21 @@ final class LockFileUpdateFinder {
                     LinkedHashMap::new,
                     Collectors.toList()));
     for (List<InterpreterFilteredRequirements> files : inputsByProject.values()) {
-      List<RequirementLine> oldLines =
-          files.stream().flatMap(file -> reader.readEarlierLines(file, store).stream()).toList();
+      List<RequirementLine> oldLines = new ArrayList<>();
+      for (InterpreterFilteredRequirements file : files) {
+        oldLines.addAll(
+            reader.readAtMergeBase(
+                file,
+                _ -> {},
+                (currentFile, snapshot) -> readEarlierLines(file, currentFile, snapshot)));
+      }
       List<RequirementLine> newLines =
-          findUncovered(files.stream().flatMap(reader::listLinesOnAllPlatforms).toList(), oldLines);
+          findUncovered(files.stream().flatMap(this::listLinesOnAllPlatforms).toList(), oldLines);
       earlierLines.addAll(oldLines);
       if (!newLines.isEmpty()) {
         gainedLines.addAll(
             compareWithOtherFiles(
-                newLines, oldLines, reader.readEarlierLinesOfOtherFiles(files.getFirst(), store)));
+                newLines, oldLines, readEarlierLinesOfOtherFiles(files.getFirst())));
       }
     }
   }
@@ -111,5 +131,156 @@ final class LockFileUpdateFinder {
   LockFileChangeDetector createDetector() {
     return new LockFileChangeDetector(
         reader.loosenedSettings(), List.of(), earlierLines, List.of(), reader.baselineIndexes());
+  }
+
+  /// Returns the requirements of `input` at the baseline, for all platforms. Returns an empty list
+  /// if the file did not exist then. If it existed but is unreadable, also prints a warning.
+  private List<RequirementLine> readEarlierLines(
+      InterpreterFilteredRequirements input,
+      Path currentFile,
+      LockFileBaseline.FileSnapshot snapshot)
+      throws IOException {
+    if (snapshot.revision().isPresent()) {
+      ProjectSettingsComparer.of(
+              ExceptionTranslator.tryGet(snapshot::readSettings).orElse(ProjectConfig.NONE),
+              UnixFileOwnership.readVerifyConfig(
+                  ProjectDependencyFiles.settingsLookupPath(currentFile)),
+              snapshot)
+          .loosenedSettingsOfSync(snapshot.file(), currentFile)
+          .forEach(reader::addLoosenedSetting);
+    }
+    if (!Files.isRegularFile(snapshot.file())) {
+      return List.of();
+    }
+    try {
+      InterpreterFilteredRequirements earlier = readSnapshot(snapshot);
+      if (reader.warnIfIncludingCurrentFile(earlier, input)) {
+        return List.of();
+      }
+      Path earlierFile = snapshot.revision().isPresent() ? snapshot.file() : currentFile;
+      var _ =
+          reader.checkIndexesUnchanged(
+              input,
+              reader.listIndexes(earlierFile, earlier).map(snapshot::toWorkingTreePaths).toList(),
+              reader.listIndexes(currentFile, input).toList());
+      if (snapshot.revision().isPresent()) {
+        compareNoBinary(earlier, input);
+      }
+      return listLinesOnAllPlatforms(earlier).toList();
+    } catch (AsamanException e) {
+      return reader.warnBaselineUnreadable(input, snapshot, e);
+    }
+  }
+
+  private InterpreterFilteredRequirements readSnapshot(LockFileBaseline.FileSnapshot snapshot) {
+    InterpreterFilteredRequirements earlier = reader.parse(snapshot, reader.commandLineSelection);
+    reader.rememberIndexes(earlier, snapshot);
+    return earlier;
+  }
+
+  /// Returns the baseline's requirements from the project's dependency files other than `input`.
+  /// Skips unreadable files.
+  private List<RequirementLine> readEarlierLinesOfOtherFiles(
+      InterpreterFilteredRequirements input) {
+    List<RequirementLine> lines = new ArrayList<>();
+    try {
+      Path currentFile = BaselineLockFileReader.resolveDirectory(input.path());
+      LocalGitRevision revision =
+          reader.baseline.findMergeBase(currentFile.resolveSibling("")).orElse(null);
+      if (revision == null) {
+        return List.of();
+      }
+      List<Path> files =
+          revision.listFiles(ProjectDependencyFiles.projectFolderOf(currentFile)).stream()
+              .filter(file ->
+                  (file.equals(currentFile) || DependencyFileNames.isDependencyFile(file))
+                      && DependencyFileNames.findProject(file)
+                          .equals(DependencyFileNames.findProject(currentFile)))
+              .toList();
+      Set<String> oldIndexes = new TreeSet<>();
+      for (Path file : files.stream().filter(file -> !file.equals(currentFile)).toList()) {
+        try (ScratchFolder scratch = reader.store.createScratchFolder("since")) {
+          LockFileBaseline.FileSnapshot snapshot =
+              LockFileBaseline.extract(revision, file, scratch.path().toRealPath());
+          Optional<InterpreterFilteredRequirements> earlier =
+              ExceptionTranslator.tryGet(() -> readSnapshot(snapshot))
+                  .filter(old ->
+                      snapshot.containsAll(old.file().files()) && hasUsableIndexes(old, input));
+          if (earlier.isPresent()) {
+            ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier.get()).toList())
+                .ifPresent(lines::addAll);
+            reader
+                .listIndexUrls(earlier.get())
+                .forEach(index -> oldIndexes.add(snapshot.toWorkingTreePaths(index.toString())));
+          }
+        }
+      }
+      if (!files.contains(currentFile)) {
+        var _ =
+            reader.checkIndexesUnchanged(
+                input,
+                List.copyOf(oldIndexes),
+                reader.listIndexUrls(input).map(IndexUrl::toString).distinct().sorted().toList());
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(reader.baseline.reference(), e);
+    }
+    return lines;
+  }
+
+  /// Whether the earlier file has the same options as `input`, or uses only valid HTTP indexes.
+  /// `asaman review` skips any other file, so its releases must not be treated as already reviewed.
+  private boolean hasUsableIndexes(
+      InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
+    RequirementsFileOptions options = earlier.file().options();
+    return options.equals(input.file().options())
+        || (options.findLinks().isEmpty()
+            && Stream.concat(options.indexUrl().stream(), options.extraIndexUrls().stream())
+                .allMatch(url ->
+                    ExceptionTranslator.tryParse(() -> IndexUrl.of(url).url())
+                        .filter(Urls::isValidHttpUrl)
+                        .isPresent()));
+  }
+
+  /// Reports the packages that were added to `--no-binary` since the baseline. Installers will
+  /// build them from their sdists, which earlier reviews did not fully check.
+  private void compareNoBinary(
+      InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
+    List<String> names =
+        input.file().lines().stream()
+            .flatMap(line -> line.target().name().stream())
+            .filter(
+                PackageManagerSettings.noBinary(input.file())
+                    .and(PackageManagerSettings.noBinary(earlier.file()).negate()))
+            .map(ProjectName::value)
+            .distinct()
+            .toList();
+    if (!names.isEmpty()) {
+      reader.addLoosenedSetting(
+          new LoosenedVerificationSetting(
+              LoosenedVerificationSetting.Kind.OPTION,
+              input.path().toString(),
+              "",
+              "",
+              "--no-binary=" + ProblemFormatter.abbreviateList(names, 8)));
+    }
+  }
+
+  private Stream<RequirementLine> listLinesOnAllPlatforms(InterpreterFilteredRequirements input) {
+    return Stream.of(
+            input.lines(),
+            OtherPlatformRequirementFinder.findRequirements(input, reader.commandLineSelection),
+            listIndirectPins(input))
+        .flatMap(List::stream);
+  }
+
+  /// Returns the `==` pins in constraints files (`-c`) for packages that `input` does not require
+  /// directly.
+  static List<RequirementLine> listIndirectPins(InterpreterFilteredRequirements input) {
+    Set<Optional<ProjectName>> names =
+        input.file().lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
+    return input.file().constraints().stream()
+        .filter(line -> !names.contains(line.project()) && DependencyToVerify.of(line).isPresent())
+        .toList();
   }
 }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,9 +73,7 @@ public final class ProjectSettingsComparer {
     currentConfig.packageEntries().forEach(this::compareBuildSettings);
     List<String> baselineOptions =
         baselineConfig.options().stream().map(toWorkingTreePaths).toList();
-    currentConfig.options().stream()
-        .filter(option -> !baselineOptions.contains(option))
-        .forEach(option -> addLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+    addEachNotIn(Kind.OPTION, "", currentConfig.options().stream(), baselineOptions);
     compareOtherSettings();
   }
 
@@ -116,21 +114,24 @@ public final class ProjectSettingsComparer {
   /// Lists the per-package build settings that were removed. Skips a package that also has a new
   /// setting, because [#compareBuildSettings] already reports that package.
   private Stream<String> listRemovedBuildSettings() {
-    BiFunction<ProjectConfig, ProjectName, List<String>> linesOf =
-        (config, name) ->
-            config.packageEntries().stream()
-                .filter(entry -> entry.name().equals(name))
-                .flatMap(entry -> entry.settings().lockLines().stream())
-                .toList();
     return baselineConfig.packageEntries().stream()
         .map(ProjectConfig.PackageEntry::name)
         .distinct()
-        .filter(name ->
-            linesOf.apply(baselineConfig, name).containsAll(linesOf.apply(currentConfig, name)))
-        .flatMap(name ->
-            linesOf.apply(baselineConfig, name).stream()
-                .filter(line -> !linesOf.apply(currentConfig, name).contains(line))
-                .map(line -> "packages." + name + ": " + line));
+        .flatMap(name -> {
+          List<String> oldLines = listLockLines(baselineConfig, entry -> entry.name().equals(name));
+          List<String> newLines = listLockLines(currentConfig, entry -> entry.name().equals(name));
+          return oldLines.stream()
+              .filter(line -> oldLines.containsAll(newLines) && !newLines.contains(line))
+              .map(line -> "packages." + name + ": " + line);
+        });
+  }
+
+  private static List<String> listLockLines(
+      ProjectConfig config, Predicate<ProjectConfig.PackageEntry> filter) {
+    return config.packageEntries().stream()
+        .filter(filter)
+        .flatMap(entry -> entry.settings().lockLines().stream())
+        .toList();
   }
 
   /// Lists the options that were removed from a `sync` table, and its `build-rules` if that was
@@ -175,9 +176,7 @@ public final class ProjectSettingsComparer {
       Path baselineInput, Path currentInput) {
     List<String> baselineOptions =
         listSyncOptions(baselineConfig, baselineInput).map(toWorkingTreePaths).toList();
-    listSyncOptions(currentConfig, currentInput)
-        .filter(option -> !baselineOptions.contains(option))
-        .forEach(option -> addLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
+    addEachNotIn(Kind.OPTION, "", listSyncOptions(currentConfig, currentInput), baselineOptions);
     return loosenedSettings();
   }
 
@@ -260,21 +259,13 @@ public final class ProjectSettingsComparer {
 
   private void compareVerifySettings(
       VerificationConfig oldSettings, VerificationConfig newSettings) {
-    findExemptionsOnlyIn(newSettings, oldSettings)
-        .forEach(entry ->
-            addLoosenedSetting(
-                Kind.ALLOW_ENTRY,
-                entry.requirement(),
-                "",
-                "%s, %s (%s)"
-                    .formatted(
-                        entry.result(),
-                        entry
-                            .sha256()
-                            .map(hash -> "sha256 " + hash)
-                            .orElse(
-                                entry.paths().isEmpty() ? "any file" : entry.paths().toString()),
-                        entry.reason())));
+    for (VerificationConfig.AllowEntry entry :
+        findExemptionsOnlyIn(newSettings, oldSettings).toList()) {
+      String paths = entry.paths().isEmpty() ? "any file" : entry.paths().toString();
+      String files = entry.sha256().map("sha256 "::concat).orElse(paths);
+      String description = "%s, %s (%s)".formatted(entry.result(), files, entry.reason());
+      addLoosenedSetting(Kind.ALLOW_ENTRY, entry.requirement(), "", description);
+    }
     String acceptedFindingsPath = AcceptedFindingsFile.pathFor(Path.of(settingsFile)).toString();
     findAcceptedFindingsOnlyIn(newSettings, oldSettings)
         .collect(
@@ -309,24 +300,21 @@ public final class ProjectSettingsComparer {
   private static Stream<VerificationConfig.AllowEntry> findExemptionsOnlyIn(
       VerificationConfig settings, VerificationConfig otherSettings) {
     return settings.allow().stream()
-        .filter(entry ->
-            entry
-                    .version()
-                    .map(version ->
-                        otherSettings.findAllowEntry(
-                            new Release(entry.name(), version),
-                            entry.result(),
-                            entry.sha256().orElse("any")))
-                    .orElseGet(() ->
-                        entry.paths().isEmpty()
-                            ? otherSettings.findUnversionedAllowEntry(entry.name())
-                            : otherSettings.allow().stream()
-                                .filter(otherEntry ->
-                                    otherEntry.name().equals(entry.name())
-                                        && otherEntry.paths().containsAll(entry.paths()))
-                                .findFirst())
-                    .isEmpty()
-                && !otherSettings.allow().contains(entry));
+        .filter(entry -> !grants(otherSettings, entry) && !otherSettings.allow().contains(entry));
+  }
+
+  private static boolean grants(VerificationConfig settings, VerificationConfig.AllowEntry entry) {
+    if (entry.version().isPresent()) {
+      Release release = new Release(entry.name(), entry.version().get());
+      return settings
+          .findAllowEntry(release, entry.result(), entry.sha256().orElse("any"))
+          .isPresent();
+    }
+    return entry.paths().isEmpty()
+        ? settings.findUnversionedAllowEntry(entry.name()).isPresent()
+        : settings.allow().stream()
+            .anyMatch(other ->
+                other.name().equals(entry.name()) && other.paths().containsAll(entry.paths()));
   }
 
   private void compareRepositories(
@@ -425,20 +413,23 @@ public final class ProjectSettingsComparer {
 
   private void compareBuildSettings(ProjectConfig.PackageEntry newEntry) {
     List<String> baselineLines =
-        baselineConfig.packageEntries().stream()
-            .filter(oldEntry ->
+        listLockLines(
+            baselineConfig,
+            oldEntry ->
                 oldEntry.name().equals(newEntry.name())
-                    && oldEntry.versions().equals(newEntry.versions()))
-            .flatMap(oldEntry -> oldEntry.settings().lockLines().stream())
-            .toList();
-    newEntry.settings().lockLines().stream()
-        .filter(settingLine -> !baselineLines.contains(settingLine))
-        .forEach(settingLine ->
-            addLoosenedSetting(
-                Kind.BUILD_SETTING,
-                newEntry.name().value() + newEntry.versions(),
-                "",
-                stripCredentials(settingLine)));
+                    && oldEntry.versions().equals(newEntry.versions()));
+    addEachNotIn(
+        Kind.BUILD_SETTING,
+        newEntry.name().value() + newEntry.versions(),
+        newEntry.settings().lockLines().stream(),
+        baselineLines);
+  }
+
+  /// Reports each of `values` that is not in `others`, without credentials.
+  private void addEachNotIn(Kind kind, String subject, Stream<String> values, List<String> others) {
+    values
+        .filter(value -> !others.contains(value))
+        .forEach(value -> addLoosenedSetting(kind, subject, "", stripCredentials(value)));
   }
 
   private void addLoosenedSetting(Kind kind, String subject, Object oldValue, Object newValue) {

@@ -1,6 +1,7 @@
 package org.asaman.proof.input;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,6 +46,10 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     /// Only platform-specific wheels.
     NATIVE;
 
+    boolean accepts(DistributionFile wheel) {
+      return this == BEST || isPure(wheel) == (this == PURE);
+    }
+
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -81,15 +86,13 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   public WheelAndSdist findWheelAndSdist(WheelToVerify target) {
     return switch (target) {
       case WheelToVerify.Published published -> findByHashes(published);
-      case WheelToVerify.OnDisk onDisk ->
-          onDisk
-              .unpublishedSdist()
-              .map(sdist ->
-                  new WheelAndSdist(
-                      Optional.of(UnpublishedSdistFinder.importLocalFile(onDisk.path(), store)),
-                      sdist,
-                      false))
-              .orElseGet(() -> findByWheelName(onDisk.name()));
+      case WheelToVerify.OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist) ->
+          sdist.isEmpty()
+              ? findByWheelName(name)
+              : new WheelAndSdist(
+                  Optional.of(UnpublishedSdistFinder.importLocalFile(path, store)),
+                  sdist.get(),
+                  false);
       case WheelToVerify.ByRecipe byRecipe -> findByRecipe(byRecipe.recipe());
     };
   }
@@ -121,9 +124,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
                     wheel.release().displayName(), index.describeLocations()));
     Hash sdistHash = Hash.sha256(wheel.source().orElseThrow(noSdistError));
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(name);
-    String version = wheel.release().version().toString();
     VersionSpecifierSet specifier =
-        VersionSpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
+        VersionSpecifierSet.pinnedTo(wheel.release().version().withoutLocal());
     Predicate<DistributionFile> belongsToRelease =
         file -> file.version(name).filter(specifier::contains).isPresent();
     return new WheelAndSdist(

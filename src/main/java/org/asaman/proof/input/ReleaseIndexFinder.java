@@ -20,7 +20,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.proof.result.DependencyToVerify;
 
 /// Finds the index that a locked release comes from, so that only that index is queried. Other
@@ -106,17 +105,13 @@ public final class ReleaseIndexFinder {
   /// also configured, because a lock is untrusted. Otherwise searches the configured indexes.
   private List<IndexUrl> findIndexes(DependencyToVerify dependency, List<IndexUrl> otherIndexes) {
     IndexConfiguration configuration = allIndexes.configuration();
+    Optional<String> lockedUrl =
+        dependency.index().map(locked -> locked.toString().replaceFirst("/$", ""));
     Optional<IndexUrl> named =
-        dependency
-            .index()
-            .flatMap(locked ->
-                Stream.concat(configuration.listAllIndexes().stream(), otherIndexes.stream())
-                    .filter(index ->
-                        index
-                            .toString()
-                            .replaceFirst("/$", "")
-                            .equals(locked.toString().replaceFirst("/$", "")))
-                    .findFirst());
+        lockedUrl.flatMap(url ->
+            Stream.concat(configuration.listAllIndexes().stream(), otherIndexes.stream())
+                .filter(index -> index.toString().replaceFirst("/$", "").equals(url))
+                .findFirst());
     if (named.isPresent()) {
       return List.of(named.get());
     }
@@ -189,15 +184,12 @@ public final class ReleaseIndexFinder {
 
   private List<DistributionFile> listFiles(IndexUrl index, DependencyToVerify dependency) {
     Release release = dependency.release();
-    VersionSpecifierSet versions = VersionSpecifierSet.pinnedTo(release.version());
+
     try {
-      return clientFor(List.of(index)).findProjectOnIndex(release.name()).stream()
-          .flatMap(page -> page.files().stream())
-          .filter(file ->
-              InstallableWheelNameMatcher.parseVersion(file, release.name())
-                  .filter(versions::contains)
-                  .isPresent())
-          .toList();
+      return clientFor(List.of(index))
+          .findProjectOnIndex(release.name())
+          .map(page -> InstallableWheelNameMatcher.filterByRelease(release, page.files()))
+          .orElse(List.of());
     } catch (MachineSetupException e) {
       // Missing credentials normally abort the run. Unwrap the error, so that only the packages
       // from this index fail.

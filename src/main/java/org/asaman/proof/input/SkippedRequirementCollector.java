@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.python.PythonInterpreter;
@@ -59,8 +60,7 @@ public record SkippedRequirementCollector(
   /// Returns the user's own projects that the requirements files list, such as `-e .`.
   private List<String> listWorkspaceProjects() {
     // Ignore lock files. Only a requirements file can list a project but omit its dependencies.
-    return inputs.stream()
-        .filter(input -> !DependencyFileReader.isLock(input.path()))
+    return requirementsFiles()
         .flatMap(input -> input.file().lines().stream())
         .map(RequirementLine::target)
         .filter(RequirementTarget.WorkspaceProject.class::isInstance)
@@ -82,20 +82,18 @@ public record SkippedRequirementCollector(
     Set<String> skippedGroups = new TreeSet<>();
     for (InterpreterFilteredRequirements input : inputs) {
       SkippedDependencyReport omissions = input.omissions();
-      skippedEntries.addAll(
-          toSkippedEntries(VerificationScope.SkipReason.MARKER, omissions.byMarker()));
-      skippedEntries.addAll(
-          toSkippedEntries(VerificationScope.SkipReason.GROUP, omissions.byGroup()));
-      skippedEntries.addAll(
-          toSkippedEntries(VerificationScope.SkipReason.EXTRA, omissions.byExtra()));
+      addAll(skippedEntries, VerificationScope.SkipReason.MARKER, omissions.byMarker());
+      addAll(skippedEntries, VerificationScope.SkipReason.GROUP, omissions.byGroup());
+      addAll(skippedEntries, VerificationScope.SkipReason.EXTRA, omissions.byExtra());
       skippedGroups.addAll(omissions.unselectedGroups());
       if (!omissions.unselectedGroups().isEmpty()) {
         warnOfSkippedGroups(input.path(), omissions);
       }
     }
-    skippedEntries.addAll(
-        toSkippedEntries(
-            VerificationScope.SkipReason.UNLISTED, reportUnlistedDependencies(artifacts)));
+    addAll(
+        skippedEntries,
+        VerificationScope.SkipReason.UNLISTED,
+        reportUnlistedDependencies(artifacts));
     Set<String> verifiedNames =
         artifacts.stream().map(DistributionFileId::displayName).collect(Collectors.toSet());
     skippedEntries.removeIf(entry -> verifiedNames.contains(entry.name()));
@@ -112,8 +110,7 @@ public record SkippedRequirementCollector(
             && inputs.stream().allMatch(input -> input.lines().isEmpty());
     boolean isFullyResolved =
         workspaceProjects.isEmpty()
-            || inputs.stream()
-                .filter(input -> !DependencyFileReader.isLock(input.path()))
+            || requirementsFiles()
                 .flatMap(input -> input.file().files().stream())
                 .anyMatch(RequirementsReader::isGeneratedByResolver);
     if (hasNoDependencies && !isFullyResolved) {
@@ -121,8 +118,7 @@ public record SkippedRequirementCollector(
           "only your own project is listed, so its dependencies are not verified",
           Hint.of("list them with `uv export` or `pip-compile`, and verify that file"));
     }
-    skippedEntries.addAll(
-        toSkippedEntries(VerificationScope.SkipReason.OWN_PROJECT, workspaceProjects));
+    addAll(skippedEntries, VerificationScope.SkipReason.OWN_PROJECT, workspaceProjects);
     return new VerificationScope(
         Optional.of(python.version()),
         List.copyOf(skippedEntries),
@@ -130,9 +126,16 @@ public record SkippedRequirementCollector(
         hasNoDependencies && isFullyResolved && !areUnexpectedlyEmpty(inputs));
   }
 
-  private static List<VerificationScope.SkippedItem> toSkippedEntries(
-      VerificationScope.SkipReason reason, List<String> names) {
-    return names.stream().map(name -> new VerificationScope.SkippedItem(reason, name)).toList();
+  private static void addAll(
+      Set<VerificationScope.SkippedItem> items,
+      VerificationScope.SkipReason reason,
+      List<String> names) {
+    names.forEach(name -> items.add(new VerificationScope.SkippedItem(reason, name)));
+  }
+
+  /// Returns the inputs that are requirements files, as opposed to locks.
+  private Stream<InterpreterFilteredRequirements> requirementsFiles() {
+    return inputs.stream().filter(input -> !DependencyFileReader.isLock(input.path()));
   }
 
   private void warnOfUnmatchedHashes(Set<VerificationScope.SkippedItem> skippedEntries) {
@@ -165,10 +168,7 @@ public record SkippedRequirementCollector(
 
   private List<String> reportUnlistedDependencies(List<DistributionFileId> artifacts) {
     List<RequirementLine> lines =
-        inputs.stream()
-            .filter(input -> !DependencyFileReader.isLock(input.path()))
-            .flatMap(input -> input.lines().stream())
-            .toList();
+        requirementsFiles().flatMap(input -> input.lines().stream()).toList();
     SortedMap<ProjectName, ProjectName> dependentsByUnlistedName =
         new UnlistedDependencyFinder(fetcher, python.markers(), listener).find(lines, artifacts);
     List<String> workspaceProjects = listWorkspaceProjects();

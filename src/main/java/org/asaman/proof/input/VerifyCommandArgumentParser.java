@@ -13,11 +13,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.FolderArgumentExpander;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -27,7 +24,6 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.PipedInputBuffer;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelName;
@@ -48,16 +44,7 @@ public final class VerifyCommandArgumentParser {
 
   private static final Pattern WHEEL_FILE_NAME = Pattern.compile("(?s).*\\.whl");
 
-  private final List<Path> dependencyFiles = new ArrayList<>();
-  private final List<Path> pipedFiles = new ArrayList<>();
-  private final List<Path> directories = new ArrayList<>();
-  private final List<ProjectName> unversionedProjects = new ArrayList<>();
-  private final List<DependencyToVerify> dependencies = new ArrayList<>();
-  private final List<WheelToVerify> wheelsAndRecipes = new ArrayList<>();
-  private final List<WheelWithBuildRecord> wheelsWithRecords = new ArrayList<>();
-  private final List<VirtualEnvironment> environments = new ArrayList<>();
-  private final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
-  private final List<VerificationScope.SkippedItem> skippedPackages = new ArrayList<>();
+  private final VerifyTargets.Builder targets = new VerifyTargets.Builder();
 
   private VerifyCommandArgumentParser() {}
 
@@ -67,36 +54,20 @@ public final class VerifyCommandArgumentParser {
   public static VerifyTargets parse(List<String> arguments, InputStream stdin) {
     VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
     arguments.stream().distinct().forEach(argument -> parser.addArgument(argument, stdin));
-    return parser.build();
+    return parser.targets.build();
   }
 
   /// Returns the verification targets for a project directory: its lock or requirements files.
   public static VerifyTargets findProjectTargets(Path directory) {
     VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
     parser.addProject(directory);
-    return parser.build();
-  }
-
-  private VerifyTargets build() {
-    return new VerifyTargets(
-        dependencyFiles,
-        pipedFiles,
-        directories,
-        unversionedProjects,
-        dependencies,
-        wheelsAndRecipes,
-        wheelsWithRecords,
-        environments,
-        unverifiableResults,
-        skippedPackages,
-        Optional.empty(),
-        VerifyTargets.ResolvedInputs.NONE);
+    return parser.targets.build();
   }
 
   private void addArgument(String argument, InputStream stdin) {
     Path path = Path.of(argument);
     if (argument.endsWith(RebuildRecipe.FILE_SUFFIX)) {
-      wheelsAndRecipes.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
+      targets.wheelsAndRecipes.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       throwUsageIf(
           ExpectedBuildInputsFinder.isOutputFolder(path),
@@ -106,29 +77,29 @@ public final class VerifyCommandArgumentParser {
     } else if (Files.isDirectory(path)) {
       addDirectory(path);
     } else if (argument.endsWith(".whl")) {
-      addWheel(path, /* isExplicitlyNamed= */ true, wheelsAndRecipes, wheelsWithRecords);
+      targets.addWheel(path, /* isExplicitlyNamed= */ true);
     } else if (PipedInputBuffer.isPipe(path)) {
-      pipedFiles.add(PipedInputBuffer.capture(path, stdin));
-      dependencyFiles.add(pipedFiles.getLast());
+      targets.pipedFiles.add(PipedInputBuffer.capture(path, stdin));
+      targets.dependencyFiles.add(targets.pipedFiles.getLast());
     } else if (Files.isRegularFile(path)) {
-      dependencyFiles.add(ProjectDependencyFiles.resolveDependencyFile(path));
+      targets.dependencyFiles.add(ProjectDependencyFiles.resolveDependencyFile(path));
     } else {
       addRelease(argument);
     }
   }
 
   private void addEnvironment(VirtualEnvironment environment) {
-    environments.add(environment);
+    targets.environments.add(environment);
     List<Release> nonIndexReleases = new ArrayList<>(environment.releases());
     nonIndexReleases.removeAll(environment.releasesFromIndex());
     for (Release workspaceRelease : environment.firstPartyReleases()) {
       nonIndexReleases.remove(workspaceRelease);
-      skippedPackages.add(
+      targets.skippedPackages.add(
           new VerificationScope.SkippedItem(
               VerificationScope.SkipReason.OWN_PROJECT, workspaceRelease.displayName()));
     }
     nonIndexReleases.forEach(release ->
-        unverifiableResults.add(
+        targets.unverifiableResults.add(
             WheelVerificationResult.ofDirectReference(
                 release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
   }
@@ -204,8 +175,8 @@ public final class VerifyCommandArgumentParser {
         "this directory has no lock or requirements file",
         Hint.of("change to your project's directory, or pass the file as an argument"),
         Hint.of("to check a single package, run `asaman verify six==1.17.0`"));
-    directories.add(directory);
-    dependencyFiles.addAll(projectFiles);
+    targets.directories.add(directory);
+    targets.dependencyFiles.addAll(projectFiles);
   }
 
   private void addDirectory(Path directory) {
@@ -215,15 +186,15 @@ public final class VerifyCommandArgumentParser {
         return;
       }
     }
-    directories.add(directory);
+    targets.directories.add(directory);
     for (Path file :
         FolderArgumentExpander.listMatching(
             directory, WHEEL_FILE_NAME, "the directory has no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
-        addWheel(file, /* isExplicitlyNamed= */ false, wheelsAndRecipes, wheelsWithRecords);
+        targets.addWheel(file, /* isExplicitlyNamed= */ false);
       } else {
-        unverifiableResults.add(
+        targets.unverifiableResults.add(
             WheelVerificationResult.unknown(
                 DistributionFileId.ofName(name),
                 Message.of("has an invalid wheel file name", Hint.of("rename or remove it"))));
@@ -237,9 +208,9 @@ public final class VerifyCommandArgumentParser {
       if (requirement.specifier().clauses().isEmpty()
           && requirement.url().isEmpty()
           && !PATH_LIKE_NAME.matcher(argument).matches()) {
-        unversionedProjects.add(requirement.name());
+        targets.unversionedProjects.add(requirement.name());
       } else {
-        dependencies.add(
+        targets.dependencies.add(
             DependencyToVerify.of(
                 DependencyToVerify.findPinnedRelease(requirement)
                     .orElseThrow(() -> new IllegalArgumentException("no exact version is given"))));
@@ -251,39 +222,5 @@ public final class VerifyCommandArgumentParser {
               .withHints(Hint.of("pass an existing path, or a version such as `six==1.17.0`")),
           e);
     }
-  }
-
-  /// Adds the wheel at `path` to `asamanBuiltWheels` if asaman's `.build.json` file is next to the
-  /// wheel, and to `otherWheels` otherwise.
-  ///
-  /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
-  ///   directory
-  static void addWheel(
-      Path path,
-      boolean isExplicitlyNamed,
-      List<WheelToVerify> otherWheels,
-      List<WheelWithBuildRecord> asamanBuiltWheels) {
-    if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
-      otherWheels.add(WheelToVerify.OnDisk.of(path));
-      return;
-    }
-    WheelWithBuildRecord wheel =
-        WheelWithBuildRecord.read(path).withExplicitlyNamed(isExplicitlyNamed);
-    if (asamanBuiltWheels.stream()
-        .anyMatch(otherWheel ->
-            otherWheel.release().equals(wheel.release())
-                && readPythonMinorVersion(otherWheel).equals(readPythonMinorVersion(wheel)))) {
-      throw AsamanException.badFile(
-          path,
-          "cannot verify two built wheels of " + wheel.release().displayName() + " in one run",
-          Hint.of("run `asaman verify` once for each wheel, with the path of its .whl file"));
-    }
-    asamanBuiltWheels.add(wheel);
-  }
-
-  private static String readPythonMinorVersion(WheelWithBuildRecord wheel) {
-    return new PythonVersionName(
-            wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
-        .minor();
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.proof.input;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -121,51 +126,39 @@ public record VerifyTargets(
   /// Returns a copy that verifies only the dependencies that were added or changed since
   /// `newBaseline`.
   public VerifyTargets withBaseline(LockFileBaseline newBaseline) {
-    return new VerifyTargets(
-        dependencyFiles,
-        pipedFiles,
-        directories,
-        unversionedProjects,
-        dependencies,
-        wheelsAndRecipes,
-        wheelsWithRecords,
-        environments,
-        unverifiableResults,
-        skippedPackages,
-        Optional.of(newBaseline),
-        resolvedInputs);
+    Builder copy = toBuilder();
+    copy.baseline = Optional.of(newBaseline);
+    return copy.build();
   }
 
   /// Returns a copy with the local wheel at `path` added to the wheels to verify.
   public VerifyTargets withWheel(Path path) {
-    List<WheelToVerify> newWheelsAndRecipes = new ArrayList<>(wheelsAndRecipes);
-    List<WheelWithBuildRecord> newWheelsWithRecords = new ArrayList<>(wheelsWithRecords);
-    VerifyCommandArgumentParser.addWheel(
-        path, /* isExplicitlyNamed= */ false, newWheelsAndRecipes, newWheelsWithRecords);
-    return withWheels(newWheelsAndRecipes, newWheelsWithRecords);
+    Builder copy = toBuilder();
+    copy.addWheel(path, /* isExplicitlyNamed= */ false);
+    return copy.build();
   }
 
   public VerifyTargets withoutWheel(WheelToVerify wheel) {
-    List<WheelToVerify> remaining = new ArrayList<>(wheelsAndRecipes);
-    remaining.remove(wheel);
-    return withWheels(remaining, wheelsWithRecords);
+    Builder copy = toBuilder();
+    copy.wheelsAndRecipes.remove(wheel);
+    return copy.build();
   }
 
-  private VerifyTargets withWheels(
-      List<WheelToVerify> newWheelsAndRecipes, List<WheelWithBuildRecord> newWheelsWithRecords) {
-    return new VerifyTargets(
-        dependencyFiles,
-        pipedFiles,
-        directories,
-        unversionedProjects,
-        dependencies,
-        newWheelsAndRecipes,
-        newWheelsWithRecords,
-        environments,
-        unverifiableResults,
-        skippedPackages,
-        baseline,
-        resolvedInputs);
+  Builder toBuilder() {
+    Builder copy = new Builder();
+    copy.dependencyFiles.addAll(dependencyFiles);
+    copy.pipedFiles.addAll(pipedFiles);
+    copy.directories.addAll(directories);
+    copy.unversionedProjects.addAll(unversionedProjects);
+    copy.dependencies.addAll(dependencies);
+    copy.wheelsAndRecipes.addAll(wheelsAndRecipes);
+    copy.wheelsWithRecords.addAll(wheelsWithRecords);
+    copy.environments.addAll(environments);
+    copy.unverifiableResults.addAll(unverifiableResults);
+    copy.skippedPackages.addAll(skippedPackages);
+    copy.baseline = baseline;
+    copy.resolvedInputs = resolvedInputs;
+    return copy;
   }
 
   /// Returns a predicate that is true for packages that might appear in a lock or requirements file
@@ -244,5 +237,67 @@ public record VerifyTargets(
                 .flatMap(wheels -> wheels.builtWheels().stream())
                 .map(builtWheel -> builtWheel.rebuildRequest().wheel()))
         .toList();
+  }
+
+  /// Collects the targets of a new [VerifyTargets].
+  static final class Builder {
+    final List<Path> dependencyFiles = new ArrayList<>();
+    final List<Path> pipedFiles = new ArrayList<>();
+    final List<Path> directories = new ArrayList<>();
+    final List<ProjectName> unversionedProjects = new ArrayList<>();
+    final List<DependencyToVerify> dependencies = new ArrayList<>();
+    final List<WheelToVerify> wheelsAndRecipes = new ArrayList<>();
+    final List<WheelWithBuildRecord> wheelsWithRecords = new ArrayList<>();
+    final List<VirtualEnvironment> environments = new ArrayList<>();
+    final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
+    final List<VerificationScope.SkippedItem> skippedPackages = new ArrayList<>();
+    Optional<LockFileBaseline> baseline = Optional.empty();
+    ResolvedInputs resolvedInputs = ResolvedInputs.NONE;
+
+    /// Adds the wheel at `path` to `wheelsWithRecords` if asaman's `.build.json` file is next to
+    /// the wheel, and to `wheelsAndRecipes` otherwise.
+    ///
+    /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
+    ///   directory
+    void addWheel(Path path, boolean isExplicitlyNamed) {
+      if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
+        wheelsAndRecipes.add(WheelToVerify.OnDisk.of(path));
+        return;
+      }
+      WheelWithBuildRecord wheel =
+          WheelWithBuildRecord.read(path).withExplicitlyNamed(isExplicitlyNamed);
+      if (wheelsWithRecords.stream()
+          .anyMatch(otherWheel ->
+              otherWheel.release().equals(wheel.release())
+                  && readPythonMinorVersion(otherWheel).equals(readPythonMinorVersion(wheel)))) {
+        throw AsamanException.badFile(
+            path,
+            "cannot verify two built wheels of " + wheel.release().displayName() + " in one run",
+            Hint.of("run `asaman verify` once for each wheel, with the path of its .whl file"));
+      }
+      wheelsWithRecords.add(wheel);
+    }
+
+    private static String readPythonMinorVersion(WheelWithBuildRecord wheel) {
+      return new PythonVersionName(
+              wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
+          .minor();
+    }
+
+    VerifyTargets build() {
+      return new VerifyTargets(
+          dependencyFiles,
+          pipedFiles,
+          directories,
+          unversionedProjects,
+          dependencies,
+          wheelsAndRecipes,
+          wheelsWithRecords,
+          environments,
+          unverifiableResults,
+          skippedPackages,
+          baseline,
+          resolvedInputs);
+    }
   }
 }

@@ -36,11 +36,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// Expands the lock files and project names in [VerifyTargets] into the releases to verify.
 public final class VerifyTargetsResolver {
-  private final VerifyTargets targets;
-  private final List<DependencyToVerify> dependencies;
-  private final List<WheelToVerify> wheelsAndRecipes;
-  private final List<WheelVerificationResult> unverifiableResults;
-  private final List<VerificationScope.SkippedItem> skippedPackages;
+  private final VerifyTargets.Builder targets;
   private final Set<Release> otherPlatformReleases = new HashSet<>();
   private final Set<ProjectName> noBinaryProjects = new HashSet<>();
   private final Map<WheelVerificationResult, RequirementLine> linesByUnverifiableResult =
@@ -50,55 +46,40 @@ public final class VerifyTargetsResolver {
   private Optional<LockFileChangeDetector> changeDetector = Optional.empty();
 
   public VerifyTargetsResolver(VerifyTargets targets) {
-    this.targets = targets;
-    this.dependencies = new ArrayList<>(targets.dependencies());
-    this.wheelsAndRecipes = new ArrayList<>(targets.wheelsAndRecipes());
-    this.unverifiableResults = new ArrayList<>(targets.unverifiableResults());
-    this.skippedPackages = new ArrayList<>(targets.skippedPackages());
+    this.targets = targets.toBuilder();
   }
 
   public VerifyTargets build() {
-    return new VerifyTargets(
-        targets.dependencyFiles(),
-        targets.pipedFiles(),
-        targets.directories(),
-        targets.unversionedProjects(),
-        dependencies,
-        wheelsAndRecipes,
-        targets.wheelsWithRecords(),
-        targets.environments(),
-        unverifiableResults,
-        skippedPackages,
-        targets.baseline(),
+    targets.resolvedInputs =
         new VerifyTargets.ResolvedInputs(
-            otherPlatformReleases,
-            noBinaryProjects,
-            requirementsByFile,
-            readFiles,
-            changeDetector));
+            otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, changeDetector);
+    return targets.build();
   }
 
   /// Collects the releases to verify from the lock and requirements files. For a package named on
   /// the command line without a version, selects the newest release.
   public void resolve(WheelBuildService.RebuildSession session, ProgressListener listener) {
-    for (ProjectName name : targets.unversionedProjects()) {
+    for (ProjectName name : targets.unversionedProjects) {
       Release release = NewestReleaseFinder.find(name, session.index(), session.python());
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
-      dependencies.add(DependencyToVerify.of(release));
+      targets.dependencies.add(DependencyToVerify.of(release));
     }
     UnpublishedSdistFinder sdistFinder =
         new UnpublishedSdistFinder(session.index(), session.rebuilders().getFirst().store());
-    wheelsAndRecipes.replaceAll(target ->
+    targets.wheelsAndRecipes.replaceAll(target ->
         target instanceof WheelToVerify.OnDisk wheel
                 && VerifyTargets.isDistDirectory(wheel.path().resolveSibling(""))
             ? sdistFinder.attachLocalSdist(wheel)
             : target);
     List<InterpreterFilteredRequirements> inputs = session.inputs();
     inputs.stream()
-        .filter(input -> targets.pipedFiles().contains(input.path()))
+        .filter(input -> targets.pipedFiles.contains(input.path()))
         .forEach(input -> SkippedRequirementCollector.requireNonEmptyInputs(List.of(input)));
     if (Stream.of(
-            dependencies, wheelsAndRecipes, targets.wheelsWithRecords(), targets.environments())
+            targets.dependencies,
+            targets.wheelsAndRecipes,
+            targets.wheelsWithRecords,
+            targets.environments)
         .allMatch(List::isEmpty)) {
       SkippedRequirementCollector.requireNonEmptyInputs(inputs);
     }
@@ -114,7 +95,8 @@ public final class VerifyTargetsResolver {
       List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder rebuilder) {
     // A project's wheels must still be verified if any other file or argument allows them.
     Set<ProjectName> projectsUsingWheels = new HashSet<>();
-    dependencies.forEach(dependency -> projectsUsingWheels.add(dependency.release().name()));
+    targets.dependencies.forEach(
+        dependency -> projectsUsingWheels.add(dependency.release().name()));
     for (InterpreterFilteredRequirements input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
@@ -150,11 +132,11 @@ public final class VerifyTargetsResolver {
   public void addOtherPlatforms(
       List<InterpreterFilteredRequirements> inputs, GroupAndExtraSelection selection) {
     Set<Release> currentPlatformReleases =
-        dependencies.stream().map(DependencyToVerify::release).collect(Collectors.toSet());
+        targets.dependencies.stream().map(DependencyToVerify::release).collect(Collectors.toSet());
     inputs.forEach(input ->
         addLines(input, OtherPlatformRequirementFinder.findRequirements(input, selection)));
     removeDuplicateDependencies();
-    dependencies.stream()
+    targets.dependencies.stream()
         .map(DependencyToVerify::release)
         .filter(release -> !currentPlatformReleases.contains(release))
         .forEach(otherPlatformReleases::add);
@@ -167,18 +149,18 @@ public final class VerifyTargetsResolver {
       GroupAndExtraSelection selection,
       DiskCacheStore store,
       ProgressListener listener) {
-    changeDetector =
-        targets
-            .baseline()
-            .map(baseline ->
-                new BaselineLockFileReader(
-                        baseline, session.python(), selection, otherPlatformReleases, listener)
-                    .compare(session.inputs(), store));
+    if (targets.baseline.isEmpty()) {
+      return;
+    }
+    BaselineLockFileReader reader =
+        new BaselineLockFileReader(
+            targets.baseline.get(), session.python(), selection, store, listener);
+    LockFileChangeDetector detector =
+        new UnchangedDependencyFinder(reader, otherPlatformReleases).compare(session.inputs());
+    changeDetector = Optional.of(detector);
     List<DependencyToVerify> unchangedDependencies =
-        changeDetector.stream()
-            .flatMap(detector -> dependencies.stream().filter(detector::isUnchanged))
-            .toList();
-    dependencies.removeAll(unchangedDependencies);
+        targets.dependencies.stream().filter(detector::isUnchanged).toList();
+    targets.dependencies.removeAll(unchangedDependencies);
     if (unchangedDependencies.stream().anyMatch(dependency -> dependency.hashes().isEmpty())) {
       listener.note(
           "requirements without hashes were skipped if their version is unchanged",
@@ -186,17 +168,17 @@ public final class VerifyTargetsResolver {
               "to catch wheels that were uploaded later, run `asaman verify` without `--since`"));
     }
     linesByUnverifiableResult.forEach((result, line) -> {
-      if (changeDetector.filter(detector -> detector.isUnchanged(line)).isPresent()
-          && unverifiableResults.removeIf(result::equals)) {
-        skippedPackages.add(
-            new VerificationScope.SkippedItem(
-                VerificationScope.SkipReason.UNCHANGED, result.artifact().displayName()));
+      if (detector.isUnchanged(line) && targets.unverifiableResults.removeIf(result::equals)) {
+        skipAsUnchanged(result.artifact().displayName());
       }
     });
-    unchangedDependencies.forEach(dependency ->
-        skippedPackages.add(
-            new VerificationScope.SkippedItem(
-                VerificationScope.SkipReason.UNCHANGED, dependency.release().displayName())));
+    unchangedDependencies.forEach(
+        dependency -> skipAsUnchanged(dependency.release().displayName()));
+  }
+
+  private void skipAsUnchanged(String name) {
+    targets.skippedPackages.add(
+        new VerificationScope.SkippedItem(VerificationScope.SkipReason.UNCHANGED, name));
   }
 
   /// Like [#resolve], but collects only the requirements that were added or changed since the
@@ -210,26 +192,21 @@ public final class VerifyTargetsResolver {
     addOtherPlatforms(session.inputs(), selection);
     session
         .inputs()
-        .forEach(input -> addLines(input, BaselineLockFileReader.listIndirectPins(input)));
+        .forEach(input -> addLines(input, LockFileUpdateFinder.listIndirectPins(input)));
     removeDuplicateDependencies();
-    LockFileUpdateFinder finder =
-        new LockFileUpdateFinder(
-            session.inputs(),
-            new BaselineLockFileReader(
-                targets.baseline().orElseThrow(),
-                session.python(),
-                selection,
-                otherPlatformReleases,
-                listener),
-            store);
+    BaselineLockFileReader reader =
+        new BaselineLockFileReader(
+            targets.baseline.orElseThrow(), session.python(), selection, store, listener);
+    LockFileUpdateFinder finder = new LockFileUpdateFinder(session.inputs(), reader);
     changeDetector = Optional.of(finder.createDetector());
     Set<List<?>> gainedKeys =
         finder.gainedLines().stream()
             .flatMap(line -> DependencyToVerify.of(line).stream())
             .map(DependencyToVerify::deduplicationKey)
             .collect(Collectors.toSet());
-    dependencies.removeIf(dependency -> !gainedKeys.contains(dependency.deduplicationKey()));
-    unverifiableResults.removeIf(
+    targets.dependencies.removeIf(
+        dependency -> !gainedKeys.contains(dependency.deduplicationKey()));
+    targets.unverifiableResults.removeIf(
         result -> !finder.gainedLines().contains(linesByUnverifiableResult.get(result)));
   }
 
@@ -250,19 +227,19 @@ public final class VerifyTargetsResolver {
               name -> byName.computeIfAbsent(name.value(), _ -> new ArrayList<>()).add(line));
       DependencyToVerify.of(line)
           .ifPresentOrElse(
-              dependencies::add,
+              targets.dependencies::add,
               () -> {
-                unverifiableResults.add(
+                targets.unverifiableResults.add(
                     toUnverifiableResult(line.target())
                         .withRequirementLocation(Optional.of(line.origin())));
-                linesByUnverifiableResult.put(unverifiableResults.getLast(), line);
+                linesByUnverifiableResult.put(targets.unverifiableResults.getLast(), line);
               });
     }
   }
 
   private void removeDuplicateDependencies() {
     Set<List<?>> seen = new HashSet<>();
-    dependencies.removeIf(dependency -> !seen.add(dependency.deduplicationKey()));
+    targets.dependencies.removeIf(dependency -> !seen.add(dependency.deduplicationKey()));
   }
 
   private void warnOfUnreadFiles(
@@ -271,7 +248,7 @@ public final class VerifyTargetsResolver {
         .flatMap(input -> input.file().files().stream())
         .forEach(file -> readFiles.add(file.toAbsolutePath().normalize()));
     String unreadFiles =
-        targets.directories().stream()
+        targets.directories.stream()
             .flatMap(directory ->
                 Stream.of(
                     DependencyFileFinder.find(directory),
