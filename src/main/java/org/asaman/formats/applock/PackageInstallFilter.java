@@ -151,10 +151,8 @@ public record PackageInstallFilter(
 
   /// Returns the groups that `uv sync` installs by default.
   public static List<String> defaultGroups(DependencyFileReader.ParsedFile input) {
-    return asUvLock(input)
-        .map(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups()))
-        .orElse(List.of())
-        .stream()
+    return asUvLock(input).stream()
+        .flatMap(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups()).stream())
         .distinct()
         .toList();
   }

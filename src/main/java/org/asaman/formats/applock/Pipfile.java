@@ -66,8 +66,7 @@ record Pipfile(TomlTableReader root) {
   /// Returns the packages of every category, such as `[packages]` and `[dev-packages]`. Ignores
   /// their versions and markers.
   Stream<DependencyEdge> allDependencies() {
-    return root.keys().stream()
-        .filter(key -> !NON_CATEGORY_KEYS.contains(key))
+    return categories().stream()
         .map(root::table)
         .flatMap(packages ->
             packages.keys().stream()
@@ -97,8 +96,7 @@ record Pipfile(TomlTableReader root) {
                 values.getOrDefault("source", List.of()),
                 "requires",
                 values.getOrDefault("requires", Map.of()))));
-    for (String category :
-        root.keys().stream().filter(key -> !NON_CATEGORY_KEYS.contains(key)).toList()) {
+    for (String category : categories()) {
       Map<String, Object> packages = new TreeMap<>();
       root.table(category)
           .toMap()
@@ -108,5 +106,9 @@ record Pipfile(TomlTableReader root) {
           packages);
     }
     return Digest.ofUtf8(JSON.writeValueAsString(content)).hash();
+  }
+
+  private List<String> categories() {
+    return root.keys().stream().filter(key -> !NON_CATEGORY_KEYS.contains(key)).toList();
   }
 }

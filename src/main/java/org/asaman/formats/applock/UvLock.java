@@ -117,11 +117,11 @@ record UvLock(
   /// Returns the folder of each workspace member, with symlinks resolved.
   Map<ProjectName, Path> memberFolders() {
     Map<ProjectName, Path> folders = new TreeMap<>();
-    memberEntries()
-        .forEach(member ->
-            folders.put(
-                member.parseRequired("name", ProjectName::of),
-                PathCanonicalizer.of(memberFolder(member))));
+    for (TomlTableReader member : memberEntries()) {
+      folders.put(
+          member.parseRequired("name", ProjectName::of),
+          PathCanonicalizer.of(memberFolder(member)));
+    }
     return folders;
   }
 
@@ -174,29 +174,25 @@ record UvLock(
   /// an empty list if there is no conflict.
   List<String> findConflictingOptions(GroupAndExtraSelection selection) {
     Set<ProjectName> memberNames = memberFolders().keySet();
-    return root.tableLists("conflicts").stream()
-        .map(items ->
-            items.stream()
-                .filter(item ->
-                    item.parseOptional("package", ProjectName::of)
-                        .filter(memberNames::contains)
-                        .isPresent())
-                .flatMap(item ->
-                    Stream.concat(
-                        item
-                            .optionalString("extra")
-                            .filter(selection::hasExtra)
-                            .map("--extra "::concat)
-                            .stream(),
-                        item
-                            .optionalString("group")
-                            .filter(selection::hasGroup)
-                            .map("--group "::concat)
-                            .stream()))
-                .toList())
-        .filter(options -> options.size() > 1)
-        .findFirst()
-        .orElse(List.of());
+    for (List<TomlTableReader> conflict : root.tableLists("conflicts")) {
+      List<String> options = new ArrayList<>();
+      for (TomlTableReader item : conflict) {
+        if (item.parseOptional("package", ProjectName::of)
+            .filter(memberNames::contains)
+            .isPresent()) {
+          item.optionalString("extra")
+              .filter(selection::hasExtra)
+              .ifPresent(extra -> options.add("--extra " + extra));
+          item.optionalString("group")
+              .filter(selection::hasGroup)
+              .ifPresent(group -> options.add("--group " + group));
+        }
+      }
+      if (options.size() > 1) {
+        return options;
+      }
+    }
+    return List.of();
   }
 
   List<TomlTableReader> scriptRequirements() {

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -71,10 +71,8 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                   Set.copyOf(
                       lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
     }
-    return upToDateBySetting.entrySet().stream()
-        .filter(check -> !check.getValue())
-        .map(Map.Entry::getKey)
-        .toList();
+    upToDateBySetting.values().removeIf(isUpToDate -> isUpToDate);
+    return List.copyOf(upToDateBySetting.keySet());
   }
 
   /// Returns true if the declared and locked `requires-python` allow the same minor versions. The
@@ -130,15 +128,14 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
   }
 
   private static Set<String> conflictItemNames(List<TomlTableReader> conflict) {
-    return conflict.stream()
-        .flatMap(item ->
-            Stream.of("extra", "group")
-                .flatMap(kind ->
-                    item
-                        .optionalString(kind)
-                        .map(name -> kind + " " + ProjectName.normalize(name))
-                        .stream()))
-        .collect(Collectors.toSet());
+    Set<String> names = new HashSet<>();
+    for (TomlTableReader item : conflict) {
+      for (String kind : List.of("extra", "group")) {
+        item.optionalString(kind)
+            .ifPresent(name -> names.add(kind + " " + ProjectName.normalize(name)));
+      }
+    }
+    return names;
   }
 
   /// Returns true if `uv.lock` uses the git references and indexes that `[tool.uv.sources]`

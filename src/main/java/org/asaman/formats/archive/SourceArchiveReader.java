@@ -40,7 +40,7 @@ public final class SourceArchiveReader {
       DuplicateArchiveMemberFilter duplicateFilter) {
     ZipArchive.requireFile(archive);
     try (FileChannel channel = FileChannel.open(archive)) {
-      ArchiveFormat format = detectFormat(rules.archiveName(), channel, rules);
+      ArchiveFormat format = detectFormat(channel, rules);
       if (format == ArchiveFormat.ZIP) {
         readZip(archive, rules, sink, duplicateFilter);
         return;
@@ -85,10 +85,10 @@ public final class SourceArchiveReader {
 
   /// Detects the format from the magic number. Throws if it does not match the file name, or if the
   /// file can be read as both tar and ZIP.
-  private static ArchiveFormat detectFormat(
-      String fileName, FileChannel channel, ArchiveValidationRules rules) throws IOException {
+  private static ArchiveFormat detectFormat(FileChannel channel, ArchiveValidationRules rules)
+      throws IOException {
     ArchiveFormat expectedFormat =
-        ArchiveFormat.fromFileName(fileName)
+        ArchiveFormat.fromFileName(rules.archiveName())
             .orElseThrow(() ->
                 rules.badArchive(
                     "is not a source archive by its name; one of "

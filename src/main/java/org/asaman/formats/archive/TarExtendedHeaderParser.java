@@ -49,9 +49,8 @@ final class TarExtendedHeaderParser {
           default -> parsePaxRecords(content);
         };
     formatSuffix = type == 'x' ? ", pax " + String.join(" ", records.keySet()) : ", long names";
-    records.forEach((key, value) -> {
-      rules.rejectIf(overrides.put(key, value) != null, "", "has two long names");
-    });
+    records.forEach((key, value) ->
+        rules.rejectIf(overrides.put(key, value) != null, "", "has two long names"));
   }
 
   private String parseLongName(byte[] content) {

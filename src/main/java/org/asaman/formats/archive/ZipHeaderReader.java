@@ -66,9 +66,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
       ZipHeaderBuffer reader, int length, String memberName, String truncatedMessage)
       throws IOException {
     byte[] bytes = reader.read(length);
-    if (bytes.length < length) {
-      throw rules.badArchive(memberName, truncatedMessage);
-    }
+    rules.rejectIf(bytes.length < length, memberName, truncatedMessage);
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
@@ -133,9 +131,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
     ByteBuffer extraFields =
         readFully(reader, ZipConstants.u16(fields, 28), memberName, overlapMessage);
     long dataOffset = reader.position();
-    if (member.compressedSize() > limit - dataOffset) {
-      throw rules.badArchive(memberName, overlapMessage);
-    }
+    rules.rejectIf(member.compressedSize() > limit - dataOffset, memberName, overlapMessage);
     ZipMemberSizes sizes =
         new ZipMemberSizes(ZipConstants.u32(fields, 22), ZipConstants.u32(fields, 18), 0)
             .applyExtraFields(extraFields, memberName, rules);

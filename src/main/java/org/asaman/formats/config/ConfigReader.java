@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -23,9 +22,9 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -86,7 +85,7 @@ public record ConfigReader(Path folder) {
   ///
   /// @param ownershipCheck called before a settings file is used; throws if its owner is untrusted
   public static ProjectConfig readForInput(Path dependencyFile, Consumer<Path> ownershipCheck) {
-    Path folder = Optional.ofNullable(dependencyFile.getParent()).orElse(Path.of(""));
+    Path folder = dependencyFile.resolveSibling("");
     Optional<InlineScriptMetadata> script =
         InlineScriptMetadata.readForLock(dependencyFile)
             .filter(candidate -> candidate.metadata().tableAt("tool").has("asaman"));
@@ -139,13 +138,10 @@ public record ConfigReader(Path folder) {
           .orElseGet(() -> ProjectConfig.empty(pyproject.toString()));
     }
     if (pyprojectTable.isPresent()) {
-      throw new AsamanException(
-          new Problem.InvalidInput(
-              pyproject.toString(),
-              pyprojectTable.get().line(),
-              0,
+      throw new LineLocation(pyproject.toString(), pyprojectTable.get().line())
+          .error(
               "found settings in both `[tool.asaman]` and " + asamanToml,
-              Hint.of("move all settings into one of them, and remove the other")));
+              Hint.of("move all settings into one of them, and remove the other"));
     }
     ownershipCheck.accept(asamanToml);
     return new ConfigReader(folder)
@@ -154,8 +150,7 @@ public record ConfigReader(Path folder) {
 
   /// Parses `text` as if it were the content of the settings file `file`.
   public static ProjectConfig parse(Path file, String text) {
-    ConfigReader reader =
-        new ConfigReader(Optional.ofNullable(file.getParent()).orElse(Path.of("")));
+    ConfigReader reader = new ConfigReader(file.resolveSibling(""));
     TomlTableReader root = TomlTableReader.parse(file.toString(), text);
     return file.endsWith(ASAMAN_TOML)
         ? reader.read(root, TOP_LEVEL_KEYS)
@@ -277,19 +272,14 @@ public record ConfigReader(Path folder) {
     // The quorum is how many builders must agree on a wheel. This machine counts as one more
     // builder, because it can rebuild the wheel itself.
     int maxQuorum = builders.size() + 1;
+    Hint quorumHint = Hint.of("set it to the number of builders that must agree on a wheel");
     long quorum =
         table
             .optionalNumber("quorum")
-            .orElseThrow(() ->
-                table.error(
-                    "quorum",
-                    "the `trust` table has no `quorum`",
-                    Hint.of("set it to the number of builders that must agree on a wheel")));
+            .orElseThrow(
+                () -> table.error("quorum", "the `trust` table has no `quorum`", quorumHint));
     if (quorum < 1 || quorum > maxQuorum) {
-      throw table.error(
-          "quorum",
-          "`quorum` must be a number from 1 to " + maxQuorum,
-          Hint.of("set it to the number of builders that must agree on a wheel"));
+      throw table.error("quorum", "`quorum` must be a number from 1 to " + maxQuorum, quorumHint);
     }
     return new TrustedBuildersConfig((int) quorum, builders);
   }
@@ -359,16 +349,12 @@ public record ConfigReader(Path folder) {
         table.file() + ":" + table.line(),
         table.optionalString("address"),
         table.optionalString("cache"),
-        parseStringMap(table, "headers"),
-        parseStringMap(table, "properties"),
+        new TreeMap<>(table.tableOrEmpty("headers").toStringMap()),
+        new TreeMap<>(table.tableOrEmpty("properties").toStringMap()),
         table.parseOptional("ca", this::resolvePath),
         table.parseOptional("cert", this::resolvePath),
         table.parseOptional("key", this::resolvePath),
         table.optionalNumber("jobs"));
-  }
-
-  private static SortedMap<String, String> parseStringMap(TomlTableReader table, String key) {
-    return new TreeMap<>(table.tableOrEmpty(key).toStringMap());
   }
 
   /// Parses one `[packages.NAME]` table.

@@ -283,8 +283,12 @@ public record InstallerBuildSettings(List<Setting> entries) {
   }
 
   public InstallerBuildSettings filterByKind(Kind... kinds) {
+    return filter(List.of(kinds)::contains);
+  }
+
+  private InstallerBuildSettings filter(Predicate<Kind> kindFilter) {
     return new InstallerBuildSettings(
-        entries.stream().filter(setting -> List.of(kinds).contains(setting.kind())).toList());
+        entries.stream().filter(setting -> kindFilter.test(setting.kind())).toList());
   }
 
   public InstallerBuildSettings onlyExcludeNewer() {
@@ -292,14 +296,11 @@ public record InstallerBuildSettings(List<Setting> entries) {
   }
 
   public InstallerBuildSettings withoutExcludeNewer() {
-    List<Setting> limits = onlyExcludeNewer().entries;
-    return new InstallerBuildSettings(
-        entries.stream().filter(setting -> !limits.contains(setting)).toList());
+    return filter(kind -> kind != Kind.EXCLUDE_NEWER && kind != Kind.EXCLUDE_NEWER_PACKAGE);
   }
 
   public InstallerBuildSettings addedBuildInputs() {
-    return new InstallerBuildSettings(
-        entries.stream().filter(setting -> setting.kind().addsBuildInput()).toList());
+    return filter(Kind::addsBuildInput);
   }
 
   public InstallerBuildSettings plus(Kind kind, List<String> values) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.ProjectName;
@@ -97,38 +98,27 @@ public record ProjectConfig(
   /// Returns a copy whose hints match the file on disk, for trying out unsaved settings. A hint
   /// says "in the existing table" only if `saved` already has that `[packages.NAME]` table.
   public ProjectConfig asUnsavedEditOf(ProjectConfig saved) {
-    List<PackageEntry> entries =
-        packageEntries.stream()
-            .map(entry ->
-                saved.packageEntries.stream().anyMatch(other -> other.name().equals(entry.name()))
-                    ? entry
-                    : new PackageEntry(
-                        entry.name(),
-                        entry.versions(),
-                        new PackageBuildConfig(
-                            entry.settings().values(),
-                            entry.settings().autoBuildTag(),
-                            settingsFile()),
-                        entry.runtimeMatches()))
-            .toList();
-    return new ProjectConfig(
-        file, entries, seeds, allowBinary, onlyBinary, verify, trust, options, remote, syncConfigs);
+    return mapPackageSettings(entry ->
+        saved.packageEntries.stream().anyMatch(other -> other.name().equals(entry.name()))
+            ? entry.settings()
+            : new PackageBuildConfig(
+                entry.settings().values(), entry.settings().autoBuildTag(), settingsFile()));
   }
 
   /// Returns a copy that applies patches as specified in `lockLines`, which are one package's
   /// settings in a build lock or a build record. See [PackageBuildConfig#withPatchesAsLockedIn].
   public ProjectConfig withPatchesAsLockedIn(List<String> lockLines) {
-    if (packageEntries.stream().allMatch(entry -> entry.settings().patches().isEmpty())) {
-      return this;
-    }
+    return packageEntries.stream().allMatch(entry -> entry.settings().patches().isEmpty())
+        ? this
+        : mapPackageSettings(entry -> entry.settings().withPatchesAsLockedIn(lockLines));
+  }
+
+  private ProjectConfig mapPackageSettings(Function<PackageEntry, PackageBuildConfig> mapper) {
     List<PackageEntry> entries =
         packageEntries.stream()
             .map(entry ->
                 new PackageEntry(
-                    entry.name(),
-                    entry.versions(),
-                    entry.settings().withPatchesAsLockedIn(lockLines),
-                    entry.runtimeMatches()))
+                    entry.name(), entry.versions(), mapper.apply(entry), entry.runtimeMatches()))
             .toList();
     return new ProjectConfig(
         file, entries, seeds, allowBinary, onlyBinary, verify, trust, options, remote, syncConfigs);

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
@@ -88,7 +87,9 @@ public final class ProjectDependencyFiles {
   public static Path settingsLookupPath(Path file) {
     Path folder = file.resolveSibling("");
     return folder.endsWith(REQUIREMENTS_FOLDER)
-            && findFirstFile(folder, "asaman.toml", "pyproject.toml").isEmpty()
+            && Stream.of("asaman.toml", "pyproject.toml")
+                .map(folder::resolve)
+                .noneMatch(FileAccessTracker::isRegularFile)
         ? folder
         : file;
   }
@@ -108,13 +109,6 @@ public final class ProjectDependencyFiles {
   /// Reads up to 16 MiB of a file as UTF-8. Returns an empty string if the file is missing.
   public static String readText(Path file) {
     return readPrefix(file, (int) TomlTableReader.MAX_LOCK_BYTES);
-  }
-
-  private static Optional<Path> findFirstFile(Path folder, String... names) {
-    return Stream.of(names)
-        .map(folder::resolve)
-        .filter(FileAccessTracker::isRegularFile)
-        .findFirst();
   }
 
   /// Returns the regular files in a folder that match a glob, sorted by name.

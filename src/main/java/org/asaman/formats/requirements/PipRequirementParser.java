@@ -30,14 +30,9 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       Hint.of("require a released version with `==`, or a source archive with its hash");
 
   RequirementTarget parse(String text) {
-    String separator = isUrl(text) ? "; " : ";";
-    int separatorIndex = text.indexOf(separator);
-    String targetText =
-        PythonStringMethods.strip(separatorIndex < 0 ? text : text.substring(0, separatorIndex));
-    String markerText =
-        separatorIndex < 0
-            ? ""
-            : PythonStringMethods.strip(text.substring(separatorIndex + separator.length()));
+    String[] parts = text.split(isUrl(text) ? "; " : ";", 2);
+    String targetText = PythonStringMethods.strip(parts[0]);
+    String markerText = parts.length > 1 ? PythonStringMethods.strip(parts[1]) : "";
     Optional<Marker> marker =
         markerText.isEmpty() ? Optional.empty() : Optional.of(Marker.parse(markerText));
     if (isUrl(targetText)) {
@@ -66,8 +61,7 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
   }
 
   private static boolean isVcs(String scheme) {
-    int plus = scheme.indexOf('+');
-    return VCS_SCHEMES.contains(plus < 0 ? scheme : scheme.substring(0, plus));
+    return VCS_SCHEMES.contains(scheme.split("\\+", 2)[0]);
   }
 
   /// Parses a path such as `./foo-1.0.tar.gz`. Returns empty for a requirement such as `foo==1.0`.
@@ -154,19 +148,14 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
           "only http, https and file URLs are supported",
           Hint.of("use an https URL, or download the archive and require it by its path"));
     }
-    int fragmentStart = text.indexOf('#');
-    Optional<ProjectName> eggName =
-        parseFragment(fragmentStart < 0 ? "" : text.substring(fragmentStart + 1));
+    String[] urlAndFragment = text.split("#", 2);
+    String fragment = urlAndFragment.length > 1 ? urlAndFragment[1] : "";
+    Optional<ProjectName> eggName = parseFragment(fragment);
     Optional<ProjectName> project = name.isPresent() ? name : eggName;
     String subdirectory =
-        ProjectSubdirectory.parse(
-                fragmentStart < 0 ? "" : text.substring(fragmentStart), Optional.empty())
+        ProjectSubdirectory.parse("#" + fragment, Optional.empty())
             .orElseThrow(() -> new IllegalArgumentException("`#subdirectory=` must not have `..`"));
-    URI uri =
-        toUri(
-            scheme
-                + text.substring(
-                    scheme.length(), fragmentStart < 0 ? text.length() : fragmentStart));
+    URI uri = toUri(scheme + urlAndFragment[0].substring(scheme.length()));
     if (!scheme.equals("file")) {
       if (uri.getHost() == null) {
         throw new IllegalArgumentException("the URL has no host");

@@ -108,14 +108,15 @@ public record RequirementsFileOptions(
             .map(ProjectName::normalize)
             .toList();
     Map<String, Boolean> noBinaryByProject = new TreeMap<>();
-    lines.stream()
-        .flatMap(line -> line.options().stream())
-        .filter(occurrence ->
-            occurrence.option() == PipOption.NO_BINARY
-                || occurrence.option() == PipOption.ONLY_BINARY)
-        .forEach(occurrence ->
-            applyProjectList(
-                noBinaryByProject, occurrence.value(), occurrence.option() == PipOption.NO_BINARY));
+    for (PipOptionLine line : lines) {
+      for (PipOption.Occurrence occurrence : line.options()) {
+        switch (occurrence.option()) {
+          case NO_BINARY -> applyProjectList(noBinaryByProject, occurrence.value(), true);
+          case ONLY_BINARY -> applyProjectList(noBinaryByProject, occurrence.value(), false);
+          default -> {}
+        }
+      }
+    }
     return name ->
         !onlyBinaryNames.contains(name)
             && noBinaryByProject.getOrDefault(

@@ -203,14 +203,12 @@ public record RequirementsReader(
     /// in the user's workspace.
     private Optional<RequirementTarget> parseDirectReference(String text, boolean editable) {
       return UrlOrPathRequirement.parse(text, editable)
-          .flatMap(reference ->
-              forInstall
-                  ? localProjectResolver
-                      .apply(reference)
-                      .or(() -> Optional.of(reference.toDependency()))
-                  : localProjectResolver
-                      .apply(reference)
-                      .filter(RequirementTarget.WorkspaceProject.class::isInstance));
+          .flatMap(reference -> {
+            Optional<RequirementTarget> target = localProjectResolver.apply(reference);
+            return forInstall
+                ? target.or(() -> Optional.of(reference.toDependency()))
+                : target.filter(RequirementTarget.WorkspaceProject.class::isInstance);
+          });
     }
 
     private void parseLine(

@@ -486,13 +486,12 @@ public final class TomlTableReader {
 
   public Optional<TomlTableReader> optionalTable(String key) {
     return optionalValue(key, TomlTable.class, "a table")
-        .map(subtable -> new TomlTableReader(file, collapser, subtable, positionOf(key)));
+        .map(subtable -> child(subtable, positionOf(key)));
   }
 
   /// Returns the table at `key`, or an empty table if the key is missing.
   public TomlTableReader tableOrEmpty(String key) {
-    return optionalTable(key)
-        .orElseGet(() -> new TomlTableReader(file, collapser, EMPTY_TABLE, FILE_START));
+    return optionalTable(key).orElseGet(() -> child(EMPTY_TABLE, FILE_START));
   }
 
   /// Returns the table at a dotted path such as `tool.hatch`, or an empty table if it is missing.
@@ -513,12 +512,7 @@ public final class TomlTableReader {
 
   /// Returns the array of tables at `key`, or an empty list if the key is missing.
   public List<TomlTableReader> tables(String key) {
-    return mapElements(
-        key,
-        TomlTable.class,
-        "tables",
-        (element, elementPosition) ->
-            new TomlTableReader(file, collapser, element, elementPosition));
+    return mapElements(key, TomlTable.class, "tables", this::child);
   }
 
   /// Converts each element of an array that may contain both strings and tables.
@@ -531,9 +525,7 @@ public final class TomlTableReader {
         (element, elementPosition) ->
             switch (element) {
               case String text -> stringMapper.apply(text);
-              case TomlTable subtable ->
-                  tableMapper.apply(
-                      new TomlTableReader(file, collapser, subtable, elementPosition));
+              case TomlTable subtable -> tableMapper.apply(child(subtable, elementPosition));
               default -> throw typeError(key, "an array of strings and tables");
             });
   }
@@ -548,14 +540,17 @@ public final class TomlTableReader {
         (array, elementPosition) ->
             array.toList().stream()
                 .filter(TomlTable.class::isInstance)
-                .map(element ->
-                    new TomlTableReader(file, collapser, (TomlTable) element, elementPosition))
+                .map(element -> child((TomlTable) element, elementPosition))
                 .toList());
   }
 
   /// Returns the value at `key` as a list, accepting either one string or an array of strings.
   public List<String> stringOrStrings(String key) {
     return table.get(List.of(key)) instanceof String text ? List.of(text) : strings(key);
+  }
+
+  private TomlTableReader child(TomlTable subtable, TomlPosition subtablePosition) {
+    return new TomlTableReader(file, collapser, subtable, subtablePosition);
   }
 
   private <T, R> List<R> mapElements(

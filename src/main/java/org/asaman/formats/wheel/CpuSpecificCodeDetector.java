@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.commons.io.input.UnsynchronizedBufferedInputStream;
 
 /// Detects binaries compiled with `-march=native` or `-mtune=native`, which depend on the build
 /// machine's CPU.
@@ -35,7 +36,12 @@ final class CpuSpecificCodeDetector {
     if (!MachineCode.isElf(content)) {
       return Optional.empty();
     }
-    ByteReader in = new ByteReader(content);
+    // This reads single bytes faster than a `BufferedInputStream`, which takes a lock for each.
+    InputStream in =
+        new UnsynchronizedBufferedInputStream.Builder()
+            .setInputStream(content)
+            .setBufferSize(1 << 16)
+            .get();
     int matchedLength = 0;
     for (int b = in.read(); b >= 0; b = in.read()) {
       matchedLength =
@@ -51,29 +57,8 @@ final class CpuSpecificCodeDetector {
     return Optional.empty();
   }
 
-  /// Reads single bytes faster than a `BufferedInputStream`, which takes a lock for each.
-  private static final class ByteReader {
-    private final InputStream in;
-    private final byte[] buffer = new byte[1 << 16];
-    private int position;
-    private int length;
-
-    ByteReader(InputStream in) {
-      this.in = in;
-    }
-
-    /// Returns -1 at the end of the stream.
-    int read() throws IOException {
-      if (position == length) {
-        position = 0;
-        length = in.readNBytes(buffer, 0, buffer.length);
-      }
-      return position < length ? buffer[position++] & 0xff : -1;
-    }
-  }
-
   /// Reads a NUL-terminated string, truncated to `MAX_PRODUCER_LENGTH`.
-  private static String readCString(ByteReader in) throws IOException {
+  private static String readCString(InputStream in) throws IOException {
     StringBuilder text = new StringBuilder();
     for (int b = in.read(); b > 0 && text.length() < MAX_PRODUCER_LENGTH; b = in.read()) {
       text.append((char) b);

@@ -124,7 +124,7 @@ final class WheelRepackDiff {
           "times",
           String.format(
               "set the time of %s from %s to %s",
-              ProblemFormatter.pluralize(timeChanges.size(), "file"),
+              countFiles(timeChanges),
               earliestTime.equals(latestTime) ? earliestTime : earliestTime + " - " + latestTime,
               TIME_FORMAT.format(timeChanges.getFirst().canonical().modifiedTime())));
     }
@@ -136,7 +136,7 @@ final class WheelRepackDiff {
           "modes",
           String.format(
               "set the mode of %s: %s had %s, has %06o",
-              ProblemFormatter.pluralize(modeChanges.size(), "file"),
+              countFiles(modeChanges),
               example.canonical().name(),
               oldMode == 0 ? "none" : String.format("%06o", oldMode),
               example.canonical().unixMode()));
@@ -156,22 +156,20 @@ final class WheelRepackDiff {
       add(
           "compression",
           "packed "
-              + ProblemFormatter.pluralize(recompressedFiles.size(), "file")
+              + countFiles(recompressedFiles)
               + " again: "
               + oldSize
               + " bytes became "
               + newSize);
     }
     List<String> droppedHeaders = new ArrayList<>();
-    int extraFieldCount = pairsDifferingIn(pairs, ZipMember::hasExtraFields).size();
-    if (extraFieldCount > 0) {
-      droppedHeaders.add(
-          "the extra fields of " + ProblemFormatter.pluralize(extraFieldCount, "file"));
+    List<MemberPair> withExtraFields = pairsDifferingIn(pairs, ZipMember::hasExtraFields);
+    if (!withExtraFields.isEmpty()) {
+      droppedHeaders.add("the extra fields of " + countFiles(withExtraFields));
     }
-    int descriptorCount = pairsDifferingIn(pairs, ZipMember::hasDataDescriptor).size();
-    if (descriptorCount > 0) {
-      droppedHeaders.add(
-          "the data descriptors of " + ProblemFormatter.pluralize(descriptorCount, "file"));
+    List<MemberPair> withDescriptors = pairsDifferingIn(pairs, ZipMember::hasDataDescriptor);
+    if (!withDescriptors.isEmpty()) {
+      droppedHeaders.add("the data descriptors of " + countFiles(withDescriptors));
     }
     if (!droppedHeaders.isEmpty()) {
       add("headers", "left out " + String.join(" and ", droppedHeaders));
@@ -222,6 +220,10 @@ final class WheelRepackDiff {
     return pairs.stream()
         .filter(pair -> !property.apply(pair.original()).equals(property.apply(pair.canonical())))
         .toList();
+  }
+
+  private static String countFiles(List<MemberPair> pairs) {
+    return ProblemFormatter.pluralize(pairs.size(), "file");
   }
 
   private static List<String> namesMatching(List<ZipMember> members, Predicate<ZipMember> filter) {
