@@ -13,8 +13,8 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// The package managers whose projects asaman reads.
 ///
-/// To support a new one, implement [LockFileAdapter], `PackageManagerSettingsAdapter` and
-/// `EnvironmentAdapter`.
+/// To support a new one, extend [LockFileAdapter], and implement `PackageManagerSettingsAdapter`
+/// and `EnvironmentAdapter`.
 ///
 /// Lock file formats are tried in the order of these constants. Keep [#PIP] last, or `poetry.lock`
 /// would be mistaken for `pylock.toml`: both have a `lock-version` key.

@@ -113,7 +113,7 @@ final class PipfileLock implements ParsedLockFile {
       }
       lock.parse(parser);
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be read", e);
+      throw AsamanException.unreadable(file, e);
     } catch (JacksonException e) {
       int line = e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
       throw new LineLocation(file.toString(), line)

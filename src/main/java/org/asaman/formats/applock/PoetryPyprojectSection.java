@@ -98,8 +98,7 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
                 _ -> true,
                 /* optional= */ false));
       } else {
-        for (TomlTableReader dependency :
-            table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
+        for (TomlTableReader dependency : table.tableOrTables(key)) {
           edges.add(
               new DependencyEdge(
                   dependency,

@@ -86,9 +86,8 @@ final class UvLockFileAdapter extends LockFileAdapter {
 
   @Override
   public boolean recognizesName(Path file) {
-    String name = String.valueOf(file.getFileName());
-    return name.equals(lockName())
-        || name.endsWith(".py.lock")
+    return super.recognizesName(file)
+        || String.valueOf(file.getFileName()).endsWith(".py.lock")
         || InlineScriptMetadata.readForLock(file).isPresent();
   }
 

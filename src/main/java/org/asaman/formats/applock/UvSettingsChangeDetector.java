@@ -187,10 +187,7 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
             .filter(requirement -> requirement.has("index"))
             .allMatch(requirement ->
                 PyprojectDependencies.matchingKeys(sources, requirement.string("name")).stream()
-                    .flatMap(name ->
-                        sources.isTable(name)
-                            ? Stream.of(sources.table(name))
-                            : sources.tables(name).stream())
+                    .flatMap(name -> sources.tableOrTables(name).stream())
                     .anyMatch(source ->
                         source.has("index")
                             && findIndexUrl(source, uvSettings)

@@ -44,7 +44,7 @@ final class PythonExpressionParser {
   }
 
   /// Reads an identifier and applies Unicode NFKC normalization, as Python does. For example,
-  /// `ｅｖａｌ` becomes `eval`.
+  /// `eval` in full-width letters becomes `eval`.
   String nextName() {
     String name = next().text();
     for (int i = 0; i < name.length(); i++) {

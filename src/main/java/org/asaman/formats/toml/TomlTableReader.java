@@ -515,6 +515,11 @@ public final class TomlTableReader {
     return mapElements(key, TomlTable.class, "tables", this::child);
   }
 
+  /// Returns the value at `key` as a list, accepting either one table or an array of tables.
+  public List<TomlTableReader> tableOrTables(String key) {
+    return isTable(key) ? List.of(table(key)) : tables(key);
+  }
+
   /// Converts each element of an array that may contain both strings and tables.
   public <T> List<T> mapStringsAndTables(
       String key, Function<String, T> stringMapper, Function<TomlTableReader, T> tableMapper) {

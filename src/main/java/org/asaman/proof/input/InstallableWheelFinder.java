@@ -384,7 +384,7 @@ public record InstallableWheelFinder(
             == 1) {
       return file;
     }
-    Path content = store.verifiedPath(indexClient.download(file, List.of(), store));
+    Path content = download(file);
     file.hashes()
         .forEach(indexHash -> FileHasher.verify(file.filename(), content, List.of(indexHash)));
     DistributionFile hashedFile = file;
@@ -396,5 +396,14 @@ public record InstallableWheelFinder(
 
   public InstallableWheelFinder withIndex(PackageIndexClient index) {
     return new InstallableWheelFinder(store, index, nameMatcher, wheelFilter, includesAllPlatforms);
+  }
+
+  InstallableWheelFinder withAllPlatforms(boolean enabled) {
+    return new InstallableWheelFinder(store, indexClient, nameMatcher, wheelFilter, enabled);
+  }
+
+  /// Downloads a file into the cache if needed, and returns its path there.
+  Path download(DistributionFile file) {
+    return store.verifiedPath(indexClient.download(file, List.of(), store));
   }
 }

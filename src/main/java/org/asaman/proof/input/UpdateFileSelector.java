@@ -139,22 +139,21 @@ public record UpdateFileSelector(
       return new Selection(WheelSelection.NONE, List.of(), SdistUse.NONE);
     }
     Predicate<String> isAdded = sha256 -> !old.allows(update.release(), sha256);
-    return new Selection(
+    Predicate<DistributionFile> isAddedFile = file -> file.sha256().stream().allMatch(isAdded);
+    WheelSelection wheels =
         selectWheels(update, /* onAnyPlatform= */ true)
             .retain(
                 wheel -> isAdded.test(wheel.sha256()) && isLocked(update, wheel),
-                VerificationScope.SkipReason.UNCHANGED_WHEEL),
-        Stream.concat(
-                findLockedSdist(update)
-                    .filter(sdist -> sdist.sha256().stream().allMatch(isAdded))
-                    .or(() ->
-                        findSdistToBuild(update, onAnyPlatform)
-                            .filter(_ -> !buildsSdist(old, update)))
-                    .or(() -> findSdistForOtherPlatforms(update, old))
-                    .stream(),
-                listFurtherSdists(update)
-                    .filter(sdist -> sdist.sha256().stream().allMatch(isAdded)))
-            .toList(),
+                VerificationScope.SkipReason.UNCHANGED_WHEEL);
+    Optional<DistributionFile> sdist =
+        findLockedSdist(update)
+            .filter(isAddedFile)
+            .or(() ->
+                findSdistToBuild(update, onAnyPlatform).filter(_ -> !buildsSdist(old, update)))
+            .or(() -> findSdistForOtherPlatforms(update, old));
+    return new Selection(
+        wheels,
+        Stream.concat(sdist.stream(), listFurtherSdists(update).filter(isAddedFile)).toList(),
         SdistUse.NONE);
   }
 
@@ -243,12 +242,7 @@ public record UpdateFileSelector(
         .filter(file ->
             dependency.hashes().isEmpty()
                 || file.hasAnyHash(dependency.hashes())
-                || FileHasher.matchesAny(
-                    finder
-                        .store()
-                        .verifiedPath(
-                            finder.indexClient().download(file, List.of(), finder.store())),
-                    dependency.hashes()));
+                || FileHasher.matchesAny(finder.download(file), dependency.hashes()));
   }
 
   private Optional<DistributionFile> findLockedSdist(DependencyToVerify dependency) {
@@ -278,13 +272,7 @@ public record UpdateFileSelector(
   }
 
   private WheelSelection selectWheels(DependencyToVerify dependency, boolean onAnyPlatform) {
-    return new InstallableWheelFinder(
-            finder.store(),
-            finder.indexClient(),
-            finder.nameMatcher(),
-            finder.wheelFilter(),
-            onAnyPlatform)
-        .selectOrNone(dependency);
+    return finder.withAllPlatforms(onAnyPlatform).selectOrNone(dependency);
   }
 
   /// Whether the release has a wheel. Also true if the lookup fails, because an attacker could

@@ -225,15 +225,15 @@ public final class VerifyTargetsResolver {
           .name()
           .ifPresent(
               name -> byName.computeIfAbsent(name.value(), _ -> new ArrayList<>()).add(line));
-      DependencyToVerify.of(line)
-          .ifPresentOrElse(
-              targets.dependencies::add,
-              () -> {
-                targets.unverifiableResults.add(
-                    toUnverifiableResult(line.target())
-                        .withRequirementLocation(Optional.of(line.origin())));
-                linesByUnverifiableResult.put(targets.unverifiableResults.getLast(), line);
-              });
+      Optional<DependencyToVerify> dependency = DependencyToVerify.of(line);
+      if (dependency.isPresent()) {
+        targets.dependencies.add(dependency.get());
+      } else {
+        WheelVerificationResult result =
+            toUnverifiableResult(line.target()).withRequirementLocation(Optional.of(line.origin()));
+        targets.unverifiableResults.add(result);
+        linesByUnverifiableResult.put(result, line);
+      }
     }
   }
 
