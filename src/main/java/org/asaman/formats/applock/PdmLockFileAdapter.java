@@ -10,7 +10,6 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `pdm.lock`, and supplies the PDM commands to suggest to the user.
 final class PdmLockFileAdapter extends LockFileAdapter {
-
   PdmLockFileAdapter() {
     super(
         "pdm.lock",

@@ -9,7 +9,6 @@ import org.asaman.formats.requirements.RequirementLine;
 /// Recognizes and reads `pylock.toml`, and supplies the pip or `uv pip` commands to suggest to the
 /// user.
 final class PipLockFileAdapter extends LockFileAdapter {
-
   PipLockFileAdapter() {
     super(
         "pylock.toml",

@@ -11,7 +11,6 @@ import org.asaman.formats.requirements.RequirementLine;
 
 /// Recognizes and reads `Pipfile.lock`, and supplies the Pipenv commands to suggest to the user.
 final class PipenvLockFileAdapter extends LockFileAdapter {
-
   PipenvLockFileAdapter() {
     super(
         "Pipfile.lock",

@@ -11,7 +11,6 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `poetry.lock`, and supplies the Poetry commands to suggest to the user.
 final class PoetryLockFileAdapter extends LockFileAdapter {
-
   /// Matches the lock formats from 2.1 on, which only Poetry 2 writes.
   private static final Pattern VERSION_2_LOCK =
       Pattern.compile("(?m)^lock-version *= *[\"'](?!1\\.|2\\.0)");

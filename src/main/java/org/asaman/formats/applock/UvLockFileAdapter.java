@@ -15,7 +15,6 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `uv.lock`, and supplies the uv commands to suggest to the user.
 final class UvLockFileAdapter extends LockFileAdapter {
-
   UvLockFileAdapter() {
     super(
         "uv.lock",

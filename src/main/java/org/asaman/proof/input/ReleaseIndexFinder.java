@@ -184,7 +184,6 @@ public final class ReleaseIndexFinder {
 
   private List<DistributionFile> listFiles(IndexUrl index, DependencyToVerify dependency) {
     Release release = dependency.release();
-
     try {
       return clientFor(List.of(index))
           .findProjectOnIndex(release.name())
