@@ -44,8 +44,8 @@ public final class ReleaseToCommitComparer {
   /// @param ruleNames the name of the rule that explains a file's difference, by path
   /// @param layout where the commit's build settings install each file
   /// @param declaredVersion the version in those settings
-  /// @param declaresProject whether those settings have the release's name, outside a test or
-  ///   sample
+  /// @param declaresProject whether those settings declare the release's name, and are not in a
+  ///   test or sample directory
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,

@@ -15,11 +15,12 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Every difference between a release and its commit that no check of the file's content explains.
-/// Unlike the findings of a comparison, this includes files that only seem to be unused.
+/// The differences between a release and its commit that no rule explains by the file's content.
+/// Unlike the reported findings, these include the files that are tolerated only because they seem
+/// to be unused.
 ///
 /// @param findings a finding for each file, link or empty directory that the release adds or
-///   changes, by path. None is downgraded to a note
+///   changes, by path. None is marked as minor
 /// @param omittedPaths the commit's files that an sdist lacks
 /// @param commitEntries the commit's version of each changed or omitted file
 /// @param unreadSubmodules the directories of the submodules whose files are unknown, because they
@@ -30,7 +31,8 @@ public record UnexplainedFiles(
     Map<String, GitCommitTree.Entry> commitEntries,
     Set<String> unreadSubmodules) {
 
-  /// @param unreportedPaths the release's files that differ, but have none of `reportedFindings`
+  /// @param unreportedPaths the paths of the files that differ from the commit, but have no finding
+  ///   in `reportedFindings`
   static UnexplainedFiles of(
       FileTree release,
       CommitFileTree commit,
@@ -72,8 +74,8 @@ public record UnexplainedFiles(
     return unreadSubmodules.stream().anyMatch(path::startsWith);
   }
 
-  /// Whether a wheel's file may come from an unread submodule, as `demo/vendor/a.js` does from
-  /// `src/demo/vendor`.
+  /// Whether a wheel's file may come from a submodule that asaman has not read. For example,
+  /// `demo/vendor/a.js` may come from a submodule at `src/demo/vendor`.
   public boolean mayBeFromUnreadSubmodule(String installedPath) {
     return ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
         .filter(directory -> !directory.isEmpty())

@@ -17,19 +17,20 @@ import org.asaman.proof.result.WheelFileOrigin;
 
 /// Finds a module for which only a build can show whether it belongs in the wheel.
 ///
-/// A build script can take modules from anywhere in the sdist. So a wheel can match the sdist file
-/// by file, and still have other modules than the package's own. Unless the build settings place
-/// every module, the wheel must have the sdist's only candidate for the package.
+/// A build script can take modules from anywhere in the sdist. So every file of a wheel can match
+/// some sdist file, and the wheel can still ship the wrong modules, such as a test copy of the
+/// package. If the build settings do not determine every module, the sdist must therefore have only
+/// one plausible set of modules, and the wheel must contain that set.
 final class AmbiguousModuleFinder {
-  /// Matches the usual development scripts, which a wheel may omit. A match never permits an extra
-  /// file.
+  /// Matches common development scripts, such as `noxfile.py`, which a wheel may omit. It is used
+  /// only for omitted files, never to allow an added one.
   private static final Pattern DEVELOPMENT_SCRIPT_PATTERN =
       Pattern.compile(
           "(\\.[^/]+|bin|ci|scripts|tools)/.*|(\\w*setup|noxfile|fabfile|tasks|(run_?)?tests?|versioneer)\\.py");
 
   private final StaticallyAnalyzedProject project;
 
-  /// The source path of each module that the wheel has from the sdist, by its installed path.
+  /// Maps the installed path of each module in the wheel to the sdist file that it comes from.
   private final Map<String, String> sources = new TreeMap<>();
 
   private final List<String> relocatedSources = new ArrayList<>();
@@ -50,7 +51,7 @@ final class AmbiguousModuleFinder {
             }));
   }
 
-  /// Returns the module's path in the sdist.
+  /// Returns the sdist path of the first ambiguous module, or empty if there is none.
   Optional<String> find() {
     if (relocatedSources.isEmpty() && !project.predictedContents().isLayoutGuessed()) {
       return Optional.empty();
@@ -69,8 +70,9 @@ final class AmbiguousModuleFinder {
                 .allMatch(entry -> entry.getValue().equals(root + entry.getKey())));
   }
 
-  /// Finds a module that the wheel lacks, and that may be the real package. The comparison of files
-  /// already covers the inside of the wheel's own packages.
+  /// Finds a module in the sdist that the wheel omits, and that could be the real package. Skips
+  /// the packages that the wheel does contain, because the file comparison already reports their
+  /// missing modules.
   private Optional<String> findOmittedModule() {
     Set<String> shipped = new HashSet<>(sources.values());
     Set<String> candidates = findDirectoriesWithPackageName();
@@ -95,9 +97,9 @@ final class AmbiguousModuleFinder {
         || (DEVELOPMENT_SCRIPT_PATTERN.matcher(path).matches() && !path.endsWith("/__init__.py"));
   }
 
-  /// Returns the directories that are named like the project or one of the wheel's packages, even
-  /// below `docs` or `tests`. Test suites often mirror the package, so a directory with test
-  /// modules does not count.
+  /// Returns the sdist directories that are named like the project or one of the wheel's packages,
+  /// even below `docs` or `tests`. Omits a directory with test modules, because test suites often
+  /// mirror the package's layout.
   private Set<String> findDirectoriesWithPackageName() {
     Set<String> names = listTopLevelNames();
     names.add(project.release().name().value().replace('-', '_'));
@@ -114,8 +116,8 @@ final class AmbiguousModuleFinder {
     return directories;
   }
 
-  /// If the wheel has several top-level packages, finds a module in one that the prediction allows
-  /// but does not expect.
+  /// If the wheel has several top-level packages, returns a module of one that the build settings
+  /// allow but do not call for.
   private Optional<String> findModuleOfExtraPackage() {
     Set<String> packages = listTopLevelNames();
     if (packages.size() < 2) {

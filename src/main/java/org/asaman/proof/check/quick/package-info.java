@@ -2,7 +2,8 @@
 ///
 /// Start at [WheelToSdistComparer].
 ///
-/// Every file of the wheel must get an origin. `PredictedWheelContents` says which file of the
-/// sdist belongs at each path, and `HarmlessDifferenceRuleRegistry` judges what differs.
-/// [AmbiguousModuleFinder] says whether this comparison can take the place of a failed build.
+/// Every file of the wheel must be traced to the sdist. `PredictedWheelContents` says which file of
+/// the sdist belongs at each path, and `HarmlessDifferenceRuleRegistry` judges what differs.
+/// [AmbiguousModuleFinder] decides whether this comparison is reliable enough to use when a rebuild
+/// fails.
 package org.asaman.proof.check.quick;

@@ -21,14 +21,15 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Searches the branches for a commit that equals a release apart from its version number, whatever
-/// the release's tag. The check of updates uses this if the usual commit does not fit, as when a
-/// release job sets the version in a commit that it pushes to no branch.
+/// Searches the branches for a commit that equals a release except for its version number, ignoring
+/// the release's tag. The update check uses this if the tagged or closest commit does not match, as
+/// when a release job sets the version in a commit that is on no branch.
 ///
-/// Without its version number, outdated code matches a commit too. So a commit counts only if it
-/// comes after the release that the update replaces.
+/// With the version number ignored, a release of outdated code would match an old commit. So the
+/// commit must not be older than the release that the update replaces.
 public final class BranchCommitMatcher {
-  /// The number of commits to compare in full, once for the main branches and once for all.
+  /// The maximum number of commits to compare file by file. It applies to the search of the main
+  /// branches, and again to the search of all branches.
   private static final int MAX_COMPARED_COMMITS = 5;
 
   private static final Pattern VERSION_FILE_PATTERN =
@@ -59,8 +60,8 @@ public final class BranchCommitMatcher {
     this.release = finder.tagMatcher().release();
   }
 
-  /// Whether another commit may fit better than the one in `result`. A file that is only added, as
-  /// a generated one is, does not justify the search.
+  /// Whether it is worth searching for a better commit than the one in `result`. It is not if the
+  /// release only adds files, such as generated ones.
   public static boolean mayImprove(GitRepositoryCheckResult result) {
     // Do not search for a generated release, such as typeshed's stubs: no commit has its build
     // files.
@@ -69,8 +70,8 @@ public final class BranchCommitMatcher {
       return false;
     }
     boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();
-    // For an untagged release, the closest commit is already chosen. Only its version number can be
-    // wrong.
+    // An untagged release was already compared with the closest commit, so search again only if a
+    // file that may hold the version number differs.
     return isOnNoBranch(result)
         || findDifferences(result.findings().stream())
             .anyMatch(finding ->
@@ -86,8 +87,8 @@ public final class BranchCommitMatcher {
         .anyMatch(problem -> problem.reason() == ProblemReason.NOT_ON_BRANCH);
   }
 
-  /// Leaves out the files that a release job often edits together with the version, such as a
-  /// changelog. This only guides the search: the caller still gets every difference.
+  /// Returns the findings that guide the search. Omits files that a release job often edits
+  /// together with the version, such as a changelog. The final result still has every difference.
   private static Stream<VerificationFinding> findDifferences(Stream<VerificationFinding> findings) {
     return findings.filter(finding ->
         !finding.isNote()
@@ -97,7 +98,8 @@ public final class BranchCommitMatcher {
                 || VERSION_FILE_PATTERN.matcher(finding.path()).matches()));
   }
 
-  /// Whether each line that the release changes has its version number, as in a download URL.
+  /// Whether every line that the release changes in this file contains the release's version
+  /// number, as a download URL may.
   private boolean changesOnlyVersionLines(VerificationFinding finding) {
     List<String> lines = VerificationFinding.toDiffLines(finding.differences());
     List<String> newLines = lines.stream().filter(line -> line.startsWith("-")).toList();
@@ -123,8 +125,9 @@ public final class BranchCommitMatcher {
     return Optional.empty();
   }
 
-  /// Whether the release changes none of the commit's files, and adds only what it adds to the
-  /// original commit too, such as generated files.
+  /// Whether `match` is a better commit than `original`. It must remove a difference, unless the
+  /// original is on no branch. Apart from build settings, the release may differ from it only by
+  /// added files, such as generated ones, that the original lacks too.
   private boolean fitsBetter(GitRepositoryCheckResult match, GitRepositoryCheckResult original) {
     Set<String> originalPaths =
         findDifferences(original.findings().stream())
@@ -135,7 +138,8 @@ public final class BranchCommitMatcher {
             .filter(finding -> !changesOnlyVersionLines(finding))
             .toList();
     List<String> paths = findings.stream().map(VerificationFinding::path).toList();
-    // A publisher may build from edited build settings, and commit them later with other changes.
+    // Allow new differences in the build settings if this commit explains a source file. A
+    // publisher may build with edited settings, and commit them later with other changes.
     boolean fixesSource =
         originalPaths.stream().anyMatch(path -> !isBuildSettings(path) && !paths.contains(path));
     return findings.stream()
@@ -153,7 +157,8 @@ public final class BranchCommitMatcher {
   private Match compare(CandidateCommit candidate, GitRepositoryCheckResult original)
       throws InterruptedException {
     String directory = finder.findProjectDirectory(candidate);
-    // Assume the release's tag, because only a tagged commit may have another version number.
+    // Pretend that the commit has the release's tag, because the comparison allows another version
+    // number only for a tagged commit.
     String tag =
         (directory.isEmpty() ? "" : release.name().value() + "-") + "v" + release.version();
     ComparisonResult differences =

@@ -70,8 +70,8 @@ public final class GitRepositoryCheck {
         throws InterruptedException;
   }
 
-  /// @param checksHistory whether to report a moved tag, and earlier releases with another
-  ///   repository
+  /// @param checksHistory whether to report that the release's tag has moved, or that earlier
+  ///   releases declare another repository
   private record CheckRequest(
       Release release,
       Optional<Instant> uploadTime,
@@ -96,7 +96,7 @@ public final class GitRepositoryCheck {
   /// Prepares to compare releases with their Git repositories, which are cloned into `cache`.
   ///
   /// The check waits for code hosts only as long as `retryPolicy` allows. Use one instance for a
-  /// whole run, because it records which hosts are down.
+  /// whole run, because it remembers which hosts are down.
   ///
   /// @throws MachineSetupException if git is not installed
   public GitRepositoryCheck(
@@ -205,7 +205,8 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Returns how a commit that an earlier check has fetched relates to that of `baseline`.
+  /// Returns whether the commit of `source` is older or newer than the commit of `baseline`. The
+  /// commit must have been fetched by an earlier check.
   ///
   /// @throws AsamanException if the repository cannot be read again
   public ReleaseBaseline.Order compareWithBaseline(
@@ -245,8 +246,8 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Asks the host of `remote` how it relates to `target`. If the repository is missing, only the
-  /// URLs are compared.
+  /// Asks the code host whether `remote` redirects to `target`, or has the same owner. If `remote`
+  /// does not exist, compares only the two URLs.
   ///
   /// @throws AsamanException if the host does not answer
   public RepositoryRelation relate(GitRemote remote, GitRemote target) {
@@ -260,8 +261,9 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Whether the release has a tag whose commit lacks this file's content at every path. Returns
-  /// false if that is uncertain, as for a commit with a submodule.
+  /// Whether the release's tagged commit has no file, at any path, with the content of `path`.
+  /// Returns false if that is uncertain, as when the commit has a submodule or the tag is
+  /// ambiguous.
   public boolean isMissingFromTag(GitRemote remote, Release release, FileTree files, String path) {
     try (CachedGitClone gitClone = cloneCache.open(remote);
         InputStream content = files.open(path)) {
@@ -293,7 +295,8 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// Returns the repository's branches and tags, as this run first listed them.
+  /// Returns the repository's branches and tags, which are cached for the whole run. Returns empty
+  /// if they cannot be fetched.
   public Optional<GitRefs> findRefs(GitRemote remote) {
     return ExceptionTranslator.tryGet(() -> {
       try (CachedGitClone gitClone = cloneCache.open(remote)) {
@@ -302,7 +305,7 @@ public final class GitRepositoryCheck {
     });
   }
 
-  /// Whether the host lists the repository's branches now.
+  /// Whether the code host answers a fresh request for the repository's branches.
   public boolean isReachable(GitRemote remote) {
     return ExceptionTranslator.tryGet(
             () -> {
@@ -370,8 +373,8 @@ public final class GitRepositoryCheck {
         : checkInOrder(claims.repositories(), request, onAttestationIgnored);
   }
 
-  /// Checks the first repository. Uses the second only if the first is attested, and lacks the
-  /// project.
+  /// Checks the release against the first repository. Falls back to the second only if the first
+  /// comes from an attestation and does not contain the project.
   private GitRepositoryCheckResult checkInOrder(
       List<DeclaredSourceRepository> claims,
       CheckRequest request,

@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Release;
 /// @param commit supplies the ID of the commit that matches its files, if that is known
 public record ReleaseBaseline(
     Release release, Optional<Instant> uploadTime, Supplier<Optional<String>> commit) {
-  /// How an update's commit relates to that of the baseline.
+  /// Whether an update's commit is at least as new as the previous release's commit.
   public enum Order {
     FOLLOWS,
     OLDER,
@@ -24,12 +24,15 @@ public record ReleaseBaseline(
     UNKNOWN
   }
 
-  /// @param isReleaseLine whether the commit is tagged or on a main branch. If the baseline came
-  ///   from a maintenance branch, such a commit has only copies of its fixes, so the dates are
-  ///   compared instead
+  /// Returns whether the `update` commit is older than this release's commit.
+  ///
+  /// @param isReleaseLine whether `update` is tagged or on a main branch. For such a commit a later
+  ///   date is enough: if this release came from a maintenance branch, `update` has only copies of
+  ///   its fixes, and does not descend from it
   Order compare(CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isReleaseLine) {
     List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findMatchingTags(refs.tags());
-    // The usual case needs no download of the baseline's sdist.
+    // Fast path that avoids downloading the old sdist: the update's commit descends from the old
+    // release's tags, and is dated after its upload.
     if (isReleaseLine
         && uploadTime.filter(update.time()::isAfter).isPresent()
         && !tags.isEmpty()

@@ -90,13 +90,13 @@ public record ReleaseRepositoryFinder(
             .map(claim -> new Repository(claim.remote().url(), claim.attestedCommit())));
   }
 
-  /// Returns the repositories that a file's own attestation and metadata name. A malformed file
-  /// names none.
+  /// Returns the repositories in the attestation and the metadata of an sdist or wheel. Returns
+  /// none if the file is malformed.
   public RepositoryClaims readClaims(ProjectName project, DistributionFile file) {
     return readClaims(project, file, () -> fetchMetadata(project, file));
   }
 
-  /// Returns the repositories that a file names.
+  /// Returns the repositories in the attestation and the metadata of an sdist or wheel.
   ///
   /// @param metadata reads the file's `METADATA` or `PKG-INFO`
   public RepositoryClaims readClaims(
@@ -119,7 +119,7 @@ public record ReleaseRepositoryFinder(
     }
   }
 
-  /// Returns the repository that a local wheel's metadata names.
+  /// Returns the repository in the metadata of a local wheel.
   public RepositoryClaims readClaims(ProjectName project, SdistOrWheelWithGitBlobIds wheel) {
     return RepositoryClaims.read(
         Optional.empty(),
@@ -150,8 +150,8 @@ public record ReleaseRepositoryFinder(
 
   private byte[] extractUrlFields(ProjectName project, byte[] metadata) {
     PackageMetadataHeaders headers = PackageMetadataHeaders.parse(metadata);
-    // If the fields name no repository, treat a repository link in the description as the home
-    // page.
+    // If the URL fields contain no repository, treat a repository link in the description as the
+    // home page.
     String homePageFromDescription =
         DeclaredSourceRepository.findInDescription(
                 new String(metadata, UTF_8), project, allowedHosts)
@@ -187,9 +187,9 @@ public record ReleaseRepositoryFinder(
         });
   }
 
-  /// Returns the repository of the newest earlier release that names one.
+  /// Returns the repository of the newest earlier release that declares one.
   ///
-  /// @param cutoff only files that were uploaded before this time count
+  /// @param cutoff files uploaded after this time are ignored
   RepositoryClaims findInEarlierReleases(
       Release release, Instant cutoff, Predicate<DistributionFile> filter) {
     return RepositoryClaims.of(
@@ -208,7 +208,8 @@ public record ReleaseRepositoryFinder(
             .toList());
   }
 
-  /// Like [#findInEarlierReleases], but downloads no large file, and stops at a malformed one.
+  /// Like [#findInEarlierReleases], but skips files that would need a large download, and returns
+  /// no repository on meeting a malformed file.
   public RepositoryClaims findInSmallEarlierReleases(Release release, Instant cutoff) {
     return readUnlessMalformed(() ->
         findInEarlierReleases(

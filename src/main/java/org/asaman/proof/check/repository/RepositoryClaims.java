@@ -32,7 +32,7 @@ public record RepositoryClaims(
             .map(GitRemote::withoutCredentials));
   }
 
-  /// Whether the file names no repository, on any host.
+  /// Whether the file declares no repository at all, not even on a disallowed host.
   public boolean isEmpty() {
     return equals(NONE);
   }

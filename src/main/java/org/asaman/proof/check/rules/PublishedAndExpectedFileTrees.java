@@ -202,8 +202,8 @@ public final class PublishedAndExpectedFileTrees {
   /// Returns the paths of source files with the given file name and content, ignoring line endings.
   Stream<String> findSourcesByNameAndContent(String fileName, FileContentFingerprint fingerprint) {
     if (sourcePathsByNameAndHash.isEmpty()) {
-      // Other added files will need the same search, so fetch all the commit's files in one
-      // request.
+      // Other added files will need the same search, so prefetch the candidates for all of them in
+      // one request.
       project()
           .files()
           .prefetch(

@@ -4,9 +4,9 @@
 /// Start at [HarmlessDifferenceRuleRegistry].
 ///
 /// [PublishedAndExpectedFileTrees] holds the two sides of a comparison under the same paths. Each
-/// difference that no [HarmlessDifferenceRule] explains becomes a finding. Only the settings of the
-/// trusted side can permit a difference.
+/// difference that no [HarmlessDifferenceRule] explains becomes a finding. Only the build settings
+/// on the expected side, such as the commit's, can permit a difference.
 ///
 /// In a quick check there is no build, so the rules decide what passes. After a build, a rule can
-/// only turn a finding into a note, which still fails a strict verification.
+/// only make a finding minor, which still fails a strict verification.
 package org.asaman.proof.check.rules;

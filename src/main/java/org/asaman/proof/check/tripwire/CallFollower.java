@@ -31,20 +31,20 @@ import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.PossibleValues.Super;
 import org.asaman.proof.check.tripwire.PossibleValues.Value;
 
-/// Computes the possible values of a call or an attribute, and collects the [Effect]s of watched
-/// functions.
+/// Computes the possible values of a call or an attribute, and collects the [Effect]s of calls to
+/// the functions in [WatchedApi].
 ///
-/// In each method, `scope` belongs to the calling code, and `offset` is the call's position in its
-/// source.
+/// In each method, `scope` is the scope of the calling code, and `offset` is the call's position in
+/// that code's source.
 final class CallFollower {
   /// This limit is above Python's default recursion limit of 1,000.
   private static final int MAX_CALL_DEPTH = 3000;
 
-  /// How many functions deep calls are followed if the simulator [is shallow][#isShallow].
+  /// The maximum depth of nested function calls to follow when [#isShallow] is true.
   private static final int MAX_SHALLOW_DEPTH = 3;
 
-  /// Once this many syntax nodes were visited for one top-level call, each harmless function is
-  /// followed only once.
+  /// After this many syntax nodes were visited for one top-level call, a function without effects
+  /// is followed only once, to save time.
   private static final int MAX_THOROUGH_STEPS = 200_000;
 
   private static final int MAX_RECURSION = 3;
@@ -73,7 +73,7 @@ final class CallFollower {
 
   private record Definition(PackageModule module, int offset, int depth) {}
 
-  /// The earlier calls of one definition.
+  /// Statistics and results of the calls of one function that were followed so far.
   private static final class CallHistory {
     /// The combined effects of these calls.
     final Trace summary = new Trace();
@@ -83,10 +83,10 @@ final class CallFollower {
     int callsWithTexts;
     int activeCalls;
 
-    /// Whether this call can be skipped because it resembles earlier, harmless calls. Following
-    /// every combination of arguments would take exponential time. Near the importing statement,
-    /// any new object makes a call different. In deeper calls, only a watched name or a decoded
-    /// value does.
+    /// Whether this call can be skipped because earlier calls with similar arguments had no
+    /// effects. Following every combination of arguments would take exponential time. If `isNear`,
+    /// that is, close to the module's top-level code, any new object among the arguments prevents
+    /// skipping. Otherwise only a new [Name] or [Decoded] value does.
     boolean isFamiliar(
         Function function, List<PossibleValues> parameters, boolean isNear, int maxCalls) {
       boolean differs = isNear && seenObjects.add(function);
@@ -107,7 +107,8 @@ final class CallFollower {
     this.simulator = simulator;
   }
 
-  /// Sets the number of active functions, which is 0 in each imported module. Returns the old one.
+  /// Sets the number of nested function calls in progress, and returns the previous number. The
+  /// number restarts at 0 in each imported module.
   int swapDepth(int depth) {
     int outerDepth = functionDepth;
     functionDepth = depth;
@@ -147,7 +148,8 @@ final class CallFollower {
     return found;
   }
 
-  /// Looks up attributes as `getattr` does. The string literals in `names` are their names.
+  /// Simulates `getattr(objects, names)`, trying each string literal in `names` as the attribute's
+  /// name.
   PossibleValues getAttributes(PossibleValues objects, PossibleValues names, Scope scope) {
     simulator.trace.needsTexts |= names.texts().isEmpty() && !objects.only(Name.class).isEmpty();
     PossibleValues found = objects.data();
@@ -211,7 +213,8 @@ final class CallFollower {
         if (receiver instanceof Instance(Scope body)) {
           Value self = function.binding() == Binding.CLASS ? new DefinedClass(body) : receiver;
           PossibleValues method = PossibleValues.of(new Method(function, self));
-          // A function in an attribute of the instance gets no `self`.
+          // A function that was assigned to the instance, and not defined in the class, may be
+          // called without `self`.
           values =
               function.binding() == Binding.PROPERTY
                   ? call(method, Arguments.EMPTY, scope, 0)
@@ -244,7 +247,8 @@ final class CallFollower {
     return call(getAttribute(objects, name, scope), arguments, scope, offset);
   }
 
-  /// Calls what the definition of a class calls: its metaclass, and `__init_subclass__`.
+  /// Simulates the calls that a `class` statement makes: to the metaclass, and to
+  /// `__init_subclass__` of the bases.
   void runClassHooks(Scope body, Scope scope, int offset) {
     call(body.metaclass, Arguments.EMPTY, scope, offset);
     call(findMember(body.bases.objects(), "__init_subclass__"), Arguments.EMPTY, scope, offset);
@@ -307,14 +311,15 @@ final class CallFollower {
     };
   }
 
-  /// Calls each function among the arguments, with the literals and decoded values of the others.
+  /// Simulates a function such as `atexit.register(f, x)`: calls each function among the arguments,
+  /// and passes it the literals and decoded values of the others.
   PossibleValues callArguments(Arguments arguments, Scope scope, int offset) {
     PossibleValues all = arguments.all();
     return call(all.withoutTexts(), Arguments.unpack(all.data()), scope, offset);
   }
 
-  /// Follows a call into the package. Calls that differ only in their string literals are followed
-  /// once, unless the function depends on those.
+  /// Follows a call of a function that the package defines. Calls that differ only in their string
+  /// literals share one result, unless the function has effects or uses a literal as a name.
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
     if (functionDepth == 0) {
@@ -396,8 +401,8 @@ final class CallFollower {
     return new Invocation(function, parameters, findDepthKey());
   }
 
-  /// Whether to follow only short chains of calls. The tests of a large package reach most of its
-  /// functions, and so does a search that starts at every function.
+  /// Whether to follow only short chains of calls. This saves time when importing tests and when
+  /// visiting all code, both of which reach most functions of a large package.
   private boolean isShallow() {
     return simulator.visitsAllCode || simulator.importsTests;
   }
@@ -406,7 +411,8 @@ final class CallFollower {
     return simulator.steps > thoroughStepLimit;
   }
 
-  /// Returns a cache key for the current depth, because a depth limit can change a call's result.
+  /// Returns the part of a cache key that represents the current call depth. It is needed when the
+  /// depth is limited, because a call's result then depends on the depth.
   private int findDepthKey() {
     return !isShallow() ? 0 : simulator.visitsAllCode ? -1 - functionDepth : 1 + functionDepth;
   }
@@ -568,7 +574,7 @@ final class CallFollower {
     }
   }
 
-  /// Visits the code in `exec("import os; ...")`.
+  /// Simulates running string literals as code, as in `exec("import os; ...")`.
   private PossibleValues runLiteral(PossibleValues code, Scope scope, int offset) {
     PossibleValues result = NONE;
     for (String text : code.texts()) {
@@ -600,7 +606,8 @@ final class CallFollower {
   private void addEffect(
       Effect.Kind kind, List<String> inputs, boolean lacksUrl, Scope scope, int offset) {
     int place = literalOffsets.getOrDefault(scope.module, offset);
-    // Separators such as `/` say nothing about a call, and come from any helper.
+    // Drop literals without a letter or digit, such as `/`. Any helper function may add them, so
+    // they do not identify the call.
     List<String> words =
         inputs.stream()
             .filter(input -> input.codePoints().anyMatch(Character::isLetterOrDigit))

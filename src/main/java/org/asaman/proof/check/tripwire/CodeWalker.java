@@ -28,8 +28,9 @@ import org.asaman.proof.check.tripwire.PossibleValues.Value;
 /// Visits statements and expressions once each, and works out their [PossibleValues]. It takes
 /// every branch, except those that an import never takes, such as `if __name__ == "__main__":`.
 final class CodeWalker {
-  /// Marks a string that stands for a list of number literals in the analyzed code. Such a list is
-  /// tracked like a string literal, because it may hold the bytes of hidden code.
+  /// The prefix of a pseudo string literal that represents a list of numbers, such as `[104, 105,
+  /// 33, 10]`. Such a list is tracked like a string literal, because it may hold the bytes of
+  /// hidden code.
   static final String NUMBERS = "\0";
 
   private static final int MIN_NUMBERS = 4;
@@ -80,7 +81,8 @@ final class CodeWalker {
     simulator.steps++;
     PossibleValues values = evaluateNode(node, scope);
     depth--;
-    // Drop the guard, because a value that is computed from `TYPE_CHECKING` may be true.
+    // Drop the marker for `TYPE_CHECKING`. The name itself is false at run time, but a value that
+    // is computed from it may be true.
     return values.objects().contains(Scope.GUARD)
         ? values.filter(value -> !value.equals(Scope.GUARD))
         : values;
@@ -182,7 +184,8 @@ final class CodeWalker {
         .or(simulator.calls.getAttribute(owner.bases, name, scope));
   }
 
-  /// Returns a variable's values, with those that a circular import has defined by now.
+  /// Returns a variable's possible values. Replaces each [Pending] value, left by a circular
+  /// import, with what the other module has defined since.
   static PossibleValues readVariable(Scope scope, String name) {
     PossibleValues values = scope.variables.getOrDefault(name, NONE);
     PossibleValues known = values;
@@ -228,7 +231,8 @@ final class CodeWalker {
     return new Arguments(positional, keywords, unpacked);
   }
 
-  /// Also finds `sys.modules["os"]`, `os.__dict__["system"]` and the reversed text `code[::-1]`.
+  /// Evaluates `a[b]`. Handles the special cases `sys.modules["os"]`, `os.__dict__["system"]` and
+  /// the reversed text `code[::-1]`.
   private PossibleValues evaluateSubscript(PythonAstNode node, Scope scope) {
     PossibleValues container = evaluate(node.child(0), scope);
     PythonAstNode index = node.child(1);
@@ -288,7 +292,8 @@ final class CodeWalker {
     return values.or(skipsFalse ? NONE : evaluate(ifFalse, scope));
   }
 
-  /// Whether the condition is true only if a test such as `name.startswith("https://")` is.
+  /// Whether the condition requires a string to be a URL, as `name.startswith("https://") and ...`
+  /// does.
   private static boolean testsForUrl(PythonAstNode condition, int levels) {
     if (condition.is(Kind.OPERATOR, "and") && levels > 0) {
       return testsForUrl(condition.child(0), levels - 1)
@@ -300,7 +305,8 @@ final class CodeWalker {
             .anyMatch(node -> node.kind() == Kind.STRING && node.text().startsWith("http"));
   }
 
-  /// Whether `__name__` or `TYPE_CHECKING` gives the condition this outcome on every import.
+  /// Whether the condition always evaluates to `outcome` during an import, because it tests
+  /// `__name__ == "__main__"` or `TYPE_CHECKING`.
   private boolean isKnownToBe(boolean outcome, PythonAstNode condition, Scope scope) {
     return !simulator.visitsAllCode && isKnownToBe(outcome, condition, scope, MAX_CONDITION_DEPTH);
   }

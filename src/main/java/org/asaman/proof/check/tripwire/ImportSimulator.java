@@ -22,8 +22,9 @@ import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// Imports every module of a release in the order in which Python would, without running it.
-/// [CodeWalker] visits the statements, and [CallFollower] decides what each call does.
+/// Simulates importing every module of a release, in the order in which Python would, without
+/// running any code. [CodeWalker] visits the statements, and [CallFollower] decides what each call
+/// does.
 final class ImportSimulator {
   /// The number of syntax nodes to visit before calls are no longer followed.
   private static final int MAX_STEPS_PER_MODULE = 2_000_000;
@@ -43,7 +44,7 @@ final class ImportSimulator {
   /// execution of decoded code.
   boolean visitsAllCode;
 
-  /// Whether only tests are left to import.
+  /// Whether the last phase of importing has begun, in which only test modules remain.
   boolean importsTests;
 
   long steps;
@@ -67,7 +68,9 @@ final class ImportSimulator {
 
   private record Callee(String name, Trace trace) {}
 
-  /// The effects of some code. Each has the offsets of the calls or the `import` that lead to it.
+  /// The result of simulating one module or function call. `effects` maps each effect to the
+  /// offsets of the calls in this code that lead to it, and `imports` maps each imported module to
+  /// the offset of the importing statement.
   static final class Trace {
     final Map<Effect, Set<Integer>> effects = new LinkedHashMap<>();
     final Map<PackageModule, Integer> imports = new LinkedHashMap<>();
@@ -77,7 +80,8 @@ final class ImportSimulator {
 
     PossibleValues result = NONE;
 
-    /// Whether the code looks something up by a name that a caller may pass to it.
+    /// Whether the result depends on string literals that a caller may pass, as in `getattr(os,
+    /// name)`.
     boolean needsTexts;
 
     void addEffect(Effect effect, int offset) {
@@ -91,8 +95,8 @@ final class ImportSimulator {
           .forEach(effect -> callees.putIfAbsent(effect, new Callee(name, callee)));
     }
 
-    /// Returns the first few functions that lead to the effect. With recursion, the full chain is
-    /// endless.
+    /// Returns the names of the first few functions in the call chain to the effect. The limit is
+    /// needed because recursion makes the chain endless.
     List<String> listFunctions(Effect effect) {
       List<String> names = new ArrayList<>();
       for (Callee callee = callees.get(effect);
@@ -130,6 +134,8 @@ final class ImportSimulator {
     }
   }
 
+  /// Simulates the imports, and returns what they do.
+  ///
   /// @param isUnchanged tests whether a file is the same in both releases. An unchanged test is
   ///   imported only if another module imports it
   ReleaseBehavior run(Predicate<String> isUnchanged) {
@@ -255,7 +261,8 @@ final class ImportSimulator {
     return steps < stepLimit && steps < MAX_STEPS_PER_RELEASE;
   }
 
-  /// Marks the module as partly skipped, so that the report names it.
+  /// Marks the module, and the module being imported, as not fully analyzed, so that the report
+  /// lists them.
   void skipCodeOf(PackageModule module) {
     behavior.unreadable.add(module.path);
     behavior.unreadable.add(currentPath);
@@ -275,7 +282,8 @@ final class ImportSimulator {
     return found;
   }
 
-  /// Imports a module and its parents, as far as they belong to the package.
+  /// Simulates `import name`: loads the module and its parent packages, if the release contains
+  /// them.
   PossibleValues importModule(String name, int offset) {
     if (!visitsAllCode) {
       for (PackageModule module : findWithParents(name)) {
@@ -286,8 +294,8 @@ final class ImportSimulator {
     return toValues(name);
   }
 
-  /// Returns the name as a value, or no value if it leads neither into the package nor to a watched
-  /// function.
+  /// Returns a dotted name as a [Name] value. Returns no value if the name is irrelevant: neither a
+  /// module of the release, nor a watched function or a prefix of one.
   PossibleValues toValues(String name) {
     String usualName = WatchedApi.normalize(name);
     if (WatchedApi.leadsToApi(usualName)) {

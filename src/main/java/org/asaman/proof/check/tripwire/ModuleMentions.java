@@ -11,7 +11,8 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.proof.result.UpdateRemark;
 
-/// What a module names anywhere in its code, whether or not that code runs.
+/// The imports and notable names that appear anywhere in a module's code, whether or not that code
+/// runs.
 final class ModuleMentions {
   private static final int MAX_NAME_CHARS = 20;
   private static final int MAX_MODULE_CHARS = 200;
@@ -34,22 +35,24 @@ final class ModuleMentions {
     addModules(UpdateRemark.Kind.FIRST_NATIVE_LIBRARY_USE, "ctypes _ctypes cffi _cffi_backend");
   }
 
-  /// Whether the module uses the network, processes or native libraries.
+  /// Which of these the module uses: the network, subprocesses and native libraries.
   final Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);
 
-  /// Whether the module names a decoder, or a function such as `exec`.
+  /// Whether the module mentions a decoder such as `b64decode`, or a function such as `exec`.
   boolean mayRunDecodedCode;
 
   /// The names that the module imports anywhere.
   final Set<String> imports = new LinkedHashSet<>();
 
-  /// The literals that may name a test, as a module or as a file.
+  /// The string literals that may refer to a test module or to a `.py` file.
   final Set<String> testNames = new LinkedHashSet<>();
 
-  /// Whether the module calls `__import__`, which can import the modules of a package too.
+  /// Whether the module calls `__import__`, which can also import a package's submodules through
+  /// its `fromlist`.
   boolean callsImportFunction;
 
-  /// Whether the module may import whatever it finds in a directory, as a loader of plugins does.
+  /// Whether the module lists modules with `pkgutil`, as a plugin loader does, and so may import
+  /// any module in its directory.
   boolean listsModules;
 
   private final Map<String, String> importedNames = new HashMap<>();
@@ -86,8 +89,8 @@ final class ModuleMentions {
       }
       case ATTRIBUTE -> {
         listsModules |= LISTING_FUNCTIONS.contains(node.text());
-        // `eval` and `exec` count only if they may be the builtins, as many classes have such
-        // methods.
+        // Ignore `x.eval` and `x.exec` unless `x` may be the `builtins` module, because many
+        // classes have methods with these names.
         mayRunDecodedCode |=
             DECODING_NAMES.contains(node.text())
                 && (WatchedApi.find("builtins." + node.text()).isEmpty()

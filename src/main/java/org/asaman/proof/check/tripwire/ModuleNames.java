@@ -17,7 +17,8 @@ public final class ModuleNames {
       Pattern.compile(
           "__\\w+__|abs|aiter|all|anext|any|ascii|bin|bool|breakpoint|bytearray|bytes|callable|chr|classmethod|compile|complex|copyright|credits|delattr|dict|dir|divmod|enumerate|eval|exec|exit|filter|float|format|frozenset|getattr|globals|hasattr|hash|help|hex|id|input|int|isinstance|issubclass|iter|len|license|list|locals|map|max|memoryview|min|next|object|oct|open|ord|pow|print|property|quit|range|repr|reversed|round|set|setattr|slice|sorted|staticmethod|str|sum|super|tuple|type|vars|zip");
 
-  /// Matches the attributes that lead from any function or generator to the builtins.
+  /// Matches attributes such as `__globals__` and `gi_frame`, through which code can reach the
+  /// builtins from any function or generator.
   private static final Pattern INTERPRETER_ATTRIBUTE_PATTERN =
       Pattern.compile("__\\w+__|(gi|cr|ag|tb)_frame|f_(builtins|globals|locals|back)");
 
@@ -79,8 +80,9 @@ public final class ModuleNames {
     }
   }
 
-  /// Returns the names that the module uses but does not define. Builtins and attributes of other
-  /// objects always count. Otherwise an empty function named `system` would allow `os.system`.
+  /// Returns the names that the module uses but does not define. A builtin or another object's
+  /// attribute is included even if the module defines that name. Otherwise, defining an empty
+  /// function `system` would hide a call of `os.system`.
   private Set<List<Object>> listForeignNames() {
     return uses.stream()
         .filter(use ->

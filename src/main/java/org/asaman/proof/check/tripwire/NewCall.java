@@ -3,9 +3,9 @@ package org.asaman.proof.check.tripwire;
 import java.util.List;
 import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 
-/// A watched call that the old release did not make in this way.
+/// A call of a [WatchedApi] function that is new or changed since the old release.
 ///
-/// @param module the name of the module to blame
+/// @param module the name of the module whose import makes the call
 /// @param place the line to report: the watched call, or else the statement that newly leads to it
 /// @param oldInputs the literals that reached an altered call in the old release
 record NewCall(
@@ -15,7 +15,8 @@ record NewCall(
     Place place,
     Change change,
     List<String> oldInputs) {
-  /// What identifies a call in any release.
+  /// The identity of a call across releases: its kind and its string literals, but not its
+  /// location.
   record Signature(Effect.Kind kind, List<String> inputs) {}
 
   record Place(String path, int offset) {

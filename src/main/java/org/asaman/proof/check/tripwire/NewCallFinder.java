@@ -16,16 +16,17 @@ import org.asaman.proof.check.tripwire.NewCall.Place;
 import org.asaman.proof.check.tripwire.NewCall.Signature;
 import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 
-/// Compares the watched calls of two releases, wherever they have moved.
+/// Finds the calls of [WatchedApi] functions that a release has and the old release lacks. Calls
+/// are matched by their string literals, so moved code is not reported.
 final class NewCallFinder {
   private static final int MAX_INDIRECT_INPUTS = 8;
 
-  /// A placeholder for the name of any local file. It has no letter, so it equals no collected
-  /// literal.
+  /// The placeholder inputs of a call that opens a local file. They cannot equal real inputs, which
+  /// always contain a letter or digit.
   private static final List<String> LOCAL_FILE = List.of("/");
 
-  /// The limit for calls that are described exactly, because each description parses a module
-  /// again.
+  /// The maximum number of new calls to describe in detail, because each description parses a
+  /// module again.
   static final int MAX_DESCRIBED_CALLS = 20;
 
   private final ReleaseBehavior current;
@@ -43,8 +44,9 @@ final class NewCallFinder {
                 .collect(Collectors.joining("|", "(?<!\\d\\.?)(", ")(?!\\.?\\d)")));
   }
 
-  /// Returns the new calls. A call in an old test justifies the same call only in a test. Otherwise
-  /// one release could add a call to a test, and the next one could move it anywhere.
+  /// Returns the new calls. A call in the old release's tests matches only a call in the new
+  /// release's tests. Otherwise an attacker could add a call to a test in one release, and move it
+  /// to any module in the next.
   List<NewCall> find() {
     Map<Boolean, List<Occurrence>> byTest =
         current.occurrences.stream().collect(Collectors.partitioningBy(this::isInTest));
@@ -53,8 +55,8 @@ final class NewCallFinder {
             byTest.getOrDefault(false, List.of()),
             old.occurrences.stream().filter(call -> !old.tests.contains(call.module())).toList());
     compare(byTest.getOrDefault(true, List.of()), old.occurrences).stream()
-        // Calls from tests are followed only a few levels deep, so what they reach varies by
-        // release. Ignore an indirect call whose line is not new.
+        // Calls from tests are followed only a few levels deep, so a refactoring can change which
+        // calls they reach. Therefore ignore an indirect call if the old release had the same line.
         .filter(call -> call.occurrence().functions().isEmpty() || !isOldLine(call.place()))
         .forEach(calls::add);
     calls.sort(
@@ -105,8 +107,9 @@ final class NewCallFinder {
     return found;
   }
 
-  /// If the call is an old one that has only lost literals, such as an option, removes the old
-  /// signature from `removed` and returns it. Returns the signature itself if there is none.
+  /// Finds an old signature in `removed` that has all the literals of `signature` and more, as when
+  /// a command drops an option. Removes it from the list and returns it, or returns `signature` if
+  /// there is none.
   private static Signature takeLongerForm(Signature signature, List<Signature> removed) {
     for (int i = 0; i < removed.size() && !signature.inputs().isEmpty(); i++) {
       if (removed.get(i).kind() == signature.kind()
@@ -117,8 +120,8 @@ final class NewCallFinder {
     return signature;
   }
 
-  /// Returns the calls to compare. Omits those of new plugins, which only repeat what the tool's
-  /// other plugins did.
+  /// Returns the calls without those in newly added plugins. A new plugin that makes the same call
+  /// as the existing ones is not reported.
   private List<Occurrence> listCounted(List<Occurrence> calls) {
     return calls.stream()
         .filter(call -> old.files.hasFile(call.module()) || !current.isPlugin(call.module()))
@@ -149,8 +152,8 @@ final class NewCallFinder {
         : isVague(call) ? List.of() : call.effect().inputs();
   }
 
-  /// Whether so many literals reach a call through the package's functions that they change with
-  /// most releases, as in a client of a web service.
+  /// Whether the call's literals are useless for identifying it, because many reach it through
+  /// other functions and they change with most releases. The client of a web service is an example.
   private static boolean isVague(Occurrence call) {
     return call.effect().kind() != Effect.Kind.DECODED_CODE
         && call.effect().inputs().size() > MAX_INDIRECT_INPUTS
@@ -178,10 +181,11 @@ final class NewCallFinder {
     return calls.stream().map(Occurrence::module).collect(Collectors.toSet());
   }
 
-  /// Describes a new call by its line. If the old release already had that line, as in a helper
-  /// that runs any command, uses the statement that leads to it.
+  /// Creates the description of a new call. It points to the line of the call. If the old release
+  /// already had that line, as in a helper that runs any command, it points to the top-level
+  /// statement that leads there.
   ///
-  /// @param removed the old calls whose literals no call has any more
+  /// @param removed the old release's calls that match no call of the new release
   private NewCall describe(
       Signature signature,
       List<Occurrence> calls,
@@ -219,8 +223,8 @@ final class NewCallFinder {
                 gone -> gone.module().equals(call.module()) && gone.effect().path().equals(path))
             .findFirst();
     return new NewCall(
-        // `asaman-accepted.toml` hashes this signature, so it also includes the literals that are
-        // not URLs.
+        // Use all the literals here, even for a call that `lacksUrl`, because decisions in
+        // `asaman-accepted.toml` hash this signature.
         toSignature(call, isVague(call) ? List.of() : call.effect().inputs()),
         call,
         nameOf(module),
@@ -229,9 +233,9 @@ final class NewCallFinder {
         altered.map(gone -> gone.effect().inputs()).orElse(List.of()));
   }
 
-  /// Finds a module that both releases have, and whose import runs this old call only in the new
-  /// release. Considers only top-level modules, unless the call has no literal arguments and is
-  /// still in every module that had it.
+  /// Finds a module whose import runs an existing call in the new release, but did not in the old
+  /// one. Normally only top-level modules are considered. All are if the call has no literal
+  /// arguments and has not moved to another module.
   private Optional<NewCall> findNewTrigger(
       Signature signature, List<Occurrence> calls, List<Occurrence> before) {
     Set<String> oldTriggers =
@@ -258,8 +262,9 @@ final class NewCallFinder {
         .findFirst();
   }
 
-  /// Finds a module that now imports an old plugin with a call that has no literals. [#listCounted]
-  /// may have skipped that call in an earlier update, and it could run anything.
+  /// Finds a module that newly imports an existing plugin, if the plugin makes a call without
+  /// literals. Such a call could run any command, and [#listCounted] may have skipped it when the
+  /// plugin was added.
   private Optional<NewCall> findFirstImport(Signature signature, List<Occurrence> calls) {
     return calls.stream()
         .filter(call ->

@@ -22,12 +22,12 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
 import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
 
-/// Turns the new calls of a release into findings. Each shows the call, the way to it, and what
-/// differs from the old release.
+/// Turns the new calls of a release into findings. Each finding shows the call, the statement that
+/// leads to it, and what differs from the old release.
 ///
 /// @param files the installed files of the release
 record NewCallFormatter(Release release, FileTree files) {
-  /// A long line is shown from this many characters before its call.
+  /// The maximum number of characters to quote before the call, in a long line.
   private static final int MAX_CHARS_BEFORE_CALL = 80;
 
   private static final int MAX_CHARS_AFTER_CALL = 1000;
@@ -35,7 +35,8 @@ record NewCallFormatter(Release release, FileTree files) {
   private static final int MAX_LITERAL_CHARS = 40;
   private static final int MAX_LITERALS = 2;
 
-  /// Returns one finding for each place with new calls. The calls beyond a limit share one finding.
+  /// Returns one finding for each source location with new calls. The calls beyond
+  /// [NewCallFinder#MAX_DESCRIBED_CALLS] locations share one finding.
   List<VerificationFinding> toFindings(List<NewCall> calls) {
     Map<List<?>, List<NewCall>> groups = new LinkedHashMap<>();
     for (NewCall call : calls) {
@@ -86,8 +87,8 @@ record NewCallFormatter(Release release, FileTree files) {
             FindingFingerprint.ofReason(line.path(), release + "\n", reason.with(hash(calls)), ""));
   }
 
-  /// Returns the statement that an import runs, and then the watched call, unless they are one
-  /// line.
+  /// Quotes the top-level statement that leads to the call, and then the call itself. If both are
+  /// on one line, quotes that line once.
   private List<SourceLine> quoteWay(NewCall call) {
     Place start =
         call.change() == Change.IMPORTED ? call.place() : Place.ofStatement(call.occurrence());
@@ -148,7 +149,8 @@ record NewCallFormatter(Release release, FileTree files) {
         .hash();
   }
 
-  /// Quotes the line of a call, without the padding or the other code that could hide the call.
+  /// Quotes the line of a call. Collapses white space and shortens the code before the call, so
+  /// that padding cannot push the call out of view.
   private SourceLine quote(Place place) {
     PythonSource source = PackageModule.read(files, place.path()).orElseThrow();
     String line = source.findLine(place.offset());

@@ -17,8 +17,9 @@ import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// A file of Python code in a release. To save memory, it keeps its syntax tree only while it is
-/// being imported, or once another module calls one of its functions.
+/// A Python file in a release. To save memory, its function definitions are discarded after its
+/// import. If another module later calls one, the file is parsed again, and they then stay in
+/// memory.
 final class PackageModule {
   private static final int MAX_FILE_BYTES = 16 << 20;
   private static final int MAX_SHEBANG_BYTES = 200;
@@ -43,7 +44,8 @@ final class PackageModule {
     this.source = source;
   }
 
-  /// Returns empty if the file is not Python code. A bytecode file counts as an unreadable module.
+  /// Returns the module for a file, or empty if the file is not Python code. A bytecode file gives
+  /// a module that cannot be parsed.
   static Optional<PackageModule> of(FileTree files, String path) {
     FileKind kind = path.contains(".py") ? FileKind.of("x/" + path) : FileKind.DATA;
     if (kind == FileKind.BYTECODE) {
@@ -83,7 +85,8 @@ final class PackageModule {
     return path.contains("/__init__.");
   }
 
-  /// Returns the absolute name for one that may start with dots, as in `from ..util import x`.
+  /// Resolves a relative import: in the module `pkg.sub.a`, `..util` becomes `pkg.util`. Returns an
+  /// absolute name unchanged.
   String resolve(String target) {
     int dots = 0;
     String base = isPackage() ? name + ".__init__" : name;
@@ -113,7 +116,8 @@ final class PackageModule {
     functions = keepsFunctions ? functions : new HashMap<>();
   }
 
-  /// Returns the definition at the offset, for which it may parse the module again.
+  /// Returns the function or lambda that is defined at `offset`. Parses the module again if its
+  /// definitions were discarded.
   PythonAstNode findFunction(int offset) {
     if (!functions.containsKey(offset)) {
       keepsFunctions = true;
@@ -128,7 +132,8 @@ final class PackageModule {
     return Optional.ofNullable(functions.get(offset)).orElseThrow();
   }
 
-  /// Visits all nodes, including their details. Statements come in the order of the source.
+  /// Visits all nodes of a syntax tree, including those in [PythonAstNode#details]. Statements are
+  /// visited in source order.
   static void forEachNode(PythonAstNode root, Consumer<PythonAstNode> visitor) {
     Deque<PythonAstNode> stack = new ArrayDeque<>();
     for (PythonAstNode node = root; node != null; node = stack.poll()) {

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// What an expression may be, as far as the tripwire cares. A collection is represented by its
-/// elements, and anything unknown by no value.
+/// The values that a Python expression may have, as far as the simulation tracks them. A list or
+/// dictionary is represented by its elements, and an untracked value, such as a number, by nothing.
 ///
-/// @param texts the string literals that went into the value. They stay with whatever is computed
-///   from it
+/// @param texts the string literals that the value was computed from. They propagate to every value
+///   that is computed from this one
 record PossibleValues(List<Value> objects, List<String> texts) {
   static final PossibleValues NONE = new PossibleValues(List.of(), List.of());
 
@@ -22,24 +22,28 @@ record PossibleValues(List<Value> objects, List<String> texts) {
 
   sealed interface Value {}
 
-  /// Marks the result of a decoder. Like a text, it stays with whatever is computed from it.
+  /// Marks the result of a decoder such as `b64decode`. The mark propagates to every value that is
+  /// computed from the result.
   ///
-  /// @param origin the decoder's name, and a hash of the texts that it was given
+  /// @param origin the decoder's name, and a hash of the string literals that it was given
   record Decoded(WatchedApi api, String origin) implements Value {}
 
-  /// A module of the package, or a name that [leads to a watched function][WatchedApi#leadsToApi].
+  /// A dotted name: a module of the release, or a watched function or [a prefix of
+  /// one][WatchedApi#leadsToApi], such as `os`.
   record Name(String name) implements Value {}
 
   /// A variable that a circular import asked for before its module had defined it.
   record Pending(Scope module, String name) implements Value {}
 
-  /// A function or lambda. It holds no syntax tree, so that most trees can be dropped.
+  /// A function or lambda. It refers to its definition by offset, so that the module's syntax tree
+  /// can be garbage collected.
   ///
   /// @param offset identifies the definition in the module of `closure`
   /// @param defaults the default values of the parameters
   record Function(int offset, Scope closure, Binding binding, Map<String, PossibleValues> defaults)
       implements Value {
-    // The defaults may be functions with defaults, so comparing them could take very long.
+    // Ignore `defaults`: they may be functions with defaults of their own, so comparing them could
+    // take very long.
     @Override
     public boolean equals(Object other) {
       return other instanceof Function function
@@ -78,7 +82,7 @@ record PossibleValues(List<Value> objects, List<String> texts) {
   /// The result of `super()` in a method of the class with this body.
   record Super(Scope body, PossibleValues receiver) implements Value {}
 
-  /// A call that has not run yet: a `functools.partial`, or a thread that has not been started.
+  /// A postponed call: a `functools.partial`, or a thread that has not been started.
   static final class Deferred implements Value {
     final PossibleValues callee;
     final Arguments arguments;
@@ -148,7 +152,8 @@ record PossibleValues(List<Value> objects, List<String> texts) {
     return objects.isEmpty() && texts.isEmpty();
   }
 
-  /// Returns the union, without the new values that exceed the limits.
+  /// Returns the union of both sets of values. Values of `other` that would exceed the size limits
+  /// are dropped.
   PossibleValues or(PossibleValues other) {
     if (other.isEmpty() || isEmpty()) {
       return other.isEmpty() ? this : other;
@@ -173,7 +178,7 @@ record PossibleValues(List<Value> objects, List<String> texts) {
     return union;
   }
 
-  /// Keeps the texts, and the objects that match.
+  /// Returns a copy without the objects that fail `condition`. The string literals are unchanged.
   PossibleValues filter(Predicate<Value> condition) {
     if (objects.isEmpty()) {
       return this;

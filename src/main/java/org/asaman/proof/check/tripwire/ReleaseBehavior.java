@@ -27,22 +27,24 @@ import org.asaman.proof.result.UpdateRemark;
 
 /// What the modules of one release do. Modules are identified by their paths.
 final class ReleaseBehavior {
-  /// The simulator's recursion needs as much stack as the parser, which it calls, and more.
+  /// The thread's stack size. The simulator recurses deeply and calls the parser from there, so it
+  /// needs more stack than the parser alone.
   private static final long STACK_BYTES = 4 * PythonParser.MODULE_STACK_BYTES;
 
-  /// One analysis runs at a time, because that of a large release takes much memory.
+  /// Allows only one analysis at a time, because analyzing a large release takes much memory.
   private static final ReentrantLock LOCK = new ReentrantLock();
 
   final FileTree files;
   final List<Occurrence> occurrences = new ArrayList<>();
 
-  /// The name of each module that counts as importable.
+  /// The dotted name of each importable module, by path. Scripts and `__main__.py` files that
+  /// nothing imports are left out.
   final Map<String, String> names = new HashMap<>();
 
   /// For each module, the modules that import it, with the offset of the statement that does so.
   final Map<String, Map<String, Integer>> importers = new HashMap<>();
 
-  /// The directories from which some module may import whatever it finds.
+  /// The directories in which any module may be imported dynamically, as by a plugin loader.
   final Set<String> listedDirectories = new HashSet<>();
 
   final Set<String> topLevelPaths = new HashSet<>();
@@ -56,13 +58,13 @@ final class ReleaseBehavior {
   /// The modules that use the network, processes or native libraries.
   final Map<UpdateRemark.Kind, SortedSet<String>> users = new EnumMap<>(UpdateRemark.Kind.class);
 
-  /// An effect, and the module whose own statements lead to it.
+  /// An effect, together with the module whose top-level code leads to it.
   ///
-  /// @param offset the index of the call in that module
+  /// @param offset the position in that module's source of the call that leads to the effect
   /// @param functions the names of the first functions between that call and the effect
   record Occurrence(Effect effect, String module, int offset, List<String> functions) {}
 
-  /// Creates the behavior of a release that does nothing, for the simulator to fill in.
+  /// Creates an empty result, which [ImportSimulator] fills in.
   ReleaseBehavior(FileTree files) {
     this.files = files;
   }
@@ -71,7 +73,8 @@ final class ReleaseBehavior {
     return withLargeStack(() -> new ImportSimulator(files).run(isUnchanged));
   }
 
-  /// Runs code that parses modules, which may be nested too deeply for a normal thread.
+  /// Runs `analysis` in a thread with a large stack, because parsing deeply nested Python code can
+  /// overflow a normal one.
   static <T> T withLargeStack(Supplier<T> analysis) {
     FutureTask<T> task = new FutureTask<>(() -> ParallelTasks.withLock(LOCK, analysis));
     Thread _ = Thread.ofPlatform().daemon().name("tripwire").stackSize(STACK_BYTES).start(task);
@@ -93,14 +96,15 @@ final class ReleaseBehavior {
     importers.computeIfAbsent(imported, _ -> new LinkedHashMap<>()).putIfAbsent(importer, offset);
   }
 
-  /// Whether the module is a test. One that users could import in the old release never counts as
-  /// one.
+  /// Whether the module is a test. Returns false if it was an ordinary module in the old release,
+  /// because users may still import it.
   boolean isTest(String path, ReleaseBehavior old) {
     return tests.contains(path) && (old.tests.contains(path) || !old.files.hasFile(path));
   }
 
-  /// Whether only a tool's own loader can run the module, as with `hook-numpy.py`: no `import`
-  /// statement can name it, and no module lists its directory or imports it by its name.
+  /// Whether the module is a plugin that only another tool loads, such as PyInstaller's
+  /// `hook-numpy.py`. The hyphen rules out an `import` statement, and no module of the release
+  /// imports it dynamically.
   boolean isPlugin(String path) {
     return ArchiveMemberPaths.fileName(path).contains("-")
         && !path.startsWith(InstalledLayout.DATA)
@@ -108,13 +112,15 @@ final class ReleaseBehavior {
         && listedDirectories.stream().noneMatch(path::startsWith);
   }
 
-  /// Whether no parent package of the module has code, as with `demo` or `google.cloud.storage`.
+  /// Whether the module has no parent package with an `__init__.py`, as with `demo`, or
+  /// `google.cloud.storage` in a namespace package.
   boolean isTopLevel(String path) {
     return topLevelPaths.contains(path);
   }
 
-  /// Returns the importable modules whose import causes one of the effects. Omits tests that merely
-  /// import such a module. Each maps to the offset of its call or `import` that leads there.
+  /// Returns the modules whose import causes one of the effects, directly or through other imports.
+  /// Maps each path to the offset of the call or `import` that leads there. Tests that merely
+  /// import such a module are left out.
   Map<String, Integer> findTriggers(Collection<Occurrence> effects) {
     Map<String, Integer> triggers = new LinkedHashMap<>();
     effects.forEach(effect -> triggers.putIfAbsent(effect.module(), effect.offset()));

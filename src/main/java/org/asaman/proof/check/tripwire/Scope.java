@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.asaman.proof.check.tripwire.PossibleValues.Name;
 import org.jspecify.annotations.Nullable;
 
-/// The variables of a module, a class or one call of a function. An assignment adds to what a
-/// variable may be, so the branches of the code need no separate states.
+/// The variables of a module, a class or one function call. An assignment adds to a variable's
+/// possible values and never replaces them, so all branches of the code can share one scope.
 final class Scope {
   static final Name GUARD = new Name("typing.TYPE_CHECKING");
   static final PossibleValues TYPE_CHECKING = PossibleValues.of(GUARD);
@@ -16,7 +16,8 @@ final class Scope {
   final Map<String, PossibleValues> variables = new HashMap<>();
   final boolean isClass;
 
-  /// A class's bases, or the modules outside the package that `import *` names.
+  /// For a class, its base classes. For a module, the external modules from which it does `import
+  /// *`.
   PossibleValues bases = PossibleValues.NONE;
 
   PossibleValues metaclass = PossibleValues.NONE;
@@ -27,7 +28,7 @@ final class Scope {
   /// The first argument of a function, which `super()` uses.
   PossibleValues receiver = PossibleValues.NONE;
 
-  /// Whether the current statement runs only if some text looks like a URL.
+  /// Whether the current statement is guarded by a test such as `if name.startswith("http")`.
   boolean isInUrlBranch;
 
   private final @Nullable Scope parent;
@@ -64,8 +65,7 @@ final class Scope {
     Map<String, PossibleValues> target = outerVariables.getOrDefault(name, this).variables;
     PossibleValues old = target.get(name);
     PossibleValues union = old == null ? values : old.or(values);
-    // Once a variable such as `TYPE_CHECKING` gets another value, it is no longer known to be
-    // false.
+    // `TYPE_CHECKING` is assumed to be false only until the code assigns something else to it.
     boolean isReassignedGuard = old != null && union.equals(TYPE_CHECKING) && !old.equals(values);
     target.put(name, isReassignedGuard ? PossibleValues.NONE : union);
   }

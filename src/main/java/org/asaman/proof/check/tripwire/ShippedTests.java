@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// Finds the modules of a release that may be its tests. A name only makes a module a candidate:
-/// [ImportSimulator] then rules out each one that other code can import.
+/// Finds the modules of a release that may be tests, judging by their paths. [ImportSimulator] then
+/// treats any of them that other code imports as an ordinary module.
 final class ShippedTests {
   private static final Pattern TEST_FILE_PATTERN =
       Pattern.compile("/(test\\w+|\\w+_test|conftest)\\.py$");
@@ -52,7 +52,8 @@ final class ShippedTests {
                 .isPresent());
   }
 
-  /// Returns the modules named in entry points and `.pth` files. They run outside tests too.
+  /// Returns the dotted names that appear in `entry_points.txt` and in `.pth` files. The modules
+  /// among them run outside a test run too.
   Stream<String> listDeclaredModules() {
     return files.paths().stream()
         .filter(path ->

@@ -20,7 +20,8 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Finds what the Python code of a release newly does. All file trees have the installed layout.
+/// Finds dangerous behavior that is new in a release's Python code: starting a process or opening a
+/// connection on import, or running decoded code. All file trees must use installed paths.
 public final class Tripwire {
   private final Release release;
   private final FileTree files;
@@ -36,7 +37,7 @@ public final class Tripwire {
   /// @param oldRelease opens the old release, which may need a build. It is called only if this
   ///   release has a watched call or a module that cannot be read. Without an old release,
   ///   everything is new
-  /// @param isUnchanged tests whether the old release is known to have an installed file
+  /// @param isUnchanged tests whether the installed file at a path is identical in the old release
   public Tripwire(
       Release release,
       FileTree files,
@@ -104,7 +105,8 @@ public final class Tripwire {
         && isCommitted.test(call.occurrence().effect().path());
   }
 
-  /// Returns the first new call of each kind that only a committed test makes.
+  /// Returns remarks on the new calls that only committed tests make, one for each kind of call.
+  /// Such calls do not stop the update.
   public List<UpdateRemark> findCallsOfTests(Predicate<String> isCommitted) {
     Map<UpdateRemark.Kind, UpdateRemark> remarks = new EnumMap<>(UpdateRemark.Kind.class);
     for (NewCall call : newCalls.get()) {
@@ -121,7 +123,8 @@ public final class Tripwire {
     return List.copyOf(remarks.values());
   }
 
-  /// Returns the new or changed modules that could not be read, or followed to their end.
+  /// Returns the new or changed modules that could not be parsed, or that exceeded the limits of
+  /// the simulation.
   public Set<String> findUnreadableModules() {
     Set<String> paths = new TreeSet<>(behavior.get().unreadable);
     if (!paths.isEmpty()) {
@@ -159,7 +162,8 @@ public final class Tripwire {
         .toList();
   }
 
-  /// Returns which of the wanted uses the modules have. Stops reading once it has found them all.
+  /// Scans the old release's modules at `paths` for uses of the network, processes and native
+  /// libraries. Stops once it has found all the `wanted` kinds.
   private Set<UpdateRemark.Kind> findUses(
       FileTree old, List<String> paths, Set<UpdateRemark.Kind> wanted) {
     Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);

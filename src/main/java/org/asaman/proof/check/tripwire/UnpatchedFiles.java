@@ -14,7 +14,7 @@ final class UnpatchedFiles implements FileTree {
   private final FileTree sdist;
   private final NavigableSet<String> paths;
 
-  /// The path in the sdist of each file that a patch has changed.
+  /// Maps the wheel path of each patched file to its path in the sdist.
   private final Map<String, String> originals = new HashMap<>();
 
   /// @param patchedFiles the SHA-256 of each patched file, by its path in the sdist

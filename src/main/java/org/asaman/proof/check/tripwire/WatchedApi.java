@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The functions outside a package that the tripwire knows, by what a call of them does.
+/// The standard library and third-party functions that the simulation models, grouped by what a
+/// call of them does.
 ///
 /// In a name, `a|b` lists alternatives for one part, and `()` stands for the result of a call.
 enum WatchedApi {
@@ -64,8 +65,8 @@ enum WatchedApi {
       "compression.zlib|gzip|bz2|lzma|zstd.decompress",
       "marshal.loads",
       "cryptography.fernet.Fernet().decrypt"),
-  /// Turns numbers into text. Reversing a text or applying `^` counts the same. Much honest code
-  /// does this, so the result matters only if it reaches [#RUN_CODE].
+  /// Turns numbers into text. Reversing a string and applying `^` are treated the same way. Much
+  /// harmless code does this, so the result matters only if it reaches [#RUN_CODE].
   UNSCRAMBLE("builtins.chr|bytes|bytearray"),
   IMPORT("builtins|importlib.__import__"),
   IMPORT_MODULE("importlib.import_module", "runpy.run_module", "sys.modules.get"),
@@ -135,7 +136,7 @@ enum WatchedApi {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 
-  /// Whether the name is that of a watched function, or of a module or object that has one.
+  /// Whether the name is a watched function or a prefix of one, such as `os` for `os.system`.
   static boolean leadsToApi(String name) {
     return PREFIXES.contains(name);
   }
@@ -152,7 +153,7 @@ enum WatchedApi {
     };
   }
 
-  /// Returns the last part of each name of this kind, such as `b64decode`.
+  /// Returns the unqualified names of this constant's functions, such as `b64decode`.
   Stream<String> functionNames() {
     return BY_NAME.keySet().stream()
         .filter(name -> BY_NAME.get(name) == this)

@@ -14,22 +14,22 @@ import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// What a generated file contains. Its name says which format to expect, and its content must
-/// agree.
+/// The kind of content in a generated file. The file extension selects the expected format, and the
+/// content is then checked against that format.
 enum AssetKind {
   /// A type stub with nothing but declarations, or the metadata of a stub package.
   STUB,
   STUB_WITH_CODE,
   /// JavaScript, or a page or SVG image with a `script` element.
   SCRIPT,
-  /// A style sheet, source map or page that is malformed or may run a script.
+  /// A style sheet, source map or HTML page that is malformed or may run a script.
   OTHER_TEXT,
-  /// A style sheet, source map, license comment or page without a script.
+  /// A style sheet, source map, license text or HTML page that cannot run a script.
   PASSIVE_TEXT,
   /// An image or a font.
   MEDIA,
   WEBASSEMBLY,
-  // This kind and the next two are for data files. [GeneratedData] assigns them.
+  // [GeneratedData] assigns the next three kinds, which are for data files such as lookup tables.
   TEXT_DATA,
   BINARY_DATA,
   PICKLE,
@@ -45,13 +45,14 @@ enum AssetKind {
       Pattern.compile(
           "(?s)\\x89PNG|\\xff\\xd8\\xff|GIF8[79]a|\0\0[\1\2]\0|RIFF.{4}WEBP|\0.{3}ftyp|wOF[F2]|OTTO|\0\1\0\0|true\0|.{8}[\0-\2]\0[\1\2]\0.{22}LP");
 
-  /// Matches the start of Python bytecode, of a binary pickle, of a text pickle that loads a
-  /// function and has arguments for it, and of a script for another interpreter than Node.js.
+  /// Matches the first bytes of content that can run code: Python bytecode, a binary pickle, a text
+  /// pickle that calls a function, or a `#!` script that is not for Node.js.
   private static final Pattern PROGRAM_PATTERN =
       Pattern.compile(
           "(?s).[\\x0c-\\x1f]\r\n.\0|\\x80[\2-\5]|(?=.*?[()\\x85-\\x87])[(\\]}dlp\\d\n]*+[ci][\\w.]++\n[\\w.]++\n|#!(?![^\n]*node)");
 
-  /// Matches the end record of a ZIP archive. Python imports from an archive with any prefix.
+  /// Matches the end-of-central-directory marker of a ZIP archive. Python can import from a ZIP
+  /// archive even if other data, such as an image, precedes it.
   private static final Pattern ZIP_END_PATTERN = Pattern.compile("(?s)PK\5\6.{11}\0");
 
   private static final Pattern CONTROL_CHARACTER_PATTERN = Pattern.compile("(?s).{0,15}[\0-\10]");
@@ -64,8 +65,8 @@ enum AssetKind {
   private static final Pattern CSS_TOKEN_PATTERN =
       Pattern.compile("(?s)/\\*.*?(\\*/|\\z)|\"[^\"\n]*+\"|'[^'\n]*+'|\\\\.|\\S");
 
-  /// Returns empty for content that no generated file may have: Python code under another name, a
-  /// pickle, an archive or machine code.
+  /// Classifies a generated file. Returns empty if it is too large, or has forbidden content:
+  /// Python code with another file extension, a pickle, a ZIP archive or machine code.
   static Optional<AssetKind> of(FileTree files, String path) {
     return files.readBytes(path, MAX_BYTES).flatMap(content -> of(path, content));
   }
@@ -129,8 +130,9 @@ enum AssetKind {
         : OTHER_TEXT;
   }
 
-  /// Whether the text is a series of blocks and at-rules. Unlike JavaScript, a selector has no `;`,
-  /// no `=` outside brackets, and no `(` without a pseudo-class.
+  /// Whether the text looks like CSS: a series of `selector { ... }` blocks and `@` rules. To rule
+  /// out JavaScript, a selector must have no `;`, no `=` outside brackets, and no `(` before its
+  /// first `:`.
   private static boolean isStyleSheet(String text) {
     StringBuilder selector = new StringBuilder();
     int depth = 0;
@@ -151,8 +153,8 @@ enum AssetKind {
     return selector.isEmpty();
   }
 
-  /// Whether this kind is at least as powerful as `other`. So a generated bundle of scripts may
-  /// gain its first image, but a set of images may not gain a script.
+  /// Whether a file of this kind can do everything that one of kind `other` can. For example,
+  /// generated scripts may gain an image in an update, but generated images may not gain a script.
   boolean covers(AssetKind other) {
     return this == other
         || switch (this) {

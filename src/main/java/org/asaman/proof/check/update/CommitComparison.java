@@ -39,6 +39,8 @@ record CommitComparison(
     RepositoryClaims candidates,
     GitRepositoryCheckResult result,
     Map<List<String>, ComparedCommit> byCommit) {
+  /// How the archive differs from one commit.
+  ///
   /// @param tag the tag that the commit was assumed to have in the comparison
   record ComparedCommit(ComparisonResult differences, Optional<String> tag) {}
 
@@ -91,7 +93,7 @@ record CommitComparison(
         byCommit);
   }
 
-  /// Creates a placeholder for an update whose source could not be downloaded.
+  /// Creates a failed comparison, for an update whose sdist or wheel could not be downloaded.
   static CommitComparison ofUnread(
       PackageUpdate update,
       Supplier<GitRepositoryCheck> repositories,
@@ -107,9 +109,11 @@ record CommitComparison(
         Map.of());
   }
 
-  /// Switches to a commit on a branch that fits better, if there is one.
+  /// Searches the branches for a commit that matches the archive better, and returns the comparison
+  /// with it. Returns `this` if there is none.
   ///
-  /// @param baseline the release that this one replaces; empty if any commit may serve
+  /// @param baseline the previous release, which the commit must not be older than; empty to allow
+  ///   any commit
   CommitComparison orBranchCommit(ReleaseArchives archives, Optional<ReleaseBaseline> baseline)
       throws InterruptedException {
     if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
@@ -158,7 +162,7 @@ record CommitComparison(
     return readCommit((commit, _) -> commit.time());
   }
 
-  /// Returns how the commit relates to that of the release which this one replaces.
+  /// Returns whether the commit is older or newer than the commit of the previous release.
   ReleaseBaseline.Order compareWith(ReleaseBaseline baseline) {
     return repositories
         .get()
@@ -171,9 +175,9 @@ record CommitComparison(
         .flatMap(source -> source.commit().map(id -> List.of(id, source.subdirectory())));
   }
 
-  /// Returns the error of a code host that did not answer. An uploader could provoke similar
-  /// errors, so one counts only if it came before any comparison, and the host still does not
-  /// answer.
+  /// Returns the error if the code host is down. A malicious uploader could provoke timeouts to
+  /// skip the check. So the error is ignored if a commit was already compared, or if the host
+  /// answers a second request.
   Optional<RepositoryProblem> findOutage() {
     return result.problems().stream()
         .filter(RepositoryProblem::isUnanswered)
@@ -201,7 +205,8 @@ record CommitComparison(
         ReleaseToCommitComparer.compare(release, otherFiles, commit, directory, builders, config));
   }
 
-  /// Opens the commit again. Returns empty if that fails.
+  /// Reopens the compared commit and passes it to `reader`. Returns empty if no commit was found,
+  /// or it cannot be read.
   <T> Optional<T> readCommit(GitRepositoryCheck.CommitReader<T> reader)
       throws InterruptedException {
     Optional<ComparedCommit> commit = commitKey(result).map(byCommit::get);

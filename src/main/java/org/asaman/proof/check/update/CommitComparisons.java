@@ -8,8 +8,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
 
-/// Compares each source of an update with its commit once, for all wheels of the release. This
-/// class is not thread-safe.
+/// Caches the comparisons of archives with their commits, so that the wheels of one release share
+/// the comparison of its sdist. This class is not thread-safe.
 final class CommitComparisons {
   private final ReleaseArchives archives;
   private final Map<Key, CommitComparison> comparisons = new HashMap<>();
@@ -20,7 +20,8 @@ final class CommitComparisons {
     this.archives = archives;
   }
 
-  /// @param baseline the release that this one replaces; empty if any commit may serve
+  /// @param baseline the previous release, which the commit must not be older than; empty to allow
+  ///   any commit
   CommitComparison compare(
       Release release,
       DistributionFile source,

@@ -40,7 +40,7 @@ final class CompilerInputFinder {
       new Lazy<>(this::findOldMachineCode);
 
   /// @param tracer traces a wheel that has machine code, an sdist and a commit
-  /// @param previousSources compares the sdist with the old one
+  /// @param previousSources compares the update's sdist with the previous release's sdist
   CompilerInputFinder(FileTracer tracer, PreviousRelease previous, PreviousFiles previousSources) {
     this.tracer = tracer;
     this.wheel = tracer.archive.files();
@@ -62,16 +62,17 @@ final class CompilerInputFinder {
         .orElse(Map.of());
   }
 
-  /// Whether the old wheel had machine code too.
+  /// Whether the previous release also had machine code.
   boolean wasCompiled() {
     return !oldMachineCode.get().isEmpty()
         || (!tracer.isBuilt && previous.hadMachineCode(/* usesCommit= */ true));
   }
 
-  /// Returns the differing files that look like compiler inputs. A published wheel gets no further
-  /// check, because nothing shows that its machine code comes from the sdist.
+  /// Returns the sdist files that differ from the commit and look like compiler inputs, such as
+  /// `.c` files. For a published wheel this guess is the only test: a build would prove nothing,
+  /// because the wheel may not have been compiled from this sdist.
   ///
-  /// @param reportedPaths the differing files that do not seem to be unused
+  /// @param reportedPaths the differing files, without those that the build seems not to use
   Set<String> findLikelyInputs(Set<String> reportedPaths, UnexplainedFiles differences) {
     Set<String> inputs =
         new HashSet<>(
@@ -101,8 +102,9 @@ final class CompilerInputFinder {
         : candidates;
   }
 
-  /// Whether the finding is about the requirements in `PKG-INFO` or `requires.txt`. A backend needs
-  /// these files for the version number, and the wheel's own requirements are checked anyway.
+  /// Whether the finding is about the requirements in `PKG-INFO` or `requires.txt`. These files are
+  /// never reverted, because a backend reads the version number from them. The requirements of the
+  /// built wheel are checked separately.
   private static boolean isRequirementList(VerificationFinding finding) {
     return !finding.path().endsWith("/entry_points.txt")
         && finding.differences().stream()
@@ -127,7 +129,8 @@ final class CompilerInputFinder {
         .anyMatch(old -> old.unexplainedFiles().omittedPaths().contains(path));
   }
 
-  /// Returns the files of unread submodules that only the previous sdist has.
+  /// Returns the files that the previous sdist had and the new one lacks, inside submodules that
+  /// asaman could not read.
   private Map<String, SourceTree.Entry> findDroppedSubmoduleFiles(UnexplainedFiles differences) {
     return differences.unreadSubmodules().isEmpty()
         ? Map.of()
@@ -143,10 +146,11 @@ final class CompilerInputFinder {
     return files;
   }
 
-  /// Builds without the candidates, and returns those that may affect the machine code.
+  /// Builds the sdist with the `candidates` reverted to the commit, and returns the candidates that
+  /// may affect the machine code.
   ///
-  /// The first build also reverts the differences that the previous release had. One of them may
-  /// have been inactive then, and take effect only now.
+  /// The first build reverts even the differences that the previous sdist had too. An attacker
+  /// could plant an unused file in one release, and activate it in the next.
   List<VerificationFinding> findByBuilding(
       List<VerificationFinding> candidates,
       UnexplainedFiles differences,
@@ -164,13 +168,14 @@ final class CompilerInputFinder {
     }
     if (needsUncommittedFiles(result.get(), builder)) {
       candidates = candidates.stream().filter(finding -> !mayKeep(finding)).toList();
-      // Restore the old documents and installed files, because a backend may fail without them.
-      // Restore nothing else: it may be a script, whose change could take effect only in the next
-      // update.
+      // Take documents and installed files from the previous sdist, because a backend may fail
+      // without them. Any other old file could be a build script, and using it would hide a change
+      // that takes effect in the next update.
       substitutes.putAll(
           findOldFiles(path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(path)));
     }
-    // Always report a likely compiler input, because the next update may inherit what passes here.
+    // Always report a likely compiler input, even if it has no effect yet. The next update could
+    // otherwise pass it as unchanged, and start to compile it.
     List<VerificationFinding> likelyInputs =
         candidates.stream().filter(finding -> isLikelyInput(finding.path())).toList();
     Set<String> otherPaths = new HashSet<>(pathsOf(candidates));
@@ -199,11 +204,11 @@ final class CompilerInputFinder {
             path -> machineCode.contains(path) || built.wheel().machineCode().containsKey(path));
   }
 
-  /// Whether the commit alone cannot give the binaries that the previous release had, as when the
-  /// sdist brings a generated parser. The previous sdist then stands in for the commit.
+  /// Whether the package's binaries can be built only with uncommitted files, such as a generated
+  /// parser in the sdist. The caller then uses the previous sdist as the reference.
   ///
-  /// `result` alone does not show this. An uploader can break that build, for example by leaving
-  /// out a header that their own script writes.
+  /// This builds the commit itself, because a failure in `result` is no proof. An uploader can
+  /// break the reverted build, for example by omitting a header that their added script writes.
   private boolean needsUncommittedFiles(
       ComparisonBuild.Result result, RevertedSourceBuilder builder) throws InterruptedException {
     return switch (result) {
@@ -224,8 +229,9 @@ final class CompilerInputFinder {
         && wheel.fingerprint(path).equals(oldMachineCode.get().get(toInstalledPath(path)));
   }
 
-  /// Whether this difference may pass without a review, in a package whose build needs uncommitted
-  /// files. An edit of committed tests or documentation never may, as no release process needs one.
+  /// Whether a difference passes without review in a package whose build needs uncommitted files.
+  /// It must be unchanged since the previous sdist, and must not edit committed tests or
+  /// documentation, which no release process needs to edit.
   private boolean mayKeep(VerificationFinding finding) {
     return isInherited(finding)
         && !(finding.isModifiedFile() && AuxiliaryFiles.isOutsideWheels(finding.path()));
@@ -238,7 +244,8 @@ final class CompilerInputFinder {
     if (sdist.isMachineCode(path)) {
       return true;
     }
-    // Ignore only top-level directories such as `test`. A nested one may be part of a library.
+    // Ignore C files under a top-level directory such as `test/`. A nested `test/` directory may be
+    // compiled into a library.
     if (AuxiliaryFiles.isCompiled(path)) {
       return !AuxiliaryFiles.isInAuxiliaryDirectory(
           ArchiveMemberPaths.topLevelDirectory(path) + ArchiveMemberPaths.fileName(path));
@@ -264,8 +271,9 @@ final class CompilerInputFinder {
         .collect(Collectors.toSet());
   }
 
-  /// Whether the previous sdist has the same file, and the previous release also had machine code.
-  /// If that release compiled nothing, the file was never checked as a compiler input.
+  /// Whether the file is unchanged since the previous sdist, and the previous release also had
+  /// machine code. If that release compiled nothing, the file was never checked as a compiler
+  /// input.
   private boolean isInherited(VerificationFinding finding) {
     return sdist.hasFile(finding.path()) && previousSources.isUnchanged(finding) && wasCompiled();
   }

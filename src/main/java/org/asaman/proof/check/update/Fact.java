@@ -2,13 +2,14 @@ package org.asaman.proof.check.update;
 
 import java.util.Set;
 
-/// A fact about one file of an update. [VerdictTable] decides on a file by its facts alone.
+/// An observation about one file of an update. [VerdictTable] derives the file's verdict from its
+/// set of facts, and from nothing else.
 enum Fact {
   // How the file relates to its source. A file has at most one of these.
 
   EQUALS_COMMIT,
-  /// A named rule explains how the file differs from its source. `HarmlessDifferenceRuleRegistry`
-  /// lists the rules of the quick check, and [FileTracer] adds two.
+  /// A rule explains the difference from the source as harmless, such as changed line endings.
+  /// `HarmlessDifferenceRuleRegistry` lists most rules, and [FileTracer] adds two.
   MEETS_RULE,
   /// A build of the commit produces the file, or asaman has compiled it from separately checked
   /// files.
@@ -17,7 +18,7 @@ enum Fact {
   HAS_NO_EFFECT,
   /// No commit was found, and the file matches the sdist, or the release has no sdist.
   EQUALS_SDIST,
-  /// Nothing in the source explains the file, or its absence.
+  /// The file was added, changed or omitted compared with the source, and nothing explains why.
   DIFFERS,
 
   // Facts that may apply to any file.
@@ -25,46 +26,50 @@ enum Fact {
   SETS_OFF_TRIPWIRE,
   /// The file results from applying the user's patch to a committed file.
   PATCHED,
-  /// The file runs when Python starts, and the old release had none with this content.
+  /// The file runs when Python starts, as a `.pth` file does, and the old release had no startup
+  /// file with this content.
   NEW_STARTUP_FILE,
   /// The file is a new or changed module that the tripwire could not parse or fully analyze.
   UNREADABLE_MODULE,
-  /// Only the uploader vouches for the repository.
+  /// Only the uploader has declared the repository, so a match with its commit proves nothing.
   UNCONFIRMED_REPOSITORY,
 
   // Facts that apply only to a file that differs from its source.
 
   /// Python may import the file in place of another module of the wheel.
   HIDES_MODULE,
-  /// The file is a published binary that the commit lacks.
+  /// The file is a binary in a published wheel, and is not in the commit.
   MACHINE_CODE,
   /// The file may come from a submodule that asaman could not fetch.
   IN_UNREAD_SUBMODULE,
   /// No code of the package loads the file, as with a manual page.
   NEVER_LOADED,
-  /// The file is in the sdist, the commit lacks it, and a compiler seems to read it.
+  /// The sdist adds this file to the commit, and it looks like a compiler input.
   ADDED_COMPILER_INPUT,
   /// The file is in the sdist, and is neither part of a package nor a build script or compiler
   /// input.
   UNUSED_SDIST_FILE,
-  /// Every platform has a wheel, so no installer needs the sdist.
+  /// Every platform has a wheel, so no installer will build the sdist.
   SDIST_IS_SPARE,
-  /// The file is in the sdist of a wheel whose machine code is unchecked.
+  /// The file is in the sdist, and the release's published wheel has machine code that asaman has
+  /// not checked.
   BESIDE_MACHINE_CODE,
 
   // How a file that differs relates to the old release.
 
-  /// The old release had the same file, apart from its own version and commit ID, or lacked it too.
-  /// For metadata, the file declares nothing new.
+  /// The old release had the same file, apart from the version number and commit ID, or both
+  /// releases omit the file. For metadata: it declares no new requirement or entry point.
   EQUALS_OLD,
   /// The commit has added, changed or deleted the file's source since the old release.
   SOURCE_CHANGED,
-  /// The old release had a published binary that its commit lacks, or there is no old release.
+  /// The old release's published wheel also had a binary that is not in its commit, or the package
+  /// is new to the project.
   HAD_MACHINE_CODE,
-  /// The old release's version of the file also had an unexplained difference from its commit.
+  /// The old release's file at this path also differed from its commit without explanation, so the
+  /// release process probably generates it.
   WAS_GENERATED,
-  /// The file is data of the same kind as before, or a module with no new import, builtin or
-  /// attribute.
+  /// The file is data of the same kind as in the old release, or a module that uses no import,
+  /// builtin or attribute that its old version did not use.
   CAN_DO_NOTHING_NEW,
   /// The file is new data or a new asset, in a directory where the old release had generated files
   /// of the same kind.
@@ -72,9 +77,9 @@ enum Fact {
 
   // Facts about a whole archive that asaman has not read.
 
-  /// The lock has a hash for which the index has no file.
+  /// The lock file lists a hash that matches no file on the index.
   HAS_NO_FILE,
-  /// The lock allows this wheel, but the check has skipped it.
+  /// The lock file allows this wheel to be installed, but asaman has not read it.
   UNREAD_WHEEL;
 
   void addIf(boolean isTrue, Set<Fact> facts) {

@@ -7,7 +7,7 @@ import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The evidence on one file of an update. The components are those of an [UpdatedFile].
+/// The facts collected about one file of an update. [UpdatedFile] describes the other components.
 record FileFacts(
     String archive,
     String path,

@@ -31,10 +31,11 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Traces each file of a wheel or sdist to its source. That is the commit or, without one, the
-/// sdist. An update and the release before it get the same treatment.
+/// Finds out where each file of a wheel or sdist comes from, by comparing it with the release's
+/// commit, or with the sdist if there is no commit. Used for both the update and the previous
+/// release.
 ///
-/// Paths are those in the archive. Only [#buildSource] runs a build.
+/// Paths are relative to the archive. Only [#buildSource] runs a build.
 final class FileTracer {
   private static final String METADATA_RULE_NAME = "metadata-document";
 
@@ -72,9 +73,10 @@ final class FileTracer {
     }
   }
 
-  /// The result of a comparison that runs no build, by path.
+  /// The differences between the archive and its source, found without a build. Both maps are keyed
+  /// by path.
   ///
-  /// @param rules the name of the rule that explains each of the other files that differ
+  /// @param rules for each harmless difference, the name of the rule that explains it
   private record Differences(
       Map<String, VerificationFinding> findings, Map<String, String> rules) {}
 
@@ -89,13 +91,14 @@ final class FileTracer {
         installed.paths().stream().collect(Collectors.toMap(installed::originalPath, path -> path));
   }
 
-  /// Returns empty for a missing file, and if installers disagree about where a file goes.
+  /// Returns the path at which a file of the archive gets installed. Returns empty if the archive
+  /// lacks the file, or if installers disagree about its destination.
   Optional<String> findInstalledPath(String path) {
     return Optional.ofNullable(installedPaths.get(path));
   }
 
-  /// Returns the paths of all files, and of the other differences, such as a missing file or a
-  /// link.
+  /// Returns the paths that need a verdict: every file of the archive, and every other path with a
+  /// finding, such as an omitted file or a symlink.
   SortedSet<String> listPaths() {
     SortedSet<String> paths = new TreeSet<>(archive.files().paths());
     if (!isBuiltFromCommit()) {
@@ -104,7 +107,8 @@ final class FileTracer {
     return paths;
   }
 
-  /// Returns the differences that the comparison reports, before [#trace] explains more of them.
+  /// Returns the findings of the comparison with the source, by path. [#trace] may still explain
+  /// some of them.
   Map<String, VerificationFinding> findDifferences() {
     return differences.get().findings();
   }
@@ -127,7 +131,7 @@ final class FileTracer {
     if (source.stamps().explains(archive.files(), finding)) {
       return Trace.ofRule(VersionStamps.RULE_NAME);
     }
-    // A file that was copied from the sdist is traced like its original.
+    // If the wheel's file is a copy of an sdist file, use the result for that sdist file.
     return findOriginal(path)
         .filter(_ -> isAboutContent(finding) && !hidesModule(path))
         .map(original -> source.sdist().orElseThrow().trace(original))
@@ -136,15 +140,16 @@ final class FileTracer {
         .orElse(new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding)));
   }
 
-  /// Whether the finding is about the file's bytes. A wrong name or version in a project file
-  /// counts.
+  /// Whether the finding is about the file's content, as opposed to its mode or destination. This
+  /// includes a wrong name or version in a file such as `pyproject.toml`.
   static boolean isAboutContent(VerificationFinding finding) {
     return CONTENT_TYPES.contains(finding.type())
         || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT
             && StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(finding.path()));
   }
 
-  /// Returns the sdist's file that the commit's build settings copy to this path of the wheel.
+  /// Returns the path of the sdist file that this wheel file is a copy of, according to the
+  /// commit's build settings. Returns empty if the contents differ.
   Optional<String> findOriginal(String path) {
     return findInstalledPath(path)
         .filter(_ -> archive.isWheel() && source.hasCommit())
@@ -162,8 +167,8 @@ final class FileTracer {
                                 .equalsIgnoringLineEndings(archive.files().fingerprint(path)))));
   }
 
-  /// Whether the wheel has another file for the same module, as `a.py` is for `a/__init__.py`, or a
-  /// directory with the module's name.
+  /// Whether this file could shadow another module of the wheel on import, as `a.py` and
+  /// `a/__init__.py` shadow each other. A directory `a/` with `.py` files is such a module too.
   boolean hidesModule(String path) {
     String ownPath = findInstalledPath(path).filter(_ -> archive.isWheel()).orElse("");
     return ArchiveMemberPaths.toModulePath(ownPath).stream()
@@ -187,7 +192,8 @@ final class FileTracer {
             && findInstalledPath(finding.path()).filter(unloadedFiles::contains).isPresent();
   }
 
-  /// Whether the commit's build settings are known in full, and leave this module out of the wheel.
+  /// Whether the commit's build settings exclude this module from the wheel. Returns false if
+  /// asaman could not fully analyze the settings.
   private boolean isExcludedModule(String path) {
     return FileKind.of(path) == FileKind.MODULE
         && source
@@ -244,8 +250,8 @@ final class FileTracer {
             AsamanException.badFile(archive.fileName(), "could not be compared with the commit"));
   }
 
-  /// Compares the wheel with its sdist. A published binary stays unexplained even if the sdist has
-  /// a copy of it.
+  /// Compares the wheel with its sdist, for a release without a commit. Every binary gets a
+  /// finding, even if the sdist has an identical copy.
   private Stream<VerificationFinding> compareWithSdist() {
     if (isBuilt || !(archive.files() instanceof WheelFileTree wheel)) {
       return Stream.empty();

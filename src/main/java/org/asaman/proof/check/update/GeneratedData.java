@@ -20,10 +20,11 @@ import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
 import org.asaman.proof.check.tripwire.ModuleNames;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// The data and assets that a release has generated, such as tables, JavaScript bundles and type
-/// stubs. They differ in every release, so an update may have others of the same kind.
+/// The generated files of a release, such as lookup tables, JavaScript bundles and type stubs. Such
+/// files change in every release, so an update may add or change files of the same kinds.
 ///
-/// These tests guard against careless attacks, so such a file is at best `unchecked`.
+/// The tests here catch only careless attacks, so a file that meets them is `unchecked`, not
+/// `passed`.
 ///
 /// @param installed all files of the release
 /// @param kinds the kind of each generated file, which the release's commit lacks, by path
@@ -53,7 +54,9 @@ record GeneratedData(
             .collect(Collectors.toSet()));
   }
 
-  /// Whether a generated file can do no more than the old release's file at that path.
+  /// Whether a generated file has gained no ability since the old release. A module must use no new
+  /// import, builtin or attribute. Any other file must be of the same kind or a weaker one, and a
+  /// pickle must load no new class or function.
   static boolean canDoNothingNew(FileTree update, FileTree old, String path) {
     return FileKind.of(path) == FileKind.MODULE
         ? ModuleNames.usesOnlyOldNames(update, old, path)
@@ -69,7 +72,8 @@ record GeneratedData(
     return files.readBytes(pickle).flatMap(PickleReader::listGlobals).orElseThrow();
   }
 
-  /// Returns empty for a file that is neither an asset nor data, by its name or by its content.
+  /// Classifies a generated file. Returns empty if its name or its content shows that it is neither
+  /// a web asset, a type stub nor data.
   private static Optional<AssetKind> findKind(FileTree files, String path) {
     if (isAsset(files, path)) {
       return AssetKind.of(files, path);
@@ -111,9 +115,9 @@ record GeneratedData(
         || InstalledLayout.isInEnvironmentDirectory(path, "bin");
   }
 
-  /// Whether the old release had generated files of the same kind as this file, in the same
-  /// directory. Data must have the same extension too. A new directory, such as one named after a
-  /// hash, counts as part of its nearest ancestor that the release had.
+  /// Whether the old release had generated files of the same kind as `path` in the same directory.
+  /// A data file must also have the same extension. For a file in a new directory, such as
+  /// `static/3f9a1c/`, this looks in the nearest parent directory that the old release had.
   boolean covers(FileTree update, String path) {
     Optional<AssetKind> kind =
         findKind(update, path)

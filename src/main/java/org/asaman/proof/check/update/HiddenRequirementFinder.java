@@ -24,15 +24,15 @@ import org.asaman.proof.check.update.RequirementGraph.Node;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Finds the new packages in a lock that the project does not require, directly or indirectly.
+/// Finds the new packages in a lock file that the project does not require, directly or indirectly.
 ///
-/// A resolver reads a release's published metadata, where an uploader can add a requirement that
-/// the installed wheel lacks. So this class follows only the requirements of installed wheels. Each
-/// chain of requirements starts at a direct dependency, or at a package that the project already
-/// had.
+/// A resolver reads a release's published metadata, where an uploader can add a "hidden
+/// requirement" that the installed wheel lacks. So this class follows only the requirements of
+/// installed wheels, starting from the direct dependencies and the packages that the project
+/// already had.
 ///
-/// Some locks do not say which dependencies are direct. A new package then counts as direct, unless
-/// the published metadata may have added it.
+/// Some lock files do not say which dependencies are direct. A new package is then assumed to be
+/// direct, unless a hidden requirement leads to it.
 public final class HiddenRequirementFinder {
   public static final HiddenRequirementFinder NONE =
       new HiddenRequirementFinder(
@@ -59,10 +59,12 @@ public final class HiddenRequirementFinder {
 
   /// The analysis of one lock, which all its updates share.
   ///
-  /// @param unconfirmed the new packages that pass only because they may be direct dependencies, or
-  ///   because a chain may exist that this check cannot see
-  /// @param unrequired the new packages to which no known chain leads
-  /// @param orphans those of `unrequired` that nothing can explain, not even a hidden requirement
+  /// @param unconfirmed the new packages that pass although no installed wheel requires them,
+  ///   because they may be direct dependencies or may be required in a way that this class cannot
+  ///   see
+  /// @param unrequired the new packages that no direct dependency or earlier package requires, even
+  ///   indirectly
+  /// @param orphans the `unrequired` packages that not even a hidden requirement leads to
   private record Analysis(
       List<HiddenRequirement> hidden,
       List<ProjectName> unconfirmed,
@@ -75,7 +77,8 @@ public final class HiddenRequirementFinder {
   private final Supplier<RequirementGraph> graph;
   private Optional<Analysis> cachedAnalysis = Optional.empty();
 
-  /// @param previousNames the packages that the project has had wheels of; empty for a new project
+  /// @param previousNames the packages that the project used before this lock file changed; empty
+  ///   for a new project
   /// @param environments the marker values of each target
   public HiddenRequirementFinder(
       List<Dependency> dependencies,
@@ -99,8 +102,9 @@ public final class HiddenRequirementFinder {
                     Collectors.toList())));
   }
 
-  /// Returns the findings of one updated release. A hidden requirement is reported for the release
-  /// that declares it. If that release is not an update, it is reported for the new package.
+  /// Returns the findings about unexpected dependencies for one updated release. A hidden
+  /// requirement is reported for the release that declares it. If the project already uses that
+  /// release, it is reported for the newly required package instead.
   List<VerificationFinding> find(Release release, PublishedDistributionFetcher fetcher)
       throws InterruptedException {
     Analysis analysis = analyzeOnce(fetcher);
@@ -197,8 +201,8 @@ public final class HiddenRequirementFinder {
         .toList();
   }
 
-  /// Returns the `unrequired` packages that a hidden requirement adds: the required package itself,
-  /// or else the packages of its extra.
+  /// Returns the `unrequired` packages that a hidden requirement brings into the lock file. For
+  /// `a[extra]`, that is `a` if it is unrequired, or else the packages that `a[extra]` requires.
   private Stream<ProjectName> findAdded(HiddenRequirement hidden, Set<ProjectName> unrequired) {
     ProjectName name = hidden.required().name();
     return unrequired.contains(name)
@@ -243,8 +247,9 @@ public final class HiddenRequirementFinder {
             });
   }
 
-  /// Returns the packages that are certainly not a dependency of any other. A package is left out
-  /// if a missing wheel, an unknown extra or another platform's markers may hide its dependent.
+  /// Returns the `unrequired` packages that certainly no other package requires. Omits a package
+  /// that could be required by a wheel that asaman does not have, through an extra that the lock
+  /// file does not list, or on another platform.
   private List<ProjectName> findOrphans(Set<ProjectName> unrequired, Stream<Node> roots) {
     if (dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty())) {
       return List.of();

@@ -12,7 +12,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 
-/// Identifies the files that a lock lets an installer take for one release, on any machine.
+/// Computes one hash over all the files of a release that the lock file allows, on any platform.
 final class LockedReleaseHasher {
   private LockedReleaseHasher() {}
 
@@ -25,7 +25,7 @@ final class LockedReleaseHasher {
     for (PackageUpdate update : updates) {
       List<Hash> allowed = listAllowedHashes(update, index);
       hashes.addAll(allowed);
-      // Add the checked file's own hash if neither the lock nor the index has it.
+      // Also include the hash of the checked file, if it is not among the allowed hashes.
       List<Hash> own =
           update.origin() == PackageUpdate.WheelOrigin.BUILT
               ? update.source().hashes()
@@ -43,7 +43,8 @@ final class LockedReleaseHasher {
             .hash());
   }
 
-  /// A lock without hashes allows every file that the index lists.
+  /// Returns the hashes that the lock file lists for the release. If it lists none, returns the
+  /// hashes of all the release's files on the index.
   private static List<Hash> listAllowedHashes(PackageUpdate update, PackageIndexClient index) {
     return !update.lockedHashes().isEmpty()
         ? update.lockedHashes()

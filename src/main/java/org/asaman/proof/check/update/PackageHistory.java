@@ -6,16 +6,18 @@ import java.util.Optional;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// What a project's own files say about the past of a package. An uploader cannot change any of it.
+/// What the project's lock file and check comments say about earlier versions of a package. The
+/// package's uploader cannot change any of this.
 ///
 /// @param replaced empty if the package is new to the project
-/// @param pendingRepository the repository of a new package whose check is pending because its host
-///   did not answer
-/// @param writesComment whether a check comment will name this update's repository. Without one,
-///   the next update can learn the repository only from this release's files
-/// @param trustsOldSdist whether the new sdist may keep the differences that the old sdist had from
-///   its commit. False if the project used a wheel of the old release, because its sdist was then
-///   never checked
+/// @param pendingRepository the repository that an earlier sync saved for a new package, when it
+///   could not finish the check because the code host was down
+/// @param writesComment whether asaman will save this update's repository in a check comment, such
+///   as `# checked:`. If not, the next update can get the repository only from this release's
+///   metadata
+/// @param trustsOldSdist whether the new sdist may differ from its commit in the same ways as the
+///   old sdist did. False if the project used a wheel of the old release, because its sdist was
+///   then never checked
 public record PackageHistory(
     Optional<Replaced> replaced,
     Optional<String> pendingRepository,
@@ -26,11 +28,11 @@ public record PackageHistory(
     this(replaced, pendingRepository, writesComment, /* trustsOldSdist= */ false);
   }
 
-  /// The release that the project has used so far. Only files with these hashes belong to it. If
-  /// both lists are empty, the project's lock has no hashes, and any file does.
+  /// The release that the project has used so far. Only files with one of these hashes are treated
+  /// as part of it. If both lists are empty, the lock file has no hashes, and all its files are.
   ///
   /// @param wheels the project's own copies of the release's wheels
-  /// @param repository the repository that the release's check comment names
+  /// @param repository the repository URL in the release's check comment
   public record Replaced(
       Release release,
       List<Hash> sdistHashes,
@@ -42,7 +44,8 @@ public record PackageHistory(
       return !sdistHashes.isEmpty() || !wheelHashes.isEmpty();
     }
 
-    /// Describes a release for which the project has nothing but the hashes in a lock.
+    /// Describes a release of which the project has only the hashes in its lock file: no wheels and
+    /// no check comment.
     public static Replaced ofLock(Release release, List<Hash> hashes) {
       return ofLock(release, hashes, hashes);
     }
@@ -55,11 +58,13 @@ public record PackageHistory(
 
   /// What a release's check comment says about its repository.
   public enum RepositoryEvidence {
-    /// The release was compared with a commit there.
+    /// asaman compared the release with a commit in that repository.
     COMPARED,
-    /// The check comment names the release's repository, if any, but nothing was compared with it.
+    /// The check comment gives the release's repository, or shows that it had none, but asaman
+    /// compared no commit with the release.
     IN_COMMENT,
-    /// An update introduced the repository, so it may be the uploader's own.
+    /// The package had no repository until an update declared this one, so it may belong to a
+    /// malicious uploader.
     UNCONFIRMED,
     /// The release has no check comment, or was unreadable.
     NONE

@@ -14,7 +14,8 @@ import org.asaman.proof.input.SdistUse;
 ///
 /// @param source the release's sdist, or its wheel if it has no sdist
 /// @param lockedHashes all hashes that the lock has for the release, for any platform
-/// @param hiddenRequirements finds the new packages that only published metadata requires
+/// @param hiddenRequirements finds new packages that the index's metadata requires, but the wheel
+///   does not
 /// @param otherFiles what else the lock can install for this release
 public record PackageUpdate(
     WheelName name,
@@ -26,9 +27,8 @@ public record PackageUpdate(
     UpdateBuild build,
     HiddenRequirementFinder hiddenRequirements,
     OtherFiles otherFiles) {
-  /// A malicious release is usually found and removed within this time. So a first sync checks only
-  /// releases that are younger than this, and a release that young is not trusted as the baseline
-  /// for an update.
+  /// The time within which a malicious release is usually found and removed. A first sync checks
+  /// only younger releases, and a younger release is not trusted as the baseline for an update.
   static final Duration REVIEW_PERIOD = Duration.ofDays(14);
 
   /// What is known about how the wheel relates to its sdist.
@@ -38,14 +38,15 @@ public record PackageUpdate(
     /// The wheel comes from the index, so it may contain files that the sdist lacks.
     PUBLISHED,
 
-    /// An installer will build the wheel. The update's `wheel` is the sdist, and its `name` is that
-    /// of a pure wheel.
+    /// The update is an sdist that an installer will build later. `wheel` is then the path of the
+    /// sdist, and `name` is a made-up name for a pure wheel.
     UNBUILT
   }
 
   /// The locked files of a release, other than the wheels that are checked.
   ///
-  /// @param unreadWheels the names of the wheels that the caller has left out
+  /// @param unreadWheels the names of the wheels that the lock file allows, but that are not
+  ///   checked
   /// @param missingHashes the locked hashes for which the index has no file
   public record OtherFiles(
       SdistUse sdistUse, List<String> unreadWheels, List<String> missingHashes) {

@@ -17,8 +17,8 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Compares the files that differ from their source with those of the old release: a wheel with the
-/// old wheel, and an sdist with the old sdist.
+/// Compares each file that differs from its source with the same file in the old release. A wheel
+/// is compared with the old wheel, and an sdist with the old sdist.
 final class PreviousFiles {
   private final FileTracer current;
   private final PreviousRelease previous;
@@ -27,7 +27,8 @@ final class PreviousFiles {
   private final Supplier<Set<String>> oldOmissions = new Lazy<>(this::listOldOmissions);
   private Optional<GeneratedData> generatedData = Optional.empty();
 
-  /// @param old supplies empty if the old archive is gone, or was never checked
+  /// @param old supplies the old wheel or sdist; empty if it was deleted from the index, or was
+  ///   never checked
   PreviousFiles(FileTracer current, PreviousRelease previous, Supplier<Optional<FileTracer>> old) {
     this.current = current;
     this.previous = previous;
@@ -49,7 +50,9 @@ final class PreviousFiles {
       facts.add(Fact.SOURCE_CHANGED);
     }
     String path = current.findInstalledPath(finding.path()).orElse(null);
-    // An uploader can make an old file look generated, by uploading it late or deleting its sdist.
+    // Stop unless the old release is trustworthy. An uploader could make an old file look
+    // generated, by adding it to the old release shortly before the update, or by deleting the old
+    // sdist.
     if (path == null
         || old().isEmpty()
         || !FileTracer.isAboutContent(finding)
@@ -76,12 +79,13 @@ final class PreviousFiles {
 
   private boolean equalsOld(VerificationFinding finding) {
     if (!current.archive.files().hasFile(finding.path())) {
-      // A missing file is not a loss in a package's first release.
+      // The archive omits a file of its source. Accept that if there is no old release, or the old
+      // release omitted the file too.
       String missingPath = toStablePath(current, finding);
       return previous.version().isEmpty()
           || oldOmissions.get().contains(missingPath)
-          // Nor is a newly committed test, or a new file of a package with only stubs: no code
-          // reads it.
+          // Also accept it if the old release lacked the file and no code can read it: it is in a
+          // directory such as `tests/`, or the package has no `.py` file.
           || ((AuxiliaryFiles.isInAuxiliaryDirectory(missingPath)
                   || current.installed.paths().stream().noneMatch(file -> file.endsWith(".py")))
               && old().filter(files -> !files.installed.hasFile(missingPath)).isPresent());
@@ -107,7 +111,8 @@ final class PreviousFiles {
                     .isPresent()));
   }
 
-  /// Returns the installed path of a file, or else the path that stays the same between releases.
+  /// Returns a path that identifies the finding's file in any release, such as
+  /// `.dist-info/METADATA` for `demo-1.0.dist-info/METADATA`.
   private static String toStablePath(FileTracer files, VerificationFinding finding) {
     return files
         .findInstalledPath(finding.path())
@@ -137,13 +142,15 @@ final class PreviousFiles {
     return List.copyOf(declarations.values());
   }
 
-  /// Whether the old release's file may be out of date, so that keeping it could undo a fix.
+  /// Whether the file's source has changed since the old release, or may have. Shipping the old
+  /// file again could then undo a fix.
   private boolean hasSourceChanged(VerificationFinding finding) {
     String path = toStablePath(current, finding);
     if (WheelDeclarations.isDeclarationFile(current.archive, path)
         ? finding.type() == FindingType.NOT_CHECKED
         : !finding.existsInPublished()) {
-      // No source file can be compared for a declaration of a build script, or for an omitted file.
+      // There is no source file to compare: the file is omitted, or it holds requirements or entry
+      // points that a build script computes.
       return false;
     }
     FileTracer before = old().orElse(null);
@@ -157,15 +164,16 @@ final class PreviousFiles {
       return true;
     }
     if (current.source.hasCommit() && !before.source.hasCommit()) {
-      // An uploader can hide the old commit by deleting the old release.
+      // Without the old commit, assume a change if the file is committed. Also assume one if the
+      // old release was deleted, as an uploader can do to hide that commit.
       return finding.existsInReference() || !previous.hasSource();
     }
     VerificationFinding oldFinding =
         before
             .findDifferences()
             .get(before.installed.originalPaths().getOrDefault(path, finding.path()));
-    // If the finding has no file, as for the settings of another project, compare its reason's
-    // hash.
+    // A finding without a file, such as "the commit is another project", has no source hash.
+    // Compare the hash of its reason instead.
     Function<FindingFingerprint, String> key =
         current.archive.files().hasFile(finding.path())
             ? FindingFingerprint::source
@@ -192,8 +200,9 @@ final class PreviousFiles {
         .isPresent();
   }
 
-  /// Whether the old release's file was generated. In a wheel that asaman has built, only copies of
-  /// the sdist's files count, because the build itself explains the others.
+  /// Whether the old release's file also differed from its commit without explanation. If asaman
+  /// built the old wheel, this applies only to files copied from the sdist, because the build
+  /// produced all the others.
   private boolean wasGenerated(String path) {
     FileTracer before = old().orElseThrow();
     String member = before.installed.originalPaths().get(path);
@@ -202,8 +211,8 @@ final class PreviousFiles {
             .trace(member)
             .finding()
             .filter(FileTracer::isAboutContent)
-            // A file that is never loaded sets no precedent, because any uploader could have added
-            // it.
+            // Ignore a file that no code loads. It passed without review, so an uploader could have
+            // planted it to make a later file look generated.
             .filter(finding ->
                 !before.isNeverLoaded(finding)
                     || (!before.archive.isWheel() && FileKind.of(path) != FileKind.MODULE))
@@ -226,8 +235,8 @@ final class PreviousFiles {
     return generatedData.orElseThrow();
   }
 
-  /// Builds the old release's source. A file that the build reproduces no longer counts as
-  /// generated.
+  /// Builds the old release's source. An old file that the build reproduces is then explained, so
+  /// [#wasGenerated] returns false for it.
   void buildOldSource() throws InterruptedException {
     FileTracer before = old().orElseThrow();
     if (before.archive.isWheel()

@@ -67,9 +67,10 @@ final class PreviousRelease {
     this.replaced = update.history().replaced().or(this::findOnIndex);
   }
 
-  /// Picks an earlier release from the index. An attacker may upload several consecutive releases,
-  /// or add a file to an old one, so this skips the files uploaded shortly before the update. If
-  /// that leaves no file, it returns the package's first release.
+  /// Picks a previous release from the index, for a package that is new to the project. Skips the
+  /// files uploaded in the two weeks before the update, because an attacker may upload several
+  /// releases in a row, or add a file to an old one. If no file remains, picks the package's first
+  /// release.
   private Optional<Replaced> findOnIndex() {
     Release release = update.release();
     Function<DistributionFile, Version> versionOf =
@@ -101,7 +102,8 @@ final class PreviousRelease {
                     .toList()));
   }
 
-  /// Returns the earliest time at which the update's uploader is assumed to have had the account.
+  /// Returns the time two weeks before the update's upload. An attacker who uploaded the update is
+  /// assumed to have had no access to the account before then.
   private Optional<Instant> findCutoff() {
     return update.source().uploadTime().map(time -> time.minus(PackageUpdate.REVIEW_PERIOD));
   }
@@ -110,13 +112,15 @@ final class PreviousRelease {
     return findCutoff().flatMap(time -> file.uploadTime().map(time::isAfter)).orElse(true);
   }
 
-  /// Whether this release is safe from the update's uploader: the project knows its hashes, or its
-  /// files are at least two weeks older than the update.
+  /// Whether the update's uploader cannot have forged this release: the project has locked its
+  /// hashes, or it was uploaded at least two weeks before the update.
   boolean isSettled() {
     return replaced.filter(old -> old.hasHashes() || files().anyMatch(this::isSettled)).isPresent();
   }
 
-  /// Whether someone other than the update's uploader has named one of these repositories.
+  /// Whether these repositories were declared before an attacker could have had the account: this
+  /// release [is settled][#isSettled], or a release from over two weeks before the update declares
+  /// them all.
   boolean confirms(RepositoryClaims claims) {
     return isSettled()
         || findCutoff()
@@ -139,8 +143,9 @@ final class PreviousRelease {
     return files.get().stream();
   }
 
-  /// Whether the file has a locked hash. Downloads it if the index lists no comparable hash.
-  /// Without hashes, the files that were added shortly before the update do not count.
+  /// Whether the file has one of the locked hashes. Downloads it if the index lists no hash of the
+  /// same algorithm. If the lock file has no hashes, accepts any file that was not added to the
+  /// release shortly before the update.
   private boolean isLocked(DistributionFile file) {
     Replaced old = replaced.orElseThrow();
     List<Hash> hashes = file.isWheel() ? old.wheelHashes() : old.sdistHashes();
@@ -198,8 +203,9 @@ final class PreviousRelease {
     return findSdist().or(this::findPublishedWheel);
   }
 
-  /// Returns the repositories of this release. Returns empty if the release has been deleted, and
-  /// the project's files do not say whether it had a repository.
+  /// Returns the repositories of this release, from the settings, the check comment or the
+  /// release's metadata. Returns empty if they are unknown, because the release was deleted from
+  /// the index and no check comment says whether it had one.
   Optional<RepositoryClaims> repositories() {
     return repositories.get();
   }
@@ -240,7 +246,8 @@ final class PreviousRelease {
                 .filter(_ -> evidence() == RepositoryEvidence.IN_COMMENT || hasSource()));
   }
 
-  /// Returns the repositories that the locked sdist names, or else the locked wheel on the index.
+  /// Returns the repositories that the locked sdist declares. Without an sdist, returns those of
+  /// the locked wheel on the index.
   RepositoryClaims sourceClaims() {
     return sourceClaims.get();
   }
@@ -251,17 +258,17 @@ final class PreviousRelease {
         .orElse(RepositoryClaims.NONE);
   }
 
-  /// If the sdist was deleted, the claims come from a wheel whose attestation was never checked. In
-  /// that case, keeps only the last repository, which is the one in the wheel's metadata.
+  /// If the sdist was deleted, `claims` come from a wheel whose attestation was never checked. In
+  /// that case, returns only the last repository, which is the one in the wheel's metadata.
   private RepositoryClaims dropUncheckedAttestation(RepositoryClaims claims) {
     return claims.repositories().size() < 2 || hasSource()
         ? claims
         : RepositoryClaims.of(List.of(claims.repositories().getLast()));
   }
 
-  /// Returns the repositories of the published wheel that the project has used, if the update names
-  /// the same ones. Most updates then need no download of the previous sdist. The wheel's metadata
-  /// must name each of them, because no check has seen its attestation.
+  /// A shortcut that avoids downloading the previous sdist: returns the repositories of the
+  /// previous published wheel, if the update declares the same ones. All must appear in that
+  /// wheel's metadata, because its attestation was never checked.
   private Optional<RepositoryClaims> findUnchangedClaims() {
     return Optional.of(update)
         .filter(_ ->
@@ -279,7 +286,8 @@ final class PreviousRelease {
     return resources.claimReader().readClaims(update.name().name(), file);
   }
 
-  /// Returns the repository that the wheel names. This may need a build.
+  /// Returns the repository in the metadata of this release's wheel. Getting the wheel may need a
+  /// build.
   RepositoryClaims wheelClaims() {
     return openWheel()
         .map(files -> resources.claimReader().readClaims(update.name().name(), files))
@@ -323,7 +331,8 @@ final class PreviousRelease {
     return old.isPresent() && old.get().readCommitTime().filter(time::isAfter).isPresent();
   }
 
-  /// Whether the update is a downgrade from this release, although the index still offers it.
+  /// Whether the update is a downgrade from this release, and this release is neither deleted nor
+  /// yanked. The user, and not the uploader, has then chosen the older code.
   boolean isLeftByDowngrade() {
     return version().filter(old -> old.compareTo(update.release().version()) > 0).isPresent()
         && hasSource()
@@ -357,8 +366,8 @@ final class PreviousRelease {
     return openWheel().map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
   }
 
-  /// Whether this release installs an identical file at `path`. Returns false if only a build can
-  /// tell.
+  /// Whether this release installs a file at `path` that is identical to the one in `newFiles`.
+  /// Returns false if getting this release's wheel would need a build.
   boolean hasSameFile(FileTree newFiles, String path) {
     return filesWithoutBuild
         .get()
@@ -372,7 +381,8 @@ final class PreviousRelease {
         .map(old -> old.toInstalledLayout(replaced.orElseThrow().release()));
   }
 
-  /// Returns the installed files or, if the release has no wheel, the same packages in its sdist.
+  /// Returns the files that the tripwire compares the update with: those of this release's wheel,
+  /// or else the packages in its sdist.
   Optional<Tripwire.Baseline> toTripwireBaseline(FileTree newFiles) {
     return installedFiles()
         .map(FileTree.class::cast)
@@ -380,8 +390,9 @@ final class PreviousRelease {
         .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
 
-  /// Returns the sdist's packages, but not in place of a deleted wheel, which may have had less
-  /// code.
+  /// Returns the files of this release's sdist under their installed paths. Returns empty if a
+  /// locked file was deleted from the index, because a deleted wheel may have had less code than
+  /// the sdist.
   Optional<FileTree> findPackagesInSdist(FileTree newFiles) {
     return replaced
         .filter(old ->
@@ -393,8 +404,9 @@ final class PreviousRelease {
         .map(paths -> paths.toInstalledLayout(newFiles));
   }
 
-  /// @param usesCommit false to trace the files only to the sdist, as for an update without a
-  ///   commit
+  /// Returns the commit and the sdist that this release's files are compared with.
+  ///
+  /// @param usesCommit false to use only the sdist, as when the update has no commit
   Optional<ReleaseSource> source(boolean usesCommit) {
     return sources.computeIfAbsent(
         usesCommit,
@@ -422,8 +434,8 @@ final class PreviousRelease {
                     .trace(files, update.origin() == PackageUpdate.WheelOrigin.BUILT));
   }
 
-  /// Whether a locked wheel had machine code that its commit lacks. Also true for a new package,
-  /// which has no earlier release to compare with.
+  /// Whether a locked wheel of this release had a binary that is not in its commit. Also true if
+  /// there is no previous release, so that a new package is not stopped for its first machine code.
   boolean hadMachineCode(boolean usesCommit) {
     return hadMachineCode.computeIfAbsent(
         usesCommit,
@@ -441,8 +453,8 @@ final class PreviousRelease {
                             .anyMatch(path -> wheel.trace(path).fact() == Fact.DIFFERS)));
   }
 
-  /// A fast path for [#hadMachineCode]. It looks for one binary among the git object IDs of the
-  /// release's tag, and so needs no sdist.
+  /// A fast path for [#hadMachineCode] that needs no sdist: whether the wheel's first binary is
+  /// absent from the tagged commit, judging by git object IDs.
   private boolean hadBinaryThatTagLacks() {
     Optional<SdistOrWheelWithGitBlobIds> archive =
         openWheel().filter(SdistOrWheelWithGitBlobIds::isWheel);
@@ -462,7 +474,8 @@ final class PreviousRelease {
                 binary.get());
   }
 
-  /// Opens a locked wheel for some platform, even if the project has not installed it.
+  /// Opens the locked platform-specific wheel that is most similar to the update, even if the
+  /// project never installed it.
   private Optional<SdistOrWheelWithGitBlobIds> openPlatformWheel() {
     Replaced old = replaced.orElseThrow();
     return files()
@@ -480,7 +493,8 @@ final class PreviousRelease {
     return wheel.get();
   }
 
-  /// Returns empty if only a build could give a wheel that is comparable with the update's.
+  /// Like [#openWheel], but never builds. Where that method would build the sdist, this one opens
+  /// the published wheel, if there is one.
   Optional<SdistOrWheelWithGitBlobIds> openWheelWithoutBuild() {
     return update.origin() != PackageUpdate.WheelOrigin.BUILT
             || replaced.filter(old -> !old.wheels().isEmpty()).isPresent()
@@ -488,7 +502,8 @@ final class PreviousRelease {
         : findPublishedWheel().flatMap(archives::openIfReadable);
   }
 
-  /// Returns the files of the sdist as a build gets them, or no files if it is gone.
+  /// Returns the unpacked files of this release's sdist, or an empty tree if the index has no
+  /// locked sdist.
   SourceTree readSourceTree() {
     return sourceTree.get();
   }

@@ -11,10 +11,12 @@ import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 
-/// Recognizes Python code in files that Python does not import. Such a file runs only if other code
-/// passes it to Python, so these tests catch plain code, and not every disguise.
+/// Recognizes Python code in files that Python does not import, such as `.pyi` or `.js` files. Such
+/// code runs only if other code executes the file. The tests are heuristics, and miss obfuscated
+/// code.
 final class PythonContent {
-  /// The functions that type stubs call to declare something, and the keywords before a `(`.
+  /// Matches the names that may precede `(` in a harmless type stub: functions such as `TypeVar`,
+  /// and keywords such as `if`.
   private static final Pattern DECLARING_NAME_PATTERN =
       Pattern.compile(
           "_?(TypeVar|TypeVarTuple|ParamSpec|NewType|TypeAliasType|NamedTuple|namedtuple|TypedDict|deprecated|dataclass|dataclass_transform|field|auto|cast|property|object|frozenset|float|startswith)"
@@ -28,7 +30,8 @@ final class PythonContent {
 
   private PythonContent() {}
 
-  /// Whether the source has no loop, no f-string, and no call but those that declare a type.
+  /// Whether the source only declares things, as a type stub should: it has no loop, `with`
+  /// statement or f-string, and calls only functions such as `TypeVar`.
   static boolean isStub(String source) {
     return ExceptionTranslator.tryParse(() -> PythonTokenizer.tokenize(source))
         .filter(tokens ->
@@ -62,7 +65,8 @@ final class PythonContent {
     return position > limit && Stream.of("def", "class").anyMatch(tokens.get(position - 1)::is);
   }
 
-  /// Whether the text parses as Python, and has something that sets it apart from JavaScript.
+  /// Whether the text parses as Python and has an import, a definition or a call such as `exec()`.
+  /// Parsing is not enough, because simple JavaScript is valid Python too.
   static boolean isModule(String text) {
     // Parse only the first lines, because a JavaScript bundle can have many megabytes.
     String firstLines =

@@ -34,7 +34,8 @@ final class ReleaseArchives implements AutoCloseable {
     return resources.fetcher().findOrDownload(name, file);
   }
 
-  /// Returns empty for an unreadable file, which then cannot justify any difference in the update.
+  /// Opens a file of the previous release. Returns empty if it is unreadable, so that the update is
+  /// judged as if the file did not exist.
   Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
     try {
       return Optional.of(open(file));
@@ -75,7 +76,8 @@ final class ReleaseArchives implements AutoCloseable {
     }
   }
 
-  /// Closes the wheels to save resources, as a release can have a hundred. Their sdist stays open.
+  /// Closes the open wheels to save resources, because a release can have a hundred. The sdist
+  /// stays open.
   void closeWheels() {
     openFiles.values().stream()
         .filter(SdistOrWheelWithGitBlobIds::isWheel)

@@ -12,8 +12,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
-/// The commit and the sdist of one release, which its files are traced to. The sdist is opened only
-/// on demand.
+/// The commit and the sdist of one release: the sources that [FileTracer] compares its files with.
+/// The sdist is opened only on demand.
 final class ReleaseSource {
   private final Release release;
   private final Optional<CommitComparison> commit;
@@ -26,7 +26,8 @@ final class ReleaseSource {
 
   /// @param comparison the comparison of the commit with the sdist, or with a wheel if there is no
   ///   sdist
-  /// @param replacedVersions see [VersionStamps]. The commit's own version counts too
+  /// @param replacedVersions a regular expression for the version numbers that a release job may
+  ///   overwrite, in addition to the version that the commit declares
   ReleaseSource(
       Release release,
       Optional<CommitComparison> comparison,
@@ -83,13 +84,15 @@ final class ReleaseSource {
         .map(archive -> trace(archive, /* isBuilt= */ false));
   }
 
-  /// Returns the same tracer for each call, so that an archive is compared only once.
+  /// Returns the tracer for an archive. Tracers are cached, so that each archive is compared only
+  /// once.
   FileTracer trace(SdistOrWheelWithGitBlobIds archive, boolean isBuilt) {
     return tracers.computeIfAbsent(
         List.of(archive, isBuilt), _ -> new FileTracer(archive, isBuilt, this));
   }
 
-  /// Returns empty if the release has no sdist. Prefers the commit's build settings to the sdist's.
+  /// Returns the mapping from installed paths to sdist paths, or empty if the release has no sdist.
+  /// It follows the commit's build settings, or the sdist's if there is no commit.
   Optional<SourcePaths> paths() {
     return paths.get();
   }

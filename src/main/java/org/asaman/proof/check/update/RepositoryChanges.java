@@ -22,8 +22,8 @@ import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
 ///
-/// @param writesComment whether a check comment will name an outage, so that a later run tries
-///   again
+/// @param writesComment whether asaman will save an outage in a check comment, so that a later run
+///   repeats the check
 /// @param outage the error of the selected repository's host, if it did not answer
 record RepositoryChanges(
     Selection selection,
@@ -31,8 +31,9 @@ record RepositoryChanges(
     PreviousRelease previous,
     boolean writesComment,
     Optional<RepositoryProblem> outage) {
-  /// Stops an update whose source cannot be downloaded, as after its release was deleted. The
-  /// result keeps the previous release's repository for the next update.
+  /// Creates the result that stops an update whose sdist or wheel cannot be downloaded, as when its
+  /// release was deleted. The result carries the previous release's repository, so that the next
+  /// update is still compared with it.
   static RepositoryChanges ofUnreadable(
       PackageUpdate update,
       PreviousRelease previous,
@@ -60,8 +61,9 @@ record RepositoryChanges(
   }
 
   /// Whether the project has really moved to this repository: the commit is on a branch, declares
-  /// the project, and is newer than the previous release's. The commit must also belong to this
-  /// exact version, because the owner may have an outdated copy with one late commit.
+  /// the project's name, and is newer than the previous release. It must also be tagged, attested
+  /// or declare this exact version, because the repository could be an outdated copy with one
+  /// recent commit.
   boolean continuesProject() throws InterruptedException {
     SourceRevision source =
         current.result().source().filter(found -> found.branch().isPresent()).orElse(null);
@@ -85,8 +87,9 @@ record RepositoryChanges(
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
-      // If a check comment will name the outage, a later run decides. That does not apply if the
-      // update itself chose the host.
+      // The host is down, so only a change of repository can stop the update. If a check comment
+      // saves the outage, leave that to a later run, unless the repository came from the update's
+      // own metadata.
       return selection
           .change()
           .filter(_ -> !writesComment || selection.basis() == Basis.UPDATE)
@@ -101,9 +104,9 @@ record RepositoryChanges(
             current.result().problems().stream()
                 .filter(problem ->
                     switch (problem.reason()) {
-                      // Accept the closest commit if it has every installed file. Another version
-                      // number remains a problem only if that commit may be older than the previous
-                      // release.
+                      // No commit matches exactly. That is a problem if the closest commit declares
+                      // another version, or if it lacks an installed file and the previous release
+                      // did match a commit.
                       case NO_COMMIT ->
                           hasOtherVersion() || (hasUncommittedFiles && !hadProblem(problem));
                       case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
@@ -115,9 +118,9 @@ record RepositoryChanges(
         .toList();
   }
 
-  /// Returns a problem if the update's commit may be older than the previous release's. An unknown
-  /// old commit counts too, if the uploader may have hidden it by deleting the old release. Skips a
-  /// repository that the update has chosen, because it lacks the old commit.
+  /// Returns a problem if the update's commit is older than the previous release's, or if the old
+  /// commit is unknown because that release was deleted, as an uploader could do to hide it. Skips
+  /// a repository that only the update declares, because it need not contain the old commit.
   private Optional<RepositoryProblem> findOlderCommit() {
     return previous
         .toBaseline()
@@ -137,8 +140,8 @@ record RepositoryChanges(
         .map(detail -> new RepositoryProblem(ProblemReason.OLDER_COMMIT, detail));
   }
 
-  /// Whether the settings name the repository, or a release that predates the update's uploader
-  /// does.
+  /// Whether the repository can be trusted: the user's settings give it, or an earlier release that
+  /// the update's uploader cannot have forged declares it.
   boolean isConfirmed() {
     return switch (selection.basis()) {
       case SETTINGS -> true;
@@ -150,7 +153,8 @@ record RepositoryChanges(
   }
 
   /// Returns the problem that stops an update which could not be compared with any commit. An
-  /// uploader can cause that on purpose, so it passes only if the previous release had it too.
+  /// uploader can cause that on purpose, so it is usually excused only if the previous release had
+  /// no commit either.
   private Optional<RepositoryProblem> findEvasion() {
     RepositoryProblem problem = current.result().problems().getLast();
     return Optional.of(problem).filter(_ -> !isExcused(problem));
@@ -173,7 +177,8 @@ record RepositoryChanges(
                 .isPresent());
   }
 
-  /// Returns why the release counts as unchecked.
+  /// Returns the reason why the release is `unchecked`: its host is down, its repository is
+  /// unconfirmed, or no commit was found.
   Optional<RepositoryProblem> findObstacle() {
     return outage
         .or(this::findUnconfirmedRepository)
@@ -183,9 +188,9 @@ record RepositoryChanges(
                 : Optional.of(current.result().problems().getLast()));
   }
 
-  /// Returns a problem if this is the package's first repository, which may be the uploader's own.
-  /// A match with it proves nothing, even for later releases, until the user names it or accepts a
-  /// move.
+  /// Returns a problem if the package had no repository until an update declared this one. It may
+  /// belong to a malicious uploader, so a match with it proves nothing. This lasts for later
+  /// releases too, until the user adds it to the settings or accepts a move.
   private Optional<RepositoryProblem> findUnconfirmedRepository() {
     boolean isUnconfirmed =
         switch (selection.basis()) {

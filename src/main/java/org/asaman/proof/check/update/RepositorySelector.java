@@ -20,8 +20,9 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// Chooses the repository that an update is compared with: the one in the settings, or else the
-/// previous release's, followed through renames. The update's own URL counts only if it has the
-/// same owner, if the user accepts the move, or if the package had no repository.
+/// previous release's, following redirects. The URL that the update declares is used only if it has
+/// the same owner as the old one, if the user accepts the move, or if the package had no
+/// repository.
 final class RepositorySelector {
   private final PackageUpdate update;
   private final PreviousRelease previous;
@@ -31,7 +32,8 @@ final class RepositorySelector {
 
   /// @param candidates the repositories to compare the update with
   /// @param change the change of repository that the user must accept
-  /// @param move another repository of the same owner, which counts instead if its commit fits
+  /// @param move a new repository of the same owner, which is used instead if
+  ///   [RepositoryChanges#continuesProject] confirms the move
   record Selection(
       RepositoryClaims candidates,
       Basis basis,
@@ -50,7 +52,7 @@ final class RepositorySelector {
   enum Basis {
     SETTINGS,
     PREVIOUS_RELEASE,
-    /// The update chose it, but it has the same owner as the previous release's repository.
+    /// The update declares a new repository, which has the same owner as the previous release's.
     SAME_OWNER,
     UPDATE
   }
@@ -77,7 +79,9 @@ final class RepositorySelector {
         previous.version().isEmpty()
             ? new Selection(declared, Basis.UPDATE)
             : selectAfterPrevious(declared, resources.claimReader().readClaims(name, wheel));
-    // A new package's previous release comes from the index, where the uploader can replace it.
+    // Stop if the update drops the repository that an earlier sync saved for this new package. Its
+    // previous release is no protection: that comes from the index, where the uploader can replace
+    // it.
     return update
         .history()
         .pendingRepository()
@@ -121,7 +125,8 @@ final class RepositorySelector {
               new Selection(
                   declared, Basis.UPDATE, findFirstRepository(declared, declaredByWheel)));
     }
-    // Look for any new URL, even an unused one, because the next update will trust them all.
+    // Look for any URL that the previous release lacked, even one that this check does not use,
+    // because the next update will trust all of this release's URLs.
     Optional<String> newUrl =
         Stream.concat(declared.remotes().stream(), declaredByWheel.remotes().stream())
             .filter(remote -> !wasNamedBefore(remote, expected))
@@ -142,7 +147,8 @@ final class RepositorySelector {
     }
     String fullDetail =
         detail + ", and version " + update.release().version() + " names " + newUrl.get();
-    // Until the old host answers, the new URL may still turn out to be a rename.
+    // If a host did not answer, the new URL may still turn out to be a rename, so stay with the old
+    // repository.
     if (hasUnansweredRequest || declared.isEmpty()) {
       return keep(expected, declared, Optional.of(fullDetail));
     }
@@ -157,8 +163,9 @@ final class RepositorySelector {
         findMove(expected, declared, declaredByWheel));
   }
 
-  /// Selects the update's only new repository, if the previous release's owner has it. Somebody who
-  /// can only upload cannot create a repository there.
+  /// Selects the update's new repository, if it declares only one, and that belongs to the owner of
+  /// the previous repository. An attacker who has only the index account cannot create a repository
+  /// there.
   private Optional<Selection> findMove(
       RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     return declared.repositories().stream()
@@ -175,8 +182,9 @@ final class RepositorySelector {
         .map(moved -> new Selection(moved, Basis.SAME_OWNER));
   }
 
-  /// Returns a problem if the update names the package's first repository, and the project has no
-  /// check comments. The next update would then trust that repository, so the user must decide now.
+  /// Returns a problem if the update declares the package's first repository, and the project has
+  /// no check comments that could mark it as unconfirmed. The next update would trust that
+  /// repository, so the user must decide on it now.
   private Optional<RepositoryProblem> findFirstRepository(
       RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     return previous
@@ -187,8 +195,8 @@ final class RepositorySelector {
         .map(RepositoryProblem::ofUnconfirmedRepository);
   }
 
-  /// Returns a repository that the next update would no longer know, because neither this update
-  /// nor a check comment names it.
+  /// Returns a repository of the previous release that the update no longer declares, unless a
+  /// check comment will save it. The next update could not be compared with that repository.
   private Optional<GitRemote> findDropped(RepositoryClaims expected, RepositoryClaims declared) {
     boolean wasAlreadyDropped =
         previous.evidence() == PackageHistory.RepositoryEvidence.NONE
@@ -201,8 +209,9 @@ final class RepositorySelector {
             .findFirst();
   }
 
-  /// Whether only the sdist of a published wheel still names the repository. The uploader could
-  /// delete that sdist, and the next update would then count as unchecked.
+  /// Whether the update's sdist declares the expected repository, but its published wheel does not.
+  /// The uploader could later delete the sdist, so that the next update has no repository and
+  /// passes as `unchecked`.
   private boolean isDroppedByWheel(
       RepositoryClaims expected, RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     ProjectName name = update.name().name();
@@ -226,8 +235,8 @@ final class RepositorySelector {
         declared, Basis.UPDATE, Optional.of(new RepositoryProblem(reason, detail)));
   }
 
-  /// Selects the previous release's repositories. Prefers the update's entry for each, which has
-  /// the URL after a rename, and the attested commit.
+  /// Selects the previous release's repositories. If the update declares one of them too, uses the
+  /// update's entry, which has the current URL after a rename, and the attested commit.
   private Selection keep(
       RepositoryClaims expected, RepositoryClaims declared, Optional<String> changeDetail) {
     return new Selection(

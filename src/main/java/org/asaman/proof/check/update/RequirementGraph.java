@@ -16,8 +16,8 @@ import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 
 /// Follows the `Requires-Dist` fields of packages, as an installer does.
 ///
-/// @param environments the marker values of each Python and platform. A requirement counts if it
-///   applies to one of them
+/// @param environments the marker values of each Python and platform. A requirement is followed if
+///   its marker is true for any of them
 record RequirementGraph(
     Map<ProjectName, List<Requirement>> requirements, List<Map<String, String>> environments) {
   private static final int OLDEST_PYTHON_MINOR = 7;
@@ -56,9 +56,9 @@ record RequirementGraph(
                 .map(Node::name));
   }
 
-  /// Returns what `published` requires and `installed` does not, for the same requested extra.
-  /// Ignores the marker of a package that `installed` never names, because a resolver may evaluate
-  /// it differently.
+  /// Returns the packages and extras that `published` requires and `installed` does not, comparing
+  /// extra by extra. A package that `installed` never mentions is returned whatever its marker,
+  /// because a resolver may evaluate the marker differently.
   Stream<Node> findAdditions(List<Requirement> published, List<Requirement> installed) {
     Set<ProjectName> names = installed.stream().map(Requirement::name).collect(Collectors.toSet());
     Stream<Node> unnamed =
@@ -75,8 +75,9 @@ record RequirementGraph(
         .distinct();
   }
 
-  /// Adds the other machines on which the lock may have been resolved. A tool such as pip-compile
-  /// locks what its own machine needs, and drops the markers.
+  /// Returns a copy that also follows the requirements for other common platforms and Python
+  /// versions. The lock file may come from one of them: pip-compile, for example, locks what its
+  /// own machine needs, and drops the markers.
   RequirementGraph withCommonEnvironments() {
     List<Map<String, String>> widened = new ArrayList<>(environments);
     for (Map<String, String> platform : COMMON_PLATFORMS) {
@@ -102,7 +103,8 @@ record RequirementGraph(
         .flatMap(requirement -> Node.of(requirement.name(), requirement.extras()));
   }
 
-  /// Resolvers disagree on an invalid comparison in a marker, so such a requirement counts.
+  /// Whether the requirement's marker is true. Also true for an invalid comparison, because
+  /// resolvers disagree on its result.
   private static boolean mayApply(
       Requirement requirement, Map<String, String> markers, String extra) {
     return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, Set.of(extra)))

@@ -24,11 +24,11 @@ import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 
-/// Reads the requirements that a resolver may have seen for a release. It may have taken them from
-/// the sdist or from any wheel.
+/// Reads the requirements that a resolver may have seen for a release, in the metadata of its sdist
+/// or of any of its wheels.
 record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release release) {
-  /// Matches the version specifiers of a requirement. Resolvers accept some invalid ones, such as
-  /// `>=1.*`.
+  /// Matches a requirement up to its marker, with the name and extras as group 1. It is used to
+  /// remove the version specifiers, because resolvers accept some invalid ones, such as `>=1.*`.
   private static final Pattern SPECIFIERS_PATTERN = Pattern.compile("^([^;@(<>=!~]*+)[^;]*+");
 
   /// Reads the requirements of a local wheel.
@@ -42,8 +42,9 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
     }
   }
 
-  /// Returns the requirements of all these files together. If the index serves no metadata files,
-  /// this downloads the newest platform wheel in full, and only the last bytes of the other wheels.
+  /// Returns the union of the requirements of these files. If the index serves no separate metadata
+  /// files, this downloads only the newest platform-specific wheel in full, and only the last bytes
+  /// of the other platform-specific wheels.
   List<Requirement> read(Stream<DistributionFile> files) {
     ReleaseRepositoryFinder reader =
         new ReleaseRepositoryFinder(
@@ -80,8 +81,8 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
     return List.copyOf(requirements);
   }
 
-  /// Returns the requirements of a locked file. For an sdist that lists none, this returns those of
-  /// the first wheel, unless that was uploaded over a day later.
+  /// Returns the requirements of a locked file. If an sdist lists none, returns those of the
+  /// release's earliest wheel, provided that it was uploaded at most a day after the sdist.
   List<Requirement> readLocked(DistributionFile locked, List<DistributionFile> files) {
     Optional<Instant> cutoff =
         files.stream()
@@ -102,7 +103,8 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
     return requirements.isEmpty() ? read(firstWheel.stream()) : requirements;
   }
 
-  /// Whether a release's files have different upload days, or include several pure wheels.
+  /// Whether a wheel may have been added to the release later: its files were uploaded on different
+  /// days, or it has several pure wheels.
   static boolean mayHaveGainedWheel(List<DistributionFile> files) {
     return files.stream()
                 .flatMap(file -> file.uploadTime().stream())

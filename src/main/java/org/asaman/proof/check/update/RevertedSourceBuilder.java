@@ -29,10 +29,11 @@ record RevertedSourceBuilder(
     UpdateBuild build, CommitComparison comparison, UpdateCheck.Resources resources) {
   private static final int MAX_FILE_BYTES = 256 << 20;
 
-  /// Builds the sdist with `paths` as they are in the commit. Returns empty if no build can run.
+  /// Builds the sdist with the files at `paths` reverted to their committed content. Returns empty
+  /// if no build can run.
   ///
-  /// @param substitutes the files to use for paths that the commit lacks. Other such paths are
-  ///   removed
+  /// @param substitutes the content for those of `paths` that the commit lacks. A path that is in
+  ///   neither is deleted
   Optional<ComparisonBuild.Result> buildWithout(
       Set<String> paths, UnexplainedFiles differences, Map<String, SourceTree.Entry> substitutes)
       throws InterruptedException {
@@ -52,8 +53,8 @@ record RevertedSourceBuilder(
   }
 
   /// Whether a build of the commit fails, or produces at most `binaryCount` binaries. Returns false
-  /// if the commit cannot be read again, or the package has patches, whose absence could explain a
-  /// failure.
+  /// if the commit cannot be read again. Also returns false if the user patches the package,
+  /// because the commit might fail only for lack of the patches.
   boolean commitBuildsAtMost(int binaryCount) throws InterruptedException {
     if (!build.patchedFiles().isEmpty()) {
       return false;
@@ -105,7 +106,7 @@ record RevertedSourceBuilder(
       entries.remove(ArchiveMemberPaths.normalize(path));
       parentsOf(path).forEach(parent -> entries.remove(parent, new SourceTree.Entry.Folder()));
     }
-    // A file in a symlinked directory is replaced under the path that the link points to.
+    // Skip a path below a symlinked directory. That file is replaced under its real path instead.
     List<String> directPaths =
         replacements.keySet().stream()
             .filter(path -> parentsOf(path).noneMatch(parent -> entries.containsKey(parent)))
@@ -117,8 +118,9 @@ record RevertedSourceBuilder(
     return ArchiveMemberPaths.ancestorDirectories(path).stream().map(ArchiveMemberPaths::normalize);
   }
 
-  /// Returns every path at which the two wheels differ. That includes files that vary from build to
-  /// build, because an uploader can make a file vary.
+  /// Returns every path at which the project's wheel and the reverted build's wheel differ.
+  /// Includes files that change from build to build, because an uploader could randomize a file to
+  /// hide a change.
   static Set<String> changedPaths(ComparisonBuild.Built result) {
     return Stream.of(result.copies(), result.outputs(), result.unstableFiles())
         .flatMap(Set::stream)

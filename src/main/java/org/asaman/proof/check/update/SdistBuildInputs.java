@@ -21,8 +21,9 @@ final class SdistBuildInputs {
 
   private SdistBuildInputs() {}
 
-  /// Returns those of `paths` that are compiler inputs, compiler settings or machine code, or whose
-  /// name is in such an input or setting, as in `#include "table.def"`.
+  /// Returns those of `paths` that may affect the machine code: source files, compiler settings and
+  /// binaries, and any file whose name appears in a source or settings file, as in `#include
+  /// "table.def"`.
   static Set<String> find(FileTree sdist, Set<String> paths) {
     Set<String> unseenNames =
         paths.stream()

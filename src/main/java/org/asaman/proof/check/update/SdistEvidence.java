@@ -34,7 +34,8 @@ final class SdistEvidence {
   private final FileTracer wheel;
   private final PreviousRelease previous;
 
-  /// Empty if the update is no wheel, or lacks an sdist or a commit.
+  /// How the sdist differs from the commit. Empty if the update is not a wheel, or has no sdist or
+  /// no commit.
   private final Optional<ComparisonResult> differences;
 
   private final Supplier<PreviousFiles> previousFiles = new Lazy<>(this::compareWithOldSdist);
@@ -76,7 +77,8 @@ final class SdistEvidence {
     return hasMachineCode.get();
   }
 
-  /// Whether the sdist differs from its commit in more than files that seem to be unused.
+  /// Whether the sdist has an unexplained difference from its commit. Files that seem to be unused
+  /// are ignored, unless the wheel contains a copy.
   boolean hasReportedDifferences() {
     return differences.stream()
         .flatMap(result ->
@@ -106,10 +108,11 @@ final class SdistEvidence {
         .toList();
   }
 
-  /// Describes the sdist of a published wheel. asaman cannot know which files its build read, so it
-  /// judges each file by its name.
+  /// Returns the facts on the differing files in the sdist of a published wheel. asaman cannot know
+  /// which files the publisher's build read, so it judges each file by its name.
   ///
-  /// @param wheelFiles the wheel's files. Their facts also apply to their originals in the sdist
+  /// @param wheelFiles the facts on the wheel's files. An sdist file that the wheel has a copy of
+  ///   is not described again
   List<FileFacts> describe(List<FileFacts> wheelFiles) {
     SdistUse use = update.ignoresSdist() ? SdistUse.NONE : update.otherFiles().sdistUse();
     List<VerificationFinding> findings =
@@ -150,7 +153,8 @@ final class SdistEvidence {
             isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path),
             facts);
         Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
-        // If the old release compiled nothing, its compiler inputs were never checked.
+        // Compare with the old sdist, except for a compiler input if the old release compiled
+        // nothing: that file was then never checked.
         if (VerdictTable.decide(facts).outcome() != UpdateOutcome.PASSED
             && (!isInput || compilerInputs.get().wasCompiled())) {
           facts.addAll(previousFiles.get().describe(finding));
@@ -191,8 +195,9 @@ final class SdistEvidence {
             .findCandidates(listUnexplained(), differences.get().unexplainedFiles());
   }
 
-  /// Describes the sdist from which asaman has compiled the wheel. Only a build without a
-  /// difference shows that the compiler has not read it.
+  /// Returns the facts on the differing files in the sdist from which asaman compiled the wheel. It
+  /// builds the sdist again with the differences reverted, to see which of them affect the machine
+  /// code.
   List<FileFacts> describeByBuilding() throws InterruptedException {
     List<VerificationFinding> candidates = findCandidates();
     if (candidates.isEmpty()) {
@@ -216,10 +221,11 @@ final class SdistEvidence {
         .toList();
   }
 
-  /// If all of the sdist's differences seem to be unused, the committed build script has probably
-  /// written the wheel's other files. A build without the differences shows which.
+  /// Tries to explain the wheel's generated files, if the sdist differs from the commit only in
+  /// files that seem unused. Builds the sdist with those files reverted, and marks each wheel file
+  /// that stays the same as produced by the committed build script.
   ///
-  /// @return whether such a build has run
+  /// @return whether the build ran and succeeded
   boolean buildWithoutUnusedFiles() throws InterruptedException {
     if (!wheel.isBuilt || differences.isEmpty() || hasReportedDifferences()) {
       return false;
@@ -269,8 +275,8 @@ final class SdistEvidence {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the finding on the sdist's original of a wheel's file, even if the user has patched
-  /// it.
+  /// Returns the finding on the sdist file that the wheel's file at `path` was copied from. The
+  /// user's patches may have changed the copy.
   Optional<VerificationFinding> findFindingOfOriginal(String path) {
     return wheel
         .findInstalledPath(path)
@@ -286,7 +292,8 @@ final class SdistEvidence {
         .map(original -> sdist().findDifferences().get(original));
   }
 
-  /// Groups the sdist's files that `--repository` reports as differing.
+  /// Groups by file name the sdist files that `asaman verify --repository` would report as
+  /// differing from the commit.
   private Map<String, Set<String>> groupReportedByFileName() {
     if (differences.filter(ComparisonResult::hasDifferences).isEmpty()) {
       return Map.of();

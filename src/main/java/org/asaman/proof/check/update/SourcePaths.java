@@ -26,14 +26,16 @@ record SourcePaths(FileTree sdist, Optional<PredictedWheelContents> layout) {
             () -> StaticallyAnalyzedProject.analyze(sdist, release).predictedContents()));
   }
 
-  /// Returns the path that the build settings give the file. The sdist may lack that file.
+  /// Returns the sdist path that the build settings map to `installedPath`. The sdist may lack that
+  /// file.
   Optional<String> find(String installedPath) {
     return layout.flatMap(contents -> contents.findSourcePath(installedPath));
   }
 
-  /// Like [#find], but a build script may take a file from elsewhere. So if the settings name no
-  /// candidate, this returns one whose path ends in the installed path. That is only a guess, so
-  /// the caller must compare the content too.
+  /// Returns the one of `candidates` that gets installed at `installedPath`. If the build settings
+  /// map none there, guesses the shortest candidate that ends in `installedPath`, because a build
+  /// script may copy files from elsewhere. The caller must confirm the guess by comparing the
+  /// content.
   Optional<String> findAmong(Set<String> candidates, String installedPath) {
     String suffix =
         installedPath.startsWith(".") ? ArchiveMemberPaths.fileName(installedPath) : installedPath;
@@ -49,8 +51,8 @@ record SourcePaths(FileTree sdist, Optional<PredictedWheelContents> layout) {
     return layout.filter(contents -> contents.isSourcePathInPackage(sourcePath)).isPresent();
   }
 
-  /// Returns the sdist's files under their installed paths. They stand in for a wheel that only a
-  /// build could give.
+  /// Returns the sdist's files under their installed paths, as an approximation of its wheel that
+  /// needs no build.
   ///
   /// @param wheel a wheel of the package, with files that the build settings may not predict
   FileTree toInstalledLayout(FileTree wheel) {

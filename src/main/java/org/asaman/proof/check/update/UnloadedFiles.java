@@ -60,7 +60,8 @@ final class UnloadedFiles {
         && !UNSAFE_REQUEST_PATTERN.matcher(text).find();
   }
 
-  /// Whether the wheel has no module, script or other code that could read a file of its stubs.
+  /// Whether the wheel consists only of `-stubs` packages and metadata, so that it has no code that
+  /// could read its own files.
   private boolean checkOnlyStubs() {
     return installed.paths().stream()
         .allMatch(path ->
@@ -80,7 +81,8 @@ final class UnloadedFiles {
         && !installed.isSymlink(path);
   }
 
-  /// Returns empty unless the file is text, or compressed text, that is no program.
+  /// Reads a text file, and decompresses it if its name ends in `.gz`. Returns empty for binary
+  /// content, and for a program such as a Python script.
   private Optional<String> readText(String path) {
     return installed
         .readBytes(path)

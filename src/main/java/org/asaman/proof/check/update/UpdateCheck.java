@@ -54,8 +54,8 @@ import org.asaman.proof.result.VerificationFinding;
 /// Checks package updates, for `asaman review`, `asaman sync` and `asaman verify --since`.
 ///
 /// It finds each update's commit. [UpdateEvidence] then collects the facts on each file, and
-/// [VerdictTable] decides. Each command chooses which evidence is available: it passes the builders
-/// in [Resources], and the package's history and other files in each [PackageUpdate].
+/// [VerdictTable] gives the verdicts. The commands differ only in their input: the builders in
+/// [Resources], and the package's history and other files in each [PackageUpdate].
 public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
 
@@ -76,7 +76,8 @@ public final class UpdateCheck {
       return fetcher.store();
     }
 
-    /// Whether this run can build. It may search for a Python, so test it after cheaper conditions.
+    /// Whether this run can build wheels. This may search for a Python interpreter, so callers test
+    /// cheaper conditions first.
     boolean canBuild() {
       return !builders.get().isEmpty();
     }
@@ -86,7 +87,7 @@ public final class UpdateCheck {
           fetcher.index(), store(), new GitHostAllowlist(repositoryConfig.hosts()));
     }
 
-    /// Returns the repository that the user's settings name for a package, if any.
+    /// Returns the repository that the user has configured for a package, if any.
     RepositoryClaims findConfigured(ProjectName name) {
       return RepositoryClaims.of(
           Optional.ofNullable(repositoryConfig.repositories().get(name)).stream()
@@ -267,9 +268,9 @@ public final class UpdateCheck {
         .collect(Collectors.toSet());
   }
 
-  /// Describes the tripwire's findings, except those that the user's patches cause. Each gets its
-  /// own [FileFacts], even for a file that already has some, because the user must accept it
-  /// separately.
+  /// Returns a [FileFacts] for each finding of the tripwire, except those that the user's patches
+  /// cause. It is separate from the other facts on that file, because the user must accept the
+  /// finding separately.
   private static List<FileFacts> describeNewBehavior(
       PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
     List<VerificationFinding> stops = tripwire.findStops(isCommitted);
@@ -300,8 +301,9 @@ public final class UpdateCheck {
         .toList();
   }
 
-  /// Stops an update that comes from another index, unless it is evidently the same project: all
-  /// its files match a commit of the old release's repository.
+  /// Adds a finding that stops an update which comes from another index than the old release. Adds
+  /// none if the update is clearly the same project, because all its files match a commit in the
+  /// old release's repository.
   public static UpdateCheckResult addIndexChange(
       UpdateCheckResult result, Release release, IndexChange change) {
     if (result.obstacle().isEmpty()

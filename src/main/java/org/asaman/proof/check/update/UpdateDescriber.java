@@ -40,7 +40,8 @@ import org.asaman.proof.result.UpdateRemark.Kind;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Works out what an update changes, for its row in a report. It builds nothing.
+/// Summarizes what an update changes, such as its size and new dependencies, for the report. It
+/// runs no build.
 ///
 /// @param tracer traces the update's wheel, or its sdist if the update has no wheel
 /// @param verdicts the verdicts on the update's files
@@ -58,8 +59,8 @@ record UpdateDescriber(
       Pattern.compile(
           "(?i)(.*[^a-z])?(releases?|rel|stable|maint|maintenance|lts)([^a-z].*)?|([a-z]*[-_/])?v?\\d+([-._](\\d+|x))*([-_/]?[a-z]*\\d*)?");
 
-  /// Describes the update. Unreadable parts of the old release count as missing, so the update
-  /// appears to add more.
+  /// Describes the update. Any part of the old release that cannot be read is treated as absent, so
+  /// the description may overstate what is new.
   ///
   /// @param changes the update's findings, and the commit that it was compared with
   UpdateDescription describe(
@@ -94,7 +95,8 @@ record UpdateDescriber(
       }
       remarks.addAll(ExceptionTranslator.tryGet(this::findPublishingChanges).orElse(List.of()));
     }
-    // The closest commit of a generated release is not its source, so a link would mislead.
+    // Give no commit for a release that a tool generates, as with typeshed's stubs. The closest
+    // commit is not its source, so a link to it would mislead.
     Optional<SourceRevision> source =
         changes
             .source()
@@ -105,7 +107,8 @@ record UpdateDescriber(
     Optional<GitRefs> refs =
         source.flatMap(revision -> findRefs(revision, comparison.candidates()));
     refs.flatMap(known -> findNewBranch(source.orElseThrow(), known)).ifPresent(remarks::add);
-    // An old sdist lacks what a build adds, so compare it with the new sdist.
+    // If only the old sdist is available, measure the changes against the new sdist. The new wheel
+    // would also show the files that a build adds.
     FileTree measured =
         oldFiles.isPresent() || isNewPackage()
             ? current
@@ -123,8 +126,8 @@ record UpdateDescriber(
             .findFirst());
   }
 
-  /// Returns a remark on the checked file's age. The file may be younger than the rest of its
-  /// release.
+  /// Returns a remark if the checked file was uploaded in the last week. Uses the file's own upload
+  /// time, because a wheel may be added to an old release.
   private Optional<UpdateRemark> findAge() {
     return ExceptionTranslator.tryFind(() ->
             tracer
@@ -184,8 +187,8 @@ record UpdateDescriber(
   }
 
   private List<UpdateRemark> findNewAbilities(Optional<SdistOrWheelWithGitBlobIds> oldWheel) {
-    // Compare remarks and not entry points, so that an entry point with a new target is not
-    // reported.
+    // Compare the remarks, which have only an entry point's name, so that an existing entry point
+    // with a new target is not reported.
     List<UpdateRemark> old = oldWheel.map(UpdateDescriber::listAbilities).orElse(List.of());
     return listAbilities(tracer.archive).stream()
         .filter(ability ->
@@ -239,7 +242,8 @@ record UpdateDescriber(
         .map(workflow -> new UpdateRemark(Kind.OTHER_WORKFLOW, workflow));
   }
 
-  /// Returns empty for an ability that stops the update anyway, such as a startup file.
+  /// Converts a new ability, such as a new dependency, to a remark. Returns empty for one that
+  /// stops the update anyway, such as a startup file.
   private static Optional<UpdateRemark> toRemark(CodedReason ability, String path) {
     List<String> fields = ability.fields().stream().map(Object::toString).toList();
     return Optional.ofNullable(
@@ -255,7 +259,8 @@ record UpdateDescriber(
         });
   }
 
-  /// Reports a commit that is on no main branch, release branch or branch of the previous release.
+  /// Returns a remark if the commit's branch is unusual: not a main branch, not named like a
+  /// release branch, and not the previous release's branch.
   private Optional<UpdateRemark> findNewBranch(SourceRevision source, GitRefs refs) {
     return source
         .branch()
@@ -266,7 +271,8 @@ record UpdateDescriber(
         .map(branch -> new UpdateRemark(Kind.NEW_BRANCH, branch));
   }
 
-  /// Prefers the previous release's tag, which needs no download of that release's sdist.
+  /// Returns the ID of the previous release's commit. Tries its tag first, which avoids downloading
+  /// its sdist.
   private Optional<String> findPreviousCommit(GitRefs refs) {
     return new ReleaseGitTagMatcher(previousRelease())
         .findMatchingTags(refs.tags()).stream()
@@ -287,8 +293,8 @@ record UpdateDescriber(
         .flatMap(tracer.source.resources().repositories().get()::findRefs);
   }
 
-  /// Compares the stopped files that the commit lacks with their previous versions. A finding about
-  /// a file that the commit has already shows the lines that the upload changed.
+  /// Returns a diff against the previous release for each stopped file that is not in the commit. A
+  /// committed file needs none, because its finding already has a diff against the commit.
   private Map<String, List<ArchiveDifference>> computeDiffs(FileTree old) {
     Map<String, List<ArchiveDifference>> diffs = new HashMap<>();
     for (UpdatedFile file : verdicts) {

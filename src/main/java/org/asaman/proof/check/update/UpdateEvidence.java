@@ -18,7 +18,7 @@ import org.asaman.proof.result.VerificationFindingDetail;
 /// Collects the facts on each file of an update's wheel, or of the sdist that an installer would
 /// build. [SdistEvidence] adds the files of a wheel's sdist.
 ///
-/// It starts a build only if the run allows builds, and one could improve some file's verdict.
+/// It runs a build only if builds are allowed and the result could improve a verdict.
 final class UpdateEvidence {
   private final PackageUpdate update;
   private final PreviousRelease previous;
@@ -75,7 +75,8 @@ final class UpdateEvidence {
       tracer.buildSource();
       files = describeFiles();
     }
-    // If a build reproduces the old release's file, the new one must be reproducible too.
+    // Build the old release too. If that reproduces an old file, the update's version of it must be
+    // reproducible as well, and cannot pass as generated.
     if (files.stream().anyMatch(this::isGeneratedCodeOrData) && source.resources().canBuild()) {
       previousFiles.buildOldSource();
       files = describeFiles();
@@ -91,8 +92,8 @@ final class UpdateEvidence {
                     && file.reason().outcome() == UpdateOutcome.STOPPED));
   }
 
-  /// Whether the file is generated code or data. Web assets do not count, because a build that runs
-  /// npm takes minutes to fail without a network.
+  /// Whether the file is generated code or data that a build might explain. Excludes type stubs and
+  /// web assets, because a build that runs npm takes minutes to fail without a network.
   private boolean isGeneratedCodeOrData(FileFacts file) {
     return file.reason().isGenerated()
         && tracer
@@ -108,7 +109,8 @@ final class UpdateEvidence {
   private FileFacts describe(String path) {
     FileTracer.Trace trace = tracer.trace(path);
     if (trace.fact() == Fact.DIFFERS && tracer.isBuilt && isMachineCode(path)) {
-      // The compiler's output is never committed. Its input files are checked instead.
+      // asaman compiled this binary itself, so it cannot be in the commit. [SdistEvidence] checks
+      // the compiler's input files instead.
       trace = new FileTracer.Trace(Fact.BUILT_FROM_COMMIT);
     }
     Set<Fact> facts = EnumSet.of(trace.fact());
@@ -142,7 +144,8 @@ final class UpdateEvidence {
     }
     Fact.MACHINE_CODE.addIf(isBinary && FileTracer.isAboutContent(finding), facts);
     Fact.HAD_MACHINE_CODE.addIf(isBinary && previous.hadMachineCode(source.hasCommit()), facts);
-    // mypyc and Cython compile a module into an extension of the same name.
+    // mypyc and Cython compile `a.py` to an extension module `a.so`, so an expected extension
+    // module may shadow its source.
     Fact.HIDES_MODULE.addIf(
         tracer.hidesModule(path) && !(isBinary && isKnownExtension(finding)), facts);
     Fact.IN_UNREAD_SUBMODULE.addIf(sdist.mayBeFromUnreadSubmodule(path), facts);
@@ -180,8 +183,8 @@ final class UpdateEvidence {
             .isPresent();
   }
 
-  /// Files are compared by content and not by name, because setuptools puts the version into the
-  /// names of some `.pth` files.
+  /// Returns a finding for each file that runs at Python startup and that the old release lacked.
+  /// Compares by content, because setuptools puts the version into the names of some `.pth` files.
   private Map<String, VerificationFinding> findNewStartupFiles() {
     Map<String, VerificationFinding> findings = new HashMap<>();
     RiskyWheelCapabilities.findStartupFiles(tracer.archive.files())
@@ -215,7 +218,8 @@ final class UpdateEvidence {
                   FindingCollector.sanitizeDetail(
                       String.join(", ", previousFiles.findNewDeclarations(path)))));
     }
-    // Report a copy under its path in the sdist, so that a decision for `--repository` matches.
+    // Report a file that was copied from the sdist under its sdist path, so that a decision made
+    // for `asaman verify --repository` applies to it too.
     return sdist.findFindingOfOriginal(finding.path()).orElse(finding.escalateNote());
   }
 }

@@ -18,8 +18,8 @@ import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Lists what the user must decide on before an update passes: its stopped files, and the evidence
-/// that the old release had and this one has lost, such as an attestation.
+/// Lists the findings that the user must accept before an update passes: its stopped files, and
+/// anything that the old release had and the update lacks, such as an sdist or an attestation.
 ///
 /// @param files the verdicts on the update's files
 record UpdateFindings(
@@ -48,7 +48,8 @@ record UpdateFindings(
                 .find(update.release(), tracer.source.resources().fetcher()));
   }
 
-  /// Returns the worst finding for each file, which may be both installed and compiled.
+  /// Returns the most severe finding for each file. A file can have two verdicts if it is both
+  /// installed and used as a compiler input.
   private List<VerificationFinding> listFileFindings() {
     Set<List<Object>> seenFiles = new HashSet<>();
     List<VerificationFinding> inWheel = new ArrayList<>();
@@ -86,8 +87,8 @@ record UpdateFindings(
                 .stream());
   }
 
-  /// Returns a finding if the update drops its sdist. Without a commit, a wheel can be compared
-  /// only with the sdist, so omitting it must not help an uploader.
+  /// Returns a finding if the update has neither a commit nor an sdist, but the previous release
+  /// had an sdist. Otherwise an uploader could avoid every comparison by omitting the sdist.
   private Optional<VerificationFinding> findLostSdist() {
     return previous
         .version()
@@ -99,7 +100,8 @@ record UpdateFindings(
         .map(version -> createFinding(RiskyPackageUpdateDetector.describeLostSdist(version)));
   }
 
-  /// An unread archive stops the update, unless the release has unchecked machine code anyway.
+  /// Returns a finding for each locked archive that asaman has not read. Returns none if the
+  /// release has machine code, which leaves it unchecked anyway.
   private Stream<VerificationFinding> findUnreadFiles() {
     boolean hasMachineCode = files.stream().anyMatch(file -> file.reason().isMachineCode());
     return files.stream()
@@ -113,7 +115,8 @@ record UpdateFindings(
                         : "has a locked wheel that could not be read: " + file.archive())));
   }
 
-  /// Returns empty if every file has passed, as the attestation then adds nothing.
+  /// Returns a finding if the previous release had an attestation and the update has none. Returns
+  /// empty if every file has passed, because the content is then verified without it.
   Optional<VerificationFinding> findLostAttestation() {
     return files.stream().allMatch(file -> file.outcome() == UpdateOutcome.PASSED)
         ? Optional.empty()

@@ -33,16 +33,17 @@ import java.util.List;
 import java.util.Set;
 import org.asaman.proof.result.UpdateReason;
 
-/// Gives each file of an update its verdict. The first clause that fits decides, and the last
-/// clause stops every other file. docs/concepts/updates.md has the same table for users.
+/// Gives each file of an update its verdict. The first clause that matches the file's facts
+/// decides, and the last clause stops any remaining file. docs/concepts/updates.md has the same
+/// table for users.
 ///
-/// The policy then applies the user's decisions. A file passes if the user has accepted its very
-/// bytes, and is unchecked if a pattern covers it.
+/// The policy later applies the user's decisions: a file passes if the user has accepted its exact
+/// content, and is unchecked if the user has accepted a pattern that matches its path.
 final class VerdictTable {
   static final List<Clause> CLAUSES =
       List.of(
-          // These come before the commit counts, because an attacker who can push may commit such
-          // files.
+          // These clauses apply even to a file that equals the commit, because an attacker with
+          // push access can commit malicious files.
           clause(UpdateReason.TRIPWIRE, SETS_OFF_TRIPWIRE),
           clause(UpdateReason.PATCH, PATCHED),
           clause(UpdateReason.STARTUP_FILE, NEW_STARTUP_FILE),
@@ -66,7 +67,8 @@ final class VerdictTable {
           clause(UpdateReason.FIRST_MACHINE_CODE, MACHINE_CODE),
           clause(UpdateReason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
-          // The commit lacks a submodule's files, but they must not count as generated.
+          // The commit seems to lack the files of an unread submodule. Match them here, so that the
+          // clauses below do not treat them as generated.
           clause(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
           // The file is unchecked, but so was its counterpart in the old release.

@@ -13,11 +13,12 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Recognizes the changes with which a release job writes the release's version or commit ID into a
-/// file. A change counts only in a line that names a version or commit, so `LIMIT = 1.0` cannot
-/// become `LIMIT = 9.0` in release 9.0.
+/// file. A version number may be replaced only where the line assigns to a name such as `version`,
+/// so `LIMIT = 1.0` cannot become `LIMIT = 9.0` in release 9.0.
 ///
 /// @param commit the ID of the release's commit
-/// @param replacedVersions a regular expression for the versions that the release's may replace
+/// @param replacedVersions a regular expression for the old version numbers that the release job
+///   may overwrite
 record VersionStamps(Release release, Optional<String> commit, String replacedVersions) {
   static final String RULE_NAME = "own-version";
   static final String ANY_VERSION = "\\d[\\w.+!-]{0,40}";
@@ -36,7 +37,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
     if (!finding.isModifiedFile() || !files.fingerprint(finding.path()).isText()) {
       return false;
     }
-    // The finding shows only some lines, so undo those, and compare the hash of the whole file.
+    // The finding's diff may be truncated. So revert the lines that it shows, and check that the
+    // whole file then has the source's hash.
     String text = "\n" + files.readText(finding.path()) + "\n";
     for (ArchiveDifference line : finding.differences()) {
       if (!isStamped(line.right(), line.left())) {
@@ -72,7 +74,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
                 "(?<![\\d.])(?<version>%s)(?!\\.?\\d)|[0-9a-f]{7,64}"
                     .formatted(Pattern.quote(release.version().toString())))
             .matcher(after);
-    // Turn the new line into a pattern for the old one.
+    // Build a regular expression for the old line: the new line, with alternatives in place of each
+    // version number or commit ID.
     StringBuilder pattern = new StringBuilder();
     int end = 0;
     while (stamps.find()) {
@@ -96,8 +99,8 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
     return before.matches(pattern + Pattern.quote(after.substring(end)));
   }
 
-  /// Whether the start of a line assigns to one of `names`, as `__version__: str = "` does. A
-  /// comparison does not count.
+  /// Whether `head`, the start of a line, ends in an assignment to one of `names`, as `__version__:
+  /// str = "` does. Returns false for a comparison such as `version >= "`.
   private static boolean endsWithName(String head, String names, String valuePrefix) {
     return head.matches("(?i)(.*\\W)?_*(%s)_*(: ?\\w+)?\\W+%s".formatted(names, valuePrefix))
         && !COMPARISON_PATTERN.matcher(head.replaceAll("<\\w+>|=>", "=")).find();

@@ -36,8 +36,8 @@ final class WheelDeclarations {
         && path.startsWith(InstalledLayout.DIST_INFO) == archive.isWheel();
   }
 
-  /// Returns what such a file declares. A requirement's version specifier is ignored, because the
-  /// locked version of the required package gets its own check.
+  /// Returns the requirements or entry points in a file such as `METADATA`. Version specifiers are
+  /// ignored, because the locked version of each required package is checked separately.
   ///
   /// @return the text of each declaration, under a key that is stable across releases
   static Map<Object, String> read(FileTree installed, String path) {

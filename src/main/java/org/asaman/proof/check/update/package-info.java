@@ -1,18 +1,19 @@
 /// Compares a new release of a package with its commit, and with the release that it replaces.
 ///
-/// To learn why a file got its verdict, start at [VerdictTable]. It decides by a set of [Fact]s,
-/// and each fact says which class finds it. [UpdateCheck] runs these steps for each wheel:
+/// To learn why a file got its verdict, start at [VerdictTable]. It derives the verdict from the
+/// file's [Fact]s. [UpdateCheck] runs these steps for each wheel:
 ///
 /// 1. [RepositorySelector] chooses the repository, and [CommitComparison] finds the commit there.
-///    [RepositoryChanges] lists the problems with either that the old release did not have.
+///    [RepositoryChanges] lists the repository problems that the old release did not have.
 /// 2. [UpdateEvidence] collects the facts on each file. [FileTracer] traces a file to its
 ///    [ReleaseSource], and [PreviousFiles] compares it with the [PreviousRelease].
 /// 3. [SdistEvidence] adds the files of the wheel's sdist. If asaman has compiled the wheel,
-///    [CompilerInputFinder] has [RevertedSourceBuilder] build it again without them.
+///    [CompilerInputFinder] has [RevertedSourceBuilder] build it again without the uncommitted
+///    changes.
 /// 4. [VerdictTable] decides on each file.
 /// 5. [UpdateFindings] lists the stopped files, and what stops the release as a whole, such as a
 ///    lost attestation or a package that the [HiddenRequirementFinder] finds.
-/// 6. [UpdateDescriber] works out what the update changes, for its row in a report.
+/// 6. [UpdateDescriber] summarizes what the update changes, for the report.
 ///
 /// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for `asaman
 /// verify --since`.
