@@ -30,7 +30,7 @@ final class AllowGeneratedMetadataRules {
   /// Returns the short name of a metadata file, such as `RECORD` for `.dist-info/RECORD`. Returns
   /// an empty string if `path` is not a metadata file.
   static String toMetadataFileName(PublishedAndExpectedFileTrees trees, String path) {
-    if (trees.comparisonKind != FileTreeComparisonKind.SOURCE) {
+    if (!trees.isSdist()) {
       return path.startsWith(InstalledLayout.DIST_INFO)
           ? path.substring(InstalledLayout.DIST_INFO.length())
           : "";
@@ -54,18 +54,17 @@ final class AllowGeneratedMetadataRules {
             .published
             .readBytes(path, FileTree.MAX_METADATA_BYTES)
             .flatMap(WheelMetadataReader::parseRecordPaths)
-            .filter(recordedPaths ->
-                recordedPaths.stream()
-                    .allMatch(
-                        recordedPath -> belongsToWheel(wheel, recordedPath.replace('\\', '/'))))
+            .filter(listedPaths ->
+                listedPaths.stream()
+                    .allMatch(listedPath -> belongsToWheel(wheel, listedPath.replace('\\', '/'))))
             .isPresent();
   }
 
-  private static boolean belongsToWheel(FileTree wheel, String recordedPath) {
+  private static boolean belongsToWheel(FileTree wheel, String listedPath) {
     String directory =
-        ArchiveMemberPaths.parentDirectory(recordedPath).replaceFirst("/__pycache__/$", "/");
-    return wheel.hasFile(recordedPath)
-        || (!directory.isEmpty() && !recordedPath.endsWith("/..") && wheel.hasDirectory(directory));
+        ArchiveMemberPaths.parentDirectory(listedPath).replaceFirst("/__pycache__/$", "/");
+    return wheel.hasFile(listedPath)
+        || (!directory.isEmpty() && !listedPath.endsWith("/..") && wheel.hasDirectory(directory));
   }
 
   /// Returns true if `path` is a `WHEEL` file that has only standard fields and does not split the
@@ -129,11 +128,9 @@ final class AllowGeneratedMetadataRules {
                           .predictedContents()
                           .legacyNamespacePackages()
                           .contains(line)
-                      || (trees.comparisonKind != FileTreeComparisonKind.SOURCE
+                      || (!trees.isSdist()
                           && trees.expected.hasDirectory(line.replace('.', '/') + "/")));
-      case "DESCRIPTION.rst" ->
-          trees.comparisonKind != FileTreeComparisonKind.SOURCE
-              && FileContentClassifier.isPlainText(content);
+      case "DESCRIPTION.rst" -> !trees.isSdist() && FileContentClassifier.isPlainText(content);
       case "DELVEWHEEL" -> text.matches("Version: [\\w.]+\\s*(Arguments: \\[.*]\\s*)?");
       case "RECORD.p7s" ->
           text.matches(

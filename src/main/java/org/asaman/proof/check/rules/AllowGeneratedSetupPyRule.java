@@ -60,8 +60,7 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
     }
     Map<String, PythonAstNode> variables = new HashMap<>();
     for (PythonAstNode statement : statements.subList(1, statements.size() - 1)) {
-      if (statement.kind() != Kind.ASSIGN
-          || !statement.text().isEmpty()
+      if (!statement.is(Kind.ASSIGN, "")
           || statement.children().size() != 2
           || statement.child(0).kind() != Kind.NAME
           || !statement.child(1).walk().stream()
@@ -73,9 +72,7 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
       }
     }
     PythonAstNode call = statements.getLast();
-    if (call.kind() != Kind.CALL
-        || call.child(0).kind() != Kind.NAME
-        || !call.child(0).text().equals("setup")) {
+    if (call.kind() != Kind.CALL || !call.child(0).is(Kind.NAME, "setup")) {
       return Optional.empty();
     }
     UnaryOperator<PythonAstNode> resolveVariable =
@@ -108,7 +105,7 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
       PublishedAndExpectedFileTrees trees, String keyword, PythonAstNode value) {
     if (!ALLOWED_KEYWORD_PATTERN.matcher(keyword).matches()
         || !(value.walk().stream().allMatch(node -> LITERAL_NODE_KINDS.contains(node.kind()))
-            || (value.kind() == Kind.NAME && value.text().equals("None")))) {
+            || value.is(Kind.NAME, "None"))) {
       return false;
     }
     // The build backend ignores this `setup.py`, but a user could run it by hand. So the script may

@@ -92,31 +92,31 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
                         : !FileContentClassifier.decodeLatin1(content).contains("#")))) {
       return false;
     }
-    PredictedWheelContents predictedContents = trees.project().predictedContents();
     if (!isConfiguredVersionFile(trees, path)
         || trees.shadowsModuleOrPackage(path)
         || hasCodeInNewComments(trees, path)) {
       return false;
     }
+    if (!trees.expected.hasFile(path)) {
+      return trees.isSdist()
+          || trees.project().predictedContents().isInstalledPathInPackage(path)
+          || path.matches("_\\w*version\\w*\\.py");
+    }
     // A generated file that replaces a source file must keep all its version variables, or imports
     // of those variables would fail.
-    return trees.expected.hasFile(path)
-        ? trees
-            .expected
-            .readBytes(path)
-            .filter(expectedContent ->
-                FileContentClassifier.decodeLatin1(expectedContent)
-                        .contains("def git_versions_from_keywords(")
-                    ? trees.published.readText(path).contains("\ndef get_versions():")
-                    : parseVersionFile(expectedContent).isPresent()
-                        && findVersionVariableNames(trees.published.readText(path))
-                            .containsAll(
-                                findVersionVariableNames(
-                                    FileContentClassifier.decodeLatin1(expectedContent))))
-            .isPresent()
-        : trees.comparisonKind == FileTreeComparisonKind.SOURCE
-            || predictedContents.isInstalledPathInPackage(path)
-            || path.matches("_\\w*version\\w*\\.py");
+    return trees
+        .expected
+        .readBytes(path)
+        .filter(replaced -> keepsVariables(trees.published.readText(path), replaced))
+        .isPresent();
+  }
+
+  private static boolean keepsVariables(String text, byte[] replacedContent) {
+    String replacedText = FileContentClassifier.decodeLatin1(replacedContent);
+    return replacedText.contains("def git_versions_from_keywords(")
+        ? text.contains("\ndef get_versions():")
+        : parseVersionFile(replacedContent).isPresent()
+            && findVersionVariableNames(text).containsAll(findVersionVariableNames(replacedText));
   }
 
   /// Returns true if two Python files do nothing but state `version`, and `content` has each
@@ -148,10 +148,7 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
     Stream<String> comments =
         publishedText
             .lines()
-            .filter(line ->
-                trees.comparisonKind == FileTreeComparisonKind.SOURCE
-                    && line.contains("#")
-                    && !expectedLines.contains(line))
+            .filter(line -> trees.isSdist() && line.contains("#") && !expectedLines.contains(line))
             .map(line -> line.substring(line.indexOf('#')));
     Stream<String> docstrings =
         PythonParser.parse(publishedText).stream()
@@ -168,7 +165,7 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     return Stream.of(
             Optional.of(path),
-            trees.comparisonKind == FileTreeComparisonKind.SOURCE
+            trees.isSdist()
                 ? Optional.of(path.replaceFirst("^src/", ""))
                 : predictedContents.findSourcePath(path))
         .flatMap(Optional::stream)

@@ -22,9 +22,10 @@ final class AllowOmittingUnusedFilesRules {
   /// Returns true if the missing file is an `__init__.py` that only declares a namespace package.
   /// Python treats a directory without `__init__.py` as a namespace package anyway.
   static boolean isMissingNamespaceInit(PublishedAndExpectedFileTrees trees, String path) {
+    String directory = ArchiveMemberPaths.parentDirectory(path);
     if (!path.endsWith("/__init__.py")
         || !trees.isMissing(path)
-        || !trees.published.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
+        || !trees.published.hasDirectory(directory)
         || trees.findOtherFilesForModule(path).findAny().isPresent()
         || trees.expected.readBytes(path).isEmpty()) {
       return false;
@@ -40,11 +41,10 @@ final class AllowOmittingUnusedFilesRules {
       return tokenTexts.isEmpty()
           ? path.equals(ArchiveMemberPaths.topLevelDirectory(path) + "__init__.py")
               && !trees.isProjectName(ArchiveMemberPaths.topLevelName(path))
-              && trees.expected.pathsUnder(ArchiveMemberPaths.parentDirectory(path)).stream()
-                  .allMatch(otherPath ->
-                      otherPath.equals(path)
-                          || !ArchiveMemberPaths.parentDirectory(otherPath)
-                              .equals(ArchiveMemberPaths.parentDirectory(path)))
+              && trees.expected.pathsUnder(directory).stream()
+                  .filter(
+                      otherPath -> ArchiveMemberPaths.parentDirectory(otherPath).equals(directory))
+                  .allMatch(path::equals)
           : NAMESPACE_DECLARATION_PATTERN.matcher(String.join(" ", tokenTexts) + " ").matches();
     } catch (IllegalArgumentException _) {
       return false;

@@ -34,12 +34,13 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    if (!path.endsWith(".py") || FileKind.runsAtPythonStartup(ArchiveMemberPaths.fileName(path))) {
+      return false;
+    }
     Optional<Map<String, PythonAstNode>> publishedVariables =
-        Optional.of(path)
-            .filter(_ ->
-                path.endsWith(".py")
-                    && !FileKind.runsAtPythonStartup(ArchiveMemberPaths.fileName(path)))
-            .flatMap(_ -> trees.published.readBytes(path, MAX_FILE_BYTES))
+        trees
+            .published
+            .readBytes(path, MAX_FILE_BYTES)
             .flatMap(AllowVersionConstantsModuleRule::parseModule)
             .flatMap(AllowVersionConstantsModuleRule::parseLiteralAssignments)
             .filter(variables -> declaresVersion(variables, trees.release().version()));
@@ -60,12 +61,10 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     boolean isConfiguredVersionFile =
         AllowGeneratedVersionFileRule.isConfiguredVersionFile(trees, path);
-    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
+    if (trees.isSdist()) {
       // The build may read a module that was added to the sdist, so allow only variables such as
       // the version or commit hash.
-      return isConfiguredVersionFile
-          && publishedVariables.keySet().stream()
-              .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate());
+      return isConfiguredVersionFile && hasOnlyBuildInfo(publishedVariables);
     }
     if (!trees.isInProjectPackage(path)
         || !(isConfiguredVersionFile
@@ -77,9 +76,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
     // version. Any other import could be an optional hook for local settings.
     boolean isImportedOnlyForBuildInfo =
         trees.expectedImports.get().isImportedByAnotherFile(path)
-            && (!importedNames.contains("")
-                || publishedVariables.keySet().stream()
-                    .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()))
+            && (!importedNames.contains("") || hasOnlyBuildInfo(publishedVariables))
             && importedNames.stream()
                 .allMatch(name ->
                     name.matches("\\*?") || BUILD_INFO_VARIABLE_PATTERN.matcher(name).matches());
@@ -89,9 +86,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
                 .project()
                 .buildScripts()
                 .referencesPathSegment(ArchiveMemberPaths.fileName(path)))
-        && (!importedNames.contains("*")
-            || publishedVariables.keySet().stream()
-                .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()));
+        && (!importedNames.contains("*") || hasOnlyBuildInfo(publishedVariables));
   }
 
   /// Returns true if the published copy of a module such as `_version.py` can safely replace the
@@ -122,12 +117,11 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
     }
     // The source module computes the version at run time. A build script may replace such a module
     // with constants.
-    return trees.comparisonKind != FileTreeComparisonKind.SOURCE
+    return !trees.isSdist()
         && ArchiveMemberPaths.fileName(path).contains("version")
         && trees.project().predictedContents().isIncomplete()
         && trees.project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path))
-        && publishedVariables.keySet().stream()
-            .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate())
+        && hasOnlyBuildInfo(publishedVariables)
         && expectedModule.get().children().stream()
             .noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
         && trees.expectedImports.get().findNamesImportedFrom(path).stream()
@@ -154,6 +148,10 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
 
   private static Optional<PythonAstNode> parseModule(byte[] content) {
     return PythonParser.parse(new String(content, UTF_8));
+  }
+
+  private static boolean hasOnlyBuildInfo(Map<String, PythonAstNode> variables) {
+    return variables.keySet().stream().allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate());
   }
 
   private static boolean isVersionName(String name) {

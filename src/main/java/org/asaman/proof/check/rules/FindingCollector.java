@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
@@ -220,54 +221,54 @@ public final class FindingCollector {
       PublishedAndExpectedFileTrees trees, String pathInTrees, String pathInArchive) {
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =
         RequirementAndEntryPointComparer.compareRequirements(trees, pathInTrees);
-    Optional<RequirementAndEntryPointComparer.MetadataMismatch> metadataMismatch =
+    RequirementAndEntryPointComparer.MetadataMismatch mismatch =
         requirementMismatch
             .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, pathInTrees))
-            .filter(mismatch -> !mismatch.isEmpty());
-    metadataMismatch.ifPresent(mismatch -> {
-      List<String> changedEntries =
-          Stream.concat(
-                  mismatch.unexpectedEntries().stream(),
-                  mismatch.missingEntries().stream().map("without "::concat))
-              .toList();
-      String detail =
-          sanitizeDetail(changedEntries.getFirst())
-              + (changedEntries.size() > 1 ? " and " + (changedEntries.size() - 1) + " more" : "");
-      List<String> diffLines =
-          Stream.concat(
-                  mismatch.unexpectedEntries().stream().map("-"::concat),
-                  mismatch.missingEntries().stream().map("+"::concat))
-              .map(FindingCollector::sanitizeDetail)
-              .toList();
-      boolean isAgainstCommit = trees.project().files() instanceof CommitFileTree;
-      boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
-      add(
-          new VerificationFinding(
-                  needsBuildToConfirm
-                      ? FindingType.NOT_CHECKED
-                      : isAgainstCommit
-                          ? FindingType.NOT_DECLARED_IN_COMMIT
-                          : requirementMismatch.isPresent()
-                              ? FindingType.REQUIREMENTS
-                              : FindingType.ENTRY_POINTS,
-                  pathInArchive,
-                  trees.published.hasFile(pathInTrees),
-                  !trees.published.hasFile(pathInTrees),
-                  List.of(
-                      new ArchiveDifference(
-                          pathInArchive,
-                          ArchiveDifference.Kind.METADATA,
-                          requirementMismatch.isPresent() ? "requirements" : "entry points",
-                          "",
-                          "",
-                          diffLines)))
-              .withMessageDetail(
-                  needsBuildToConfirm
-                      ? new VerificationFindingDetail.Remark("only a build can confirm " + detail)
-                      : new VerificationFindingDetail.ChangedDeclaration(
-                          detail, Optional.of(mismatch.reason()).filter(_ -> isAgainstCommit))));
-    });
-    return metadataMismatch.isPresent();
+            .orElse(null);
+    if (mismatch == null || mismatch.isEmpty()) {
+      return false;
+    }
+    List<String> changedEntries =
+        Stream.concat(
+                mismatch.unexpectedEntries().stream(),
+                mismatch.missingEntries().stream().map("without "::concat))
+            .map(FindingCollector::sanitizeDetail)
+            .toList();
+    String detail = ProblemFormatter.abbreviateList(changedEntries, 1);
+    List<String> diffLines =
+        Stream.concat(
+                mismatch.unexpectedEntries().stream().map("-"::concat),
+                mismatch.missingEntries().stream().map("+"::concat))
+            .map(FindingCollector::sanitizeDetail)
+            .toList();
+    boolean isAgainstCommit = trees.project().files() instanceof CommitFileTree;
+    boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
+    add(
+        new VerificationFinding(
+                needsBuildToConfirm
+                    ? FindingType.NOT_CHECKED
+                    : isAgainstCommit
+                        ? FindingType.NOT_DECLARED_IN_COMMIT
+                        : requirementMismatch.isPresent()
+                            ? FindingType.REQUIREMENTS
+                            : FindingType.ENTRY_POINTS,
+                pathInArchive,
+                trees.published.hasFile(pathInTrees),
+                !trees.published.hasFile(pathInTrees),
+                List.of(
+                    new ArchiveDifference(
+                        pathInArchive,
+                        ArchiveDifference.Kind.METADATA,
+                        requirementMismatch.isPresent() ? "requirements" : "entry points",
+                        "",
+                        "",
+                        diffLines)))
+            .withMessageDetail(
+                needsBuildToConfirm
+                    ? new VerificationFindingDetail.Remark("only a build can confirm " + detail)
+                    : new VerificationFindingDetail.ChangedDeclaration(
+                        detail, Optional.of(mismatch.reason()).filter(_ -> isAgainstCommit))));
+    return true;
   }
 
   public static Optional<VerificationFindingDetail> describeFirstAddedLine(

@@ -11,46 +11,30 @@ import org.asaman.proof.result.WheelFileOrigin;
 public final class HarmlessDifferenceRuleRegistry {
   static final List<NamedHarmlessDifferenceRule> RULES =
       List.of(
-          new NamedHarmlessDifferenceRule(
+          forWheels(
               "own-record",
               FindingType.RECORD,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
               AllowGeneratedMetadataRules::isRecordConfinedToWheel),
-          new NamedHarmlessDifferenceRule(
+          forWheels(
               "wheel-file",
               FindingType.WHEEL_TAGS,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
               AllowGeneratedMetadataRules::isStandardWheelMetadata),
-          new NamedHarmlessDifferenceRule(
-              "sbom",
-              FindingType.SBOM,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              AllowGeneratedMetadataRules::isSbom),
-          new NamedHarmlessDifferenceRule(
+          forWheels("sbom", FindingType.SBOM, AllowGeneratedMetadataRules::isSbom),
+          forWheels(
               "build-note",
               FindingType.BUILD_NOTE,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
               AllowGeneratedMetadataRules::isHarmlessBuildMetadata),
-          new NamedHarmlessDifferenceRule(
+          forAll(
               "declared-requirements",
               FindingType.METADATA,
-              FileTreeComparisonKind.ALL,
               RequirementAndEntryPointComparer::hasExpectedRequirements),
-          new NamedHarmlessDifferenceRule(
+          forAll(
               "declared-entry-points",
               FindingType.ENTRY_POINTS_FORMAT,
-              FileTreeComparisonKind.ALL,
               RequirementAndEntryPointComparer::hasExpectedEntryPoints),
-          new NamedHarmlessDifferenceRule(
-              "source-document",
-              FindingType.SOURCE_DOCUMENT,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowDistInfoDocumentRule()),
-          new NamedHarmlessDifferenceRule(
-              "line-ends",
-              FindingType.LINE_ENDS,
-              FileTreeComparisonKind.ALL,
-              new AllowLineEndingChangeRule()),
+          forWheels(
+              "source-document", FindingType.SOURCE_DOCUMENT, new AllowDistInfoDocumentRule()),
+          forAll("line-ends", FindingType.LINE_ENDS, new AllowLineEndingChangeRule()),
           new NamedHarmlessDifferenceRule(
               "git-attributes",
               FindingType.TEMPLATE,
@@ -61,65 +45,29 @@ public final class HarmlessDifferenceRuleRegistry {
               FindingType.TEMPLATE,
               Set.of(FileTreeComparisonKind.SOURCE, FileTreeComparisonKind.CONTENTS),
               new AllowVersionFromGitTagRule()),
-          new NamedHarmlessDifferenceRule(
+          forAll(
               "dropped-tool-file",
               FindingType.HIDDEN_FILE,
-              FileTreeComparisonKind.ALL,
               AllowDevelopmentFileRules::isMissingDevToolFile),
-          new NamedHarmlessDifferenceRule(
+          forAll(
               "empty-marker",
               FindingType.EMPTY_MARKER,
-              FileTreeComparisonKind.ALL,
               AllowDevelopmentFileRules::isAddedEmptyMarker),
-          new NamedHarmlessDifferenceRule(
-              "gzip",
-              FindingType.GZIP,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowGzipCompressionRule()),
-          new NamedHarmlessDifferenceRule(
-              "version-file",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.ALL,
-              new AllowGeneratedVersionFileRule()),
-          new NamedHarmlessDifferenceRule(
-              "filled-template",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowTemplateGeneratedFileRule()),
-          new NamedHarmlessDifferenceRule(
-              "version-module",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.ALL,
-              new AllowVersionConstantsModuleRule()),
-          new NamedHarmlessDifferenceRule(
-              "message-catalog",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.ALL,
-              new AllowCompiledTranslationsRule()),
-          new NamedHarmlessDifferenceRule(
-              "script-interpreter",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowRewrittenShebangRule()),
-          new NamedHarmlessDifferenceRule(
-              "delvewheel-loader",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowDelvewheelPatchRule()),
-          new NamedHarmlessDifferenceRule(
-              "written-file",
-              FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowGeneratedBoilerplateRule()),
-          new NamedHarmlessDifferenceRule(
+          forWheels("gzip", FindingType.GZIP, new AllowGzipCompressionRule()),
+          forAll("version-file", FindingType.TEMPLATE, new AllowGeneratedVersionFileRule()),
+          forWheels("filled-template", FindingType.TEMPLATE, new AllowTemplateGeneratedFileRule()),
+          forAll("version-module", FindingType.TEMPLATE, new AllowVersionConstantsModuleRule()),
+          forAll("message-catalog", FindingType.TEMPLATE, new AllowCompiledTranslationsRule()),
+          forWheels("script-interpreter", FindingType.TEMPLATE, new AllowRewrittenShebangRule()),
+          forWheels("delvewheel-loader", FindingType.TEMPLATE, new AllowDelvewheelPatchRule()),
+          forWheels("written-file", FindingType.TEMPLATE, new AllowGeneratedBoilerplateRule()),
+          forAll(
               "namespace-init",
               FindingType.UNUSED_FILE,
-              FileTreeComparisonKind.ALL,
               AllowOmittingUnusedFilesRules::isMissingNamespaceInit),
-          new NamedHarmlessDifferenceRule(
+          forWheels(
               "unused-file",
               FindingType.UNUSED_FILE,
-              FileTreeComparisonKind.WHEEL_COMPARISONS,
               AllowOmittingUnusedFilesRules::isMissingTestOrBuildHelper),
           new NamedHarmlessDifferenceRule(
               "declared-machine-code",
@@ -141,38 +89,34 @@ public final class HarmlessDifferenceRuleRegistry {
               FindingType.OTHER_COMPILER,
               Set.of(FileTreeComparisonKind.REBUILD),
               AllowRebuiltBinaryDifferenceRules::mayDifferOnlyByCompiler),
-          new NamedHarmlessDifferenceRule(
+          forSdists(
               "egg-info-note",
               FindingType.BUILD_NOTE,
-              Set.of(FileTreeComparisonKind.SOURCE),
               AllowGeneratedMetadataRules::isHarmlessEggInfoFile),
-          new NamedHarmlessDifferenceRule(
-              "setup-cfg",
-              FindingType.TEMPLATE,
-              Set.of(FileTreeComparisonKind.SOURCE),
-              new AllowGeneratedSetupCfgRule()),
-          new NamedHarmlessDifferenceRule(
-              "rewritten-manifest",
-              FindingType.TEMPLATE,
-              Set.of(FileTreeComparisonKind.SOURCE),
-              new AllowRewrittenTomlManifestRule()),
-          new NamedHarmlessDifferenceRule(
-              "generated-setup-py",
-              FindingType.TEMPLATE,
-              Set.of(FileTreeComparisonKind.SOURCE),
-              new AllowGeneratedSetupPyRule()),
-          new NamedHarmlessDifferenceRule(
-              "checkout-file",
-              FindingType.TEMPLATE,
-              Set.of(FileTreeComparisonKind.SOURCE),
-              new AllowFileCreatedByGitRule()),
-          new NamedHarmlessDifferenceRule(
-              "stray-file",
-              FindingType.STRAY_FILE,
-              Set.of(FileTreeComparisonKind.SOURCE),
-              new AllowUnusedSdistFileRule()));
+          forSdists("setup-cfg", FindingType.TEMPLATE, new AllowGeneratedSetupCfgRule()),
+          forSdists(
+              "rewritten-manifest", FindingType.TEMPLATE, new AllowRewrittenTomlManifestRule()),
+          forSdists("generated-setup-py", FindingType.TEMPLATE, new AllowGeneratedSetupPyRule()),
+          forSdists("checkout-file", FindingType.TEMPLATE, new AllowFileCreatedByGitRule()),
+          forSdists("stray-file", FindingType.STRAY_FILE, new AllowUnusedSdistFileRule()));
 
   private HarmlessDifferenceRuleRegistry() {}
+
+  private static NamedHarmlessDifferenceRule forAll(
+      String name, FindingType type, HarmlessDifferenceRule rule) {
+    return new NamedHarmlessDifferenceRule(name, type, FileTreeComparisonKind.ALL, rule);
+  }
+
+  private static NamedHarmlessDifferenceRule forWheels(
+      String name, FindingType type, HarmlessDifferenceRule rule) {
+    return new NamedHarmlessDifferenceRule(
+        name, type, FileTreeComparisonKind.WHEEL_COMPARISONS, rule);
+  }
+
+  private static NamedHarmlessDifferenceRule forSdists(
+      String name, FindingType type, HarmlessDifferenceRule rule) {
+    return new NamedHarmlessDifferenceRule(name, type, Set.of(FileTreeComparisonKind.SOURCE), rule);
+  }
 
   /// Identifies the rule that accepted a file difference as harmless.
   ///

@@ -34,7 +34,7 @@ public final class NonRuntimeFileDetector {
     if (trees.isAdded(path) && isHarmlessOsMetadataFile(trees, path)) {
       return true;
     }
-    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE && !trees.isAdded(path)) {
+    if (trees.isSdist() && !trees.isAdded(path)) {
       // A release workflow may rewrite the links in the README so that they work on PyPI.
       return path.matches("README\\.(md|rst)")
           && isNonExecutableText(trees, path)
@@ -43,7 +43,7 @@ public final class NonRuntimeFileDetector {
           && trees.project().pyproject().tableAt("project").isString("readme");
     }
     String metadataFileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);
-    if (trees.comparisonKind != FileTreeComparisonKind.SOURCE && !metadataFileName.isEmpty()) {
+    if (!trees.isSdist() && !metadataFileName.isEmpty()) {
       // Exclude `.dist-info/scripts/`, because pkg_resources can run the files there.
       return !AllowGeneratedMetadataRules.isReadByInstallers(metadataFileName)
           && !FileNameNormalizer.fold(metadataFileName).startsWith("scripts/")
@@ -93,7 +93,7 @@ public final class NonRuntimeFileDetector {
   /// Returns true if adding a type stub or C header at `path` can neither affect the build nor
   /// overwrite another project's files.
   private static boolean isInSafeLocation(PublishedAndExpectedFileTrees trees, String path) {
-    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
+    if (trees.isSdist()) {
       // A build could compile a file that was added to the sdist. Type stubs matter only if the
       // build uses mypyc.
       PredictedWheelContents predictedContents = trees.project().predictedContents();
@@ -119,7 +119,7 @@ public final class NonRuntimeFileDetector {
   private static boolean isEmptyInitInHeaderDirectory(
       PublishedAndExpectedFileTrees trees, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);
-    return trees.comparisonKind != FileTreeComparisonKind.SOURCE
+    return !trees.isSdist()
         && path.endsWith("/__init__.py")
         && trees.published.fingerprint(path).size() == 0
         && !trees.expected.hasDirectory(directory)

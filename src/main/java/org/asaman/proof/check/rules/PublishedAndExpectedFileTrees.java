@@ -138,6 +138,11 @@ public final class PublishedAndExpectedFileTrees {
     return project.get();
   }
 
+  /// Returns true if the published archive is an sdist, and false if it is a wheel.
+  boolean isSdist() {
+    return comparisonKind == FileTreeComparisonKind.SOURCE;
+  }
+
   Release release() {
     return wheelName.map(WheelName::release).orElseGet(() -> project().release());
   }
@@ -176,7 +181,7 @@ public final class PublishedAndExpectedFileTrees {
   }
 
   boolean isInstalled(String path) {
-    return comparisonKind != FileTreeComparisonKind.SOURCE || isPredictedToBeInstalled(path);
+    return !isSdist() || isPredictedToBeInstalled(path);
   }
 
   boolean isPredictedToBeInstalled(String sourcePath) {
@@ -256,9 +261,7 @@ public final class PublishedAndExpectedFileTrees {
   /// Returns the path of a published file in the source tree, such as `src/pkg/a.py` for
   /// `pkg/a.py`, or empty if the source tree lacks the file.
   public Optional<String> findSourcePath(String path) {
-    return (comparisonKind == FileTreeComparisonKind.SOURCE
-            ? Optional.of(path)
-            : project().predictedContents().findSourcePath(path))
+    return (isSdist() ? Optional.of(path) : project().predictedContents().findSourcePath(path))
         .filter(project().files()::hasFile);
   }
 

@@ -29,6 +29,8 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 /// Compares the requirements and entry points in published metadata with those of the source
 /// project or the rebuilt wheel.
 public final class RequirementAndEntryPointComparer {
+  private static final MetadataMismatch NO_MISMATCH =
+      new MetadataMismatch(List.of(), List.of(), false);
   static final MetadataMismatch AMBIGUOUS_FILE =
       new MetadataMismatch(List.of("installers may read this file differently"), List.of(), false);
 
@@ -105,46 +107,41 @@ public final class RequirementAndEntryPointComparer {
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);
     if (!trees.published.hasFile(path)
-        || !fileName.matches(
-            trees.comparisonKind == FileTreeComparisonKind.SOURCE
-                ? "PKG-INFO|requires\\.txt"
-                : "METADATA")) {
+        || !fileName.matches(trees.isSdist() ? "PKG-INFO|requires\\.txt" : "METADATA")) {
       return Optional.empty();
     }
-    return trees
-        .published
-        .readMetadataFile(path)
-        .flatMap(content -> {
-          if (fileName.equals("requires.txt")) {
-            return Optional.of(
-                compareRequirementLists(
-                    trees,
-                    DeclaredRequirement.parseEggRequiresTxt(new String(content, UTF_8)),
-                    resolveDeclaredMetadata(trees).requirements()));
-          }
-          CoreMetadata publishedMetadata = CoreMetadata.parse(content);
-          if (!publishedMetadata.interpretations().stream()
-                  .allMatch(interpretation ->
-                      interpretation.names().equals(Set.of(trees.release().name().value())))
-              || !PackageMetadataHeaders.parse(content).values("Version").stream()
-                  .map(Version::tryParse)
-                  .toList()
-                  .equals(List.of(Optional.of(trees.release().version())))) {
-            return Optional.empty();
-          }
-          List<MetadataMismatch> mismatches =
-              publishedMetadata.interpretations().stream()
-                  .map(interpretation ->
-                      trees.comparisonKind == FileTreeComparisonKind.REBUILD
-                          ? compareWithRebuiltMetadata(
-                              trees, path, publishedMetadata, interpretation)
-                          : compareWithDeclaredMetadata(trees, interpretation))
-                  .toList();
-          return mismatches.stream()
-              .filter(mismatch -> !mismatch.isEmpty())
-              .findFirst()
-              .or(() -> Optional.of(mismatches.getFirst()));
-        });
+    byte[] content = trees.published.readMetadataFile(path).orElse(null);
+    if (content == null) {
+      return Optional.empty();
+    }
+    if (fileName.equals("requires.txt")) {
+      return Optional.of(
+          compareRequirementLists(
+              trees,
+              DeclaredRequirement.parseEggRequiresTxt(new String(content, UTF_8)),
+              resolveDeclaredMetadata(trees).requirements()));
+    }
+    CoreMetadata publishedMetadata = CoreMetadata.parse(content);
+    if (!publishedMetadata.interpretations().stream()
+            .allMatch(interpretation ->
+                interpretation.names().equals(Set.of(trees.release().name().value())))
+        || !PackageMetadataHeaders.parse(content).values("Version").stream()
+            .map(Version::tryParse)
+            .toList()
+            .equals(List.of(Optional.of(trees.release().version())))) {
+      return Optional.empty();
+    }
+    List<MetadataMismatch> mismatches =
+        publishedMetadata.interpretations().stream()
+            .map(interpretation ->
+                trees.comparisonKind == FileTreeComparisonKind.REBUILD
+                    ? compareWithRebuiltMetadata(trees, path, publishedMetadata, interpretation)
+                    : compareWithDeclaredMetadata(trees, interpretation))
+            .toList();
+    return mismatches.stream()
+        .filter(mismatch -> !mismatch.isEmpty())
+        .findFirst()
+        .or(() -> Optional.of(mismatches.getFirst()));
   }
 
   private static MetadataMismatch compareWithRebuiltMetadata(
@@ -155,7 +152,7 @@ public final class RequirementAndEntryPointComparer {
     CoreMetadata rebuiltMetadata =
         CoreMetadata.parse(trees.expected.readMetadataFile(path).orElse(new byte[0]));
     if (rebuiltMetadata.equals(publishedMetadata)) {
-      return new MetadataMismatch(List.of(), List.of(), false);
+      return NO_MISMATCH;
     }
     CoreMetadata.Interpretation expected = rebuiltMetadata.interpretations().getFirst();
     MetadataMismatch mismatch =
@@ -179,9 +176,13 @@ public final class RequirementAndEntryPointComparer {
     MetadataMismatch mismatch =
         compareRequirementLists(
             trees, parseRequirements(interpretation), declaredMetadata.requirements());
-    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
+    if (trees.isSdist()) {
       return mismatch;
     }
+    Set<String> usedExtras =
+        parseRequirements(interpretation).stream()
+            .flatMap(DeclaredRequirement::findExtraNames)
+            .collect(Collectors.toSet());
     // Report missing `Provides-Extra` fields, because pip ignores the requirements of an undeclared
     // extra.
     Stream<String> missingExtras =
@@ -196,11 +197,7 @@ public final class RequirementAndEntryPointComparer {
             .map(ProjectName::normalize)
             .distinct()
             .filter(extra -> !interpretation.extras().contains(extra))
-            .filter(
-                parseRequirements(interpretation).stream()
-                        .flatMap(DeclaredRequirement::findExtraNames)
-                        .collect(Collectors.toSet())
-                    ::contains)
+            .filter(usedExtras::contains)
             .map("Provides-Extra "::concat);
     return extendMismatch(
         mismatch,
@@ -248,8 +245,7 @@ public final class RequirementAndEntryPointComparer {
     Optional<VersionSpecifierSet> requiresPython = trees.project().metadata().requiresPython();
     // Older build backends list no requirements in an sdist's metadata, so an empty list is not a
     // mismatch.
-    boolean isSdistWithoutRequirements =
-        trees.comparisonKind == FileTreeComparisonKind.SOURCE && publishedRequirements.isEmpty();
+    boolean isSdistWithoutRequirements = trees.isSdist() && publishedRequirements.isEmpty();
     return new MetadataMismatch(
         formatRequirements(
             new RequirementSetComparer(
@@ -282,7 +278,7 @@ public final class RequirementAndEntryPointComparer {
     if (publishedEntryPoints.isEmpty()) {
       return Optional.of(
           trees.testPublishedAndExpected(path, FileContentClassifier::equalsIgnoringLineEndings)
-              ? new MetadataMismatch(List.of(), List.of(), false)
+              ? NO_MISMATCH
               : AMBIGUOUS_FILE);
     }
     PartiallyKnownList<String> declaredEntryPoints =

@@ -28,7 +28,7 @@ final class SetuptoolsScmTemplateMatcher {
   static boolean matchesRenderedTemplate(PublishedAndExpectedFileTrees trees, String path) {
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     Optional<String> template =
-        (trees.comparisonKind == FileTreeComparisonKind.SOURCE
+        (trees.isSdist()
                 ? Optional.of(path)
                 : predictedContents
                     .findSourcePath(path)
