@@ -173,7 +173,7 @@ public final class WheelToSdistComparer {
             : Kind.GENERATED;
   }
 
-  /// Records a finding for a file in the wheel that does not match the project's source.
+  /// Adds a finding for a file in the wheel that does not match the project's source.
   ///
   /// @return the path of the source file to show as the file's origin, if any
   private Optional<String> reportMismatchedFile(String installedPath, String zipEntryName) {

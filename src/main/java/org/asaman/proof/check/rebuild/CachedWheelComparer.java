@@ -42,9 +42,6 @@ public final class CachedWheelComparer {
   /// Returns requirements, such as `hatchling==1.25.0`, that pin the build backend to the version
   /// that built the wheel.
   public static List<String> readBackendRequirements(Path wheel, PyprojectBuildSystem buildSystem) {
-    return WheelArchiveProperties.read(wheel)
-        .generator()
-        .map(backend -> backend.toBuildRequirements(buildSystem))
-        .orElse(List.of());
+    return WheelArchiveProperties.read(wheel).backendRequirements(buildSystem);
   }
 }

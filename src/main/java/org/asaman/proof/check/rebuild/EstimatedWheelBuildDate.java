@@ -62,7 +62,7 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
         : List.of(7, 30, 90, 180, 365, 730, 1095);
   }
 
-  /// Returns a note for the report if the build date was guessed, or empty if the date was given
+  /// Returns a remark for the report if the build date was guessed, or empty if the date was given
   /// explicitly.
   Optional<String> describeUncertainty() {
     return switch (dateSource) {

@@ -1,5 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -32,20 +34,14 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 /// Rebuilds a wheel with compilers similar to the publisher's, until the rebuilt machine code is
 /// equivalent to the published code or no candidates remain.
 record MachineCodeReproducer(
+    WheelRebuildInputs context,
     PublishedToRebuiltWheelComparer comparer,
     PublishedWheelRebuilder wheelRebuilder,
-    WheelBuildCallback buildCallback,
-    RustCrateVersionLimiter crateCutoffs,
+    Supplier<PublisherCompilerGuesser> compilerGuesser,
     ProgressListener listener) {
-  /// A callback that builds a wheel with the given build dependencies and settings.
-  interface WheelBuildCallback {
-    PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> crateCutoff)
-        throws InterruptedException;
-  }
-
   /// The result of rebuilding a wheel with one compiler configuration.
   ///
-  /// @param remark a note for the report on how much of the machine code matched
+  /// @param remark a sentence for the report on how much of the machine code matched
   record CompilerAttempt(RebuildRecipe recipe, RebuildComparisonResult comparison, String remark) {}
 
   /// Rebuilds the wheel with different compilers until one reproduces the published machine code.
@@ -56,9 +52,8 @@ record MachineCodeReproducer(
   ///   wheel
   CompilerAttempt search(RebuildRecipe initialRecipe, RebuildComparisonResult initialComparison)
       throws InterruptedException {
-    PublisherCompilerGuesser compilerGuesser =
-        PublisherCompilerGuesser.of(comparer.publishedWheel());
-    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || compilerGuesser.binaries().isEmpty()) {
+    boolean hasElfBinaries = !compilerGuesser.get().binaries().isEmpty();
+    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || !hasElfBinaries) {
       return markUnproven(
           initialRecipe,
           initialComparison,
@@ -75,17 +70,15 @@ record MachineCodeReproducer(
     try {
       if (usesImageCompiler) {
         tryCandidates(
-            compilerGuesser.guessSettingsForContainerImage(),
-            compilerGuesser,
-            initialRecipe,
-            attempts);
+            compilerGuesser.get().guessSettingsForContainerImage(), initialRecipe, attempts);
       } else {
         for (ToolchainSpec spec :
-            compilerGuesser.guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
+            compilerGuesser
+                .get()
+                .guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
           if (attempts.stream().noneMatch(MachineCodeReproducer::cannotBeImproved)) {
             tryCandidates(
-                prepareCandidateSettings(spec, compilerGuesser, initialRecipe, initialComparison),
-                compilerGuesser,
+                prepareCandidateSettings(spec, initialRecipe, initialComparison),
                 initialRecipe,
                 attempts);
           }
@@ -116,17 +109,12 @@ record MachineCodeReproducer(
     return new CompilerAttempt(
         attempt.recipe(),
         RustCrateVersionLimiter.reportMismatchedCrates(
-            attempt.comparison(),
-            findMismatchedCrates(compilerGuesser, closestAttempt),
-            comparer.publishedWheel()),
+            attempt.comparison(), findMismatchedCrates(closestAttempt), comparer.publishedWheel()),
         attempt.remark());
   }
 
   private List<RebuildCompilerSettings> prepareCandidateSettings(
-      ToolchainSpec spec,
-      PublisherCompilerGuesser compilerGuesser,
-      RebuildRecipe recipe,
-      RebuildComparisonResult baseline)
+      ToolchainSpec spec, RebuildRecipe recipe, RebuildComparisonResult baseline)
       throws InterruptedException {
     reportPhase("toolchain");
     PinnedToolchain toolchain = wheelRebuilder.toolchainProvider().resolve(spec);
@@ -134,7 +122,10 @@ record MachineCodeReproducer(
     var _ = wheelRebuilder.toolchainProvider().install(toolchain);
     // A project that bundles a library needs this machine's copy of that library to compile.
     List<RebuildCompilerSettings> candidateSettings =
-        compilerGuesser.guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion()).stream()
+        compilerGuesser
+            .get()
+            .guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion())
+            .stream()
             .map(settings ->
                 mayBundleLibrary(baseline)
                     ? settings.withAdjustment(
@@ -150,16 +141,14 @@ record MachineCodeReproducer(
 
   private void tryCandidates(
       List<RebuildCompilerSettings> candidateSettings,
-      PublisherCompilerGuesser compilerGuesser,
       RebuildRecipe recipe,
       List<CompilerAttempt> attempts)
       throws InterruptedException {
     for (RebuildCompilerSettings settings : candidateSettings) {
-      CompilerAttempt attempt = trySettings(compilerGuesser, recipe, settings);
-      if (countMismatches(attempt) > 0 && hasDifferentLinkOrder(compilerGuesser, attempt)) {
+      CompilerAttempt attempt = trySettings(recipe, settings);
+      if (countMismatches(attempt) > 0 && hasDifferentLinkOrder(attempt)) {
         CompilerAttempt relinkedAttempt =
-            trySettings(
-                compilerGuesser, recipe, settings.withLinkOrder(compilerGuesser.linkOrders()));
+            trySettings(recipe, settings.withLinkOrder(compilerGuesser.get().linkOrders()));
         attempt =
             countMismatches(relinkedAttempt) < countMismatches(attempt) ? relinkedAttempt : attempt;
       }
@@ -178,18 +167,16 @@ record MachineCodeReproducer(
         .allMatch(report -> report.cause().isEmpty() || !report.libraries().isEmpty());
   }
 
-  private CompilerAttempt trySettings(
-      PublisherCompilerGuesser compilerGuesser,
-      RebuildRecipe recipe,
-      RebuildCompilerSettings settings)
+  private CompilerAttempt trySettings(RebuildRecipe recipe, RebuildCompilerSettings settings)
       throws InterruptedException {
-    Optional<Instant> crateCutoff = crateCutoffs.uploadTime();
+    Optional<Instant> crateCutoff = context.crateVersionLimiter().uploadTime();
     CompilerAttempt attempt = build(recipe, settings, crateCutoff);
-    if (!findMismatchedCrates(compilerGuesser, attempt).isEmpty()) {
-      CompilerAttempt olderCratesAttempt = build(recipe, settings, crateCutoffs.dayBeforeUpload());
-      if (findMismatchedCrates(compilerGuesser, olderCratesAttempt).isEmpty()) {
+    if (!findMismatchedCrates(attempt).isEmpty()) {
+      CompilerAttempt olderCratesAttempt =
+          build(recipe, settings, context.crateVersionLimiter().dayBeforeUpload());
+      if (findMismatchedCrates(olderCratesAttempt).isEmpty()) {
         attempt = olderCratesAttempt;
-        crateCutoff = crateCutoffs.dayBeforeUpload();
+        crateCutoff = context.crateVersionLimiter().dayBeforeUpload();
       }
     }
     return differsOnlyInData(attempt) && settings.parseToolchain().isPresent()
@@ -203,21 +190,30 @@ record MachineCodeReproducer(
   private CompilerAttempt build(
       RebuildRecipe recipe, RebuildCompilerSettings settings, Optional<Instant> crateCutoff)
       throws InterruptedException {
+    RebuildRecipe candidate = recipe.withCompilerSettings(settings);
+    Path wheelName = Path.of(comparer.publishedWheel().name().fileName());
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-        buildCallback.build(recipe.withCompilerSettings(settings), crateCutoff);
+        candidate
+            .imitation()
+            .build(
+                wheelRebuilder,
+                context.source(),
+                context.sdistListing(),
+                candidate.pinBuildDependenciesByHash(wheelName),
+                crateCutoff,
+                candidate.compilation());
     return compare(
         recipe.withCompilerSettings(
-            settings.withCrateVersionsOf(rebuiltWheel, crateCutoffs.cargoFiles())),
+            settings.withCrateVersionsOf(rebuiltWheel, context.crateVersionLimiter().cargoFiles())),
         rebuiltWheel);
   }
 
-  private List<String> findMismatchedCrates(
-      PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
+  private List<String> findMismatchedCrates(CompilerAttempt attempt) {
     List<String> resolvedCrates = attempt.recipe().compilation().orElseThrow().crateVersions();
     return resolvedCrates.isEmpty()
         ? List.of()
         : RustCrateVersionLimiter.findMismatchedCrates(
-            compilerGuesser.crateVersions(),
+            compilerGuesser.get().crateVersions(),
             inspectRebuiltWheel(attempt).crateVersions(),
             resolvedCrates);
   }
@@ -230,11 +226,10 @@ record MachineCodeReproducer(
 
   /// Returns true if the rebuild appears to link the same object files as the published wheel, but
   /// in a different order.
-  private boolean hasDifferentLinkOrder(
-      PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
+  private boolean hasDifferentLinkOrder(CompilerAttempt attempt) {
     return inspectRebuiltWheel(attempt).linkOrders().stream()
         .anyMatch(rebuiltOrder ->
-            compilerGuesser.linkOrders().stream()
+            compilerGuesser.get().linkOrders().stream()
                 .anyMatch(publishedOrder ->
                     !rebuiltOrder.equals(publishedOrder)
                         && Set.copyOf(rebuiltOrder).equals(Set.copyOf(publishedOrder))));

@@ -135,8 +135,7 @@ record PublishedToRebuiltWheelComparer(
           case NO -> classifySimilarity(rankingFindings);
         };
     List<VerificationResultCause> causes =
-        new RebuildMismatchCauseFinder(
-                publishedWheel.properties(), rebuiltProperties, sdist, wheels)
+        new RebuildMismatchCauseFinder(publishedWheel.properties(), rebuiltProperties, wheels)
             .findCauses(similarity, rankingFindings, publishedName, rebuiltWheel.fileName());
     boolean differsWithAnyBuildDependencies =
         findings.stream()

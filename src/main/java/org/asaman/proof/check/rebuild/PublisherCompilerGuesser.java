@@ -174,7 +174,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
         findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
             ? List.of(List.of(RebuildCompilerSettings.CompilerAdjustment.CARGO_TARGET), List.of())
             : List.of(List.of());
-    // Only debug information records the source directory. Without it, try the common ones.
+    // Only debug information contains the source directory. Without it, try the common ones.
     return findBuildDirectory(ElfCompilerInfo::compilationDirectory)
         .map(List::of)
         .orElse(PublisherBuildSettings.COMMON_SOURCE_DIRECTORIES)
@@ -213,7 +213,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
             });
   }
 
-  /// Returns a note for the report if the publisher used a nightly or beta Rust compiler, which
+  /// Returns a remark for the report if the publisher used a nightly or beta Rust compiler, which
   /// asaman cannot install.
   Optional<String> describeUnstableRust() {
     return findFirstValue(ElfCompilerInfo::unstableRustVersion)
@@ -252,12 +252,12 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
   }
 
   /// Guesses the GCC options, such as `-O3`, that the publisher used for every binary in the wheel.
-  /// Keeps a recorded option only if [GccOptionAllowlist] allows it.
+  /// Uses an option found in a binary only if [GccOptionAllowlist] allows it.
   ///
   /// @param pythonVersion the wheel's Python version, such as `3.12`, which determines the default
   ///   options
   List<String> guessCompilerOptions(String pythonVersion) {
-    List<List<String>> recordedOptions =
+    List<List<String>> embeddedOptions =
         binaries.stream()
             .map(ElfCompilerInfo::gccOptions)
             .filter(binaryOptions -> !binaryOptions.isEmpty())
@@ -273,12 +273,12 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
     // Keep only the options common to all binaries. The project's build script adds the others
     // itself.
     List<String> options =
-        new ArrayList<>(recordedOptions.isEmpty() ? defaultOptions : recordedOptions.getFirst());
-    recordedOptions.forEach(options::retainAll);
+        new ArrayList<>(embeddedOptions.isEmpty() ? defaultOptions : embeddedOptions.getFirst());
+    embeddedOptions.forEach(options::retainAll);
     options.removeIf(option -> !GccOptionAllowlist.isAllowed(option));
-    // GCC does not record -D options, so infer -DNDEBUG if Python's default flags were used or the
+    // GCC does not embed -D options, so infer -DNDEBUG if Python's default flags were used or the
     // binaries have no assertions.
-    if ((!recordedOptions.isEmpty() && options.contains(overflowOption))
+    if ((!embeddedOptions.isEmpty() && options.contains(overflowOption))
         || !anyBinaryHas(ElfCompilerInfo.BuildMarker.ASSERTIONS)) {
       options.add("-DNDEBUG");
     }

@@ -36,8 +36,13 @@ public final class RebuildInterpreterSelector {
     return Optional.ofNullable(rebuildersByVersion.get(Version.parse(minorVersion)));
   }
 
+  /// Returns the rebuilder for a Python version that is known to be installed.
+  PublishedWheelRebuilder rebuilder(String minorVersion) {
+    return findRebuilder(minorVersion).orElseThrow();
+  }
+
   PublishedWheelRebuilder preferredRebuilder() {
-    return findRebuilder(preferredVersion).orElseThrow();
+    return rebuilder(preferredVersion);
   }
 
   /// Throws if a native wheel cannot be rebuilt on this machine, because the wheel targets another

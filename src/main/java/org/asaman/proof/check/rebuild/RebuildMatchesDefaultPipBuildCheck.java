@@ -22,8 +22,8 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 final class RebuildMatchesDefaultPipBuildCheck {
   private RebuildMatchesDefaultPipBuildCheck() {}
 
-  /// Builds the wheel with pip's default settings, and returns a note for each installed file that
-  /// differs from `rebuild`.
+  /// Builds the wheel with pip's default settings, and returns a minor finding for each installed
+  /// file that differs from `rebuild`.
   ///
   /// @param existingFindings the published wheel's differences from `rebuild`; machine code that
   ///   only resembles `rebuild` need not equal the default build

@@ -15,7 +15,6 @@ import org.asaman.proof.result.VerificationResultCause;
 record RebuildMismatchCauseFinder(
     WheelArchiveProperties publishedProperties,
     WheelArchiveProperties rebuiltProperties,
-    SdistPathsByHash sdist,
     PublishedAndRebuiltWheels wheels) {
   private static final Pattern VERSION_FILE_PATTERN =
       Pattern.compile(
@@ -92,7 +91,7 @@ record RebuildMismatchCauseFinder(
           causes.add(
               isVersionFile(member)
                   ? VerificationResultCause.VERSION_FILE
-                  : sdist.containsHash(rebuiltProperties.sha256(member))
+                  : wheels.sdist.containsHash(rebuiltProperties.sha256(member))
                       ? VerificationResultCause.CHECKOUT
                       : VerificationResultCause.GENERATED);
       case MACHINE_CODE, COMPILED, EQUIVALENT -> causes.add(VerificationResultCause.COMPILER);

@@ -1,11 +1,10 @@
 package org.asaman.proof.check.rebuild;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -67,10 +66,10 @@ record RebuildVerificationResultFactory(
           && recipe.root().isEmpty()) {
         PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheelToVerify);
         resultCollector.suggestedImage = compilerGuesser.guessManylinuxImage();
-        resultCollector.unstableRustNote = compilerGuesser.describeUnstableRust();
+        resultCollector.unstableRustRemark = compilerGuesser.describeUnstableRust();
       }
       remarks.addFirst(
-          resultCollector.unstableRustNote.map(reason -> reason + "; ").orElse("")
+          resultCollector.unstableRustRemark.map(reason -> reason + "; ").orElse("")
               + compilerAttempt.remark());
       recipe
           .compilation()
@@ -97,7 +96,7 @@ record RebuildVerificationResultFactory(
                       context,
                       closestRebuild,
                       comparison.findings(),
-                      interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow()));
+                      interpreters.rebuilder(recipe.pythonMinorVersion())));
     }
     addClosingRemarks(wheelToVerify, closestRebuild, comparison, remarks);
     boolean isEditedLocally =
@@ -189,28 +188,16 @@ record RebuildVerificationResultFactory(
   private MachineCodeReproducer.CompilerAttempt verifyMachineCode(
       PublishedWheelFile wheel, RebuildRecipe recipe, RebuildComparisonResult comparison)
       throws InterruptedException {
-    PublishedWheelRebuilder rebuilder =
-        interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow();
-    MachineCodeReproducer compilerFinder =
+    MachineCodeReproducer reproducer =
         new MachineCodeReproducer(
+            context,
             context.comparer().withPublishedWheel(wheel),
-            rebuilder,
-            (candidateRecipe, crateCutoff) ->
-                candidateRecipe
-                    .imitation()
-                    .build(
-                        rebuilder,
-                        context.source(),
-                        context.sdistListing(),
-                        candidateRecipe.pinBuildDependenciesByHash(
-                            Path.of(wheel.name().fileName())),
-                        crateCutoff,
-                        candidateRecipe.compilation()),
-            context.crateVersionLimiter(),
+            interpreters.rebuilder(recipe.pythonMinorVersion()),
+            new Lazy<>(() -> PublisherCompilerGuesser.of(wheel)),
             listener);
     return resultCollector.wheelToVerify instanceof WheelToVerify.ByRecipe
             && recipe.compilation().isPresent()
-        ? compilerFinder.checkExistingRebuild(recipe, comparison)
-        : compilerFinder.search(recipe, comparison);
+        ? reproducer.checkExistingRebuild(recipe, comparison)
+        : reproducer.search(recipe, comparison);
   }
 }

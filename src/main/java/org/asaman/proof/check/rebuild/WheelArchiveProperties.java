@@ -3,6 +3,7 @@ package org.asaman.proof.check.rebuild;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.wheel.WheelMember;
@@ -101,5 +103,10 @@ record WheelArchiveProperties(
     return WheelMetadataReader.readDistInfoFile(archive, name, maxBytes)
         .map(content -> new String(content, StandardCharsets.UTF_8))
         .orElse("");
+  }
+
+  /// Returns requirements, such as `hatchling==1.25.0`, that pin the backend that built the wheel.
+  List<String> backendRequirements(PyprojectBuildSystem buildSystem) {
+    return generator.map(backend -> backend.toBuildRequirements(buildSystem)).orElse(List.of());
   }
 }

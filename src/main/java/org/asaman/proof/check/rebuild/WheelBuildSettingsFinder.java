@@ -18,7 +18,6 @@ import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -95,8 +94,7 @@ record WheelBuildSettingsFinder(
   }
 
   WheelRebuildAttempt findClosestRebuild() throws InterruptedException {
-    PublishedWheelFile wheel = context.comparer().publishedWheel();
-    DistributionFile sdist = context.publishedFiles().sdist();
+    PublishedWheelFile wheel = publishedWheel();
 
     Optional<Long> canonicalTime =
         CanonicalWheel.findCanonicalTimestamp(
@@ -109,7 +107,7 @@ record WheelBuildSettingsFinder(
         sourceScanner
             .readProjectLock()
             .map(projectLock -> HermeticBuildDetector.selectTargetLock(projectLock, wheel.name()));
-    EstimatedWheelBuildDate date = estimateBuildDate(wheel, sdist, lock, canonicalTime);
+    EstimatedWheelBuildDate date = estimateBuildDate(lock, canonicalTime);
     resultBuilder.buildDate = Optional.of(date);
     // Apply the pinned toolchain even if the wheel does not look like asaman's output, because the
     // uploader controls the archive format.
@@ -128,7 +126,7 @@ record WheelBuildSettingsFinder(
           hermeticSettings, context.source().with(buildConstraints), date.instant());
     }
 
-    List<String> pythonVersions = selectPythonVersions(wheel, sdist, date);
+    List<String> pythonVersions = selectPythonVersions(date);
     WheelBuildSettingsGuesser guesser =
         new WheelBuildSettingsGuesser(
             wheel.name(),
@@ -155,7 +153,7 @@ record WheelBuildSettingsFinder(
     if (reusableRebuild.isPresent()) {
       return reusableRebuild.get();
     }
-    WheelRebuildAttempt closestRebuild = searchWithCompilerFallback(wheel, guesser, pythonVersions);
+    WheelRebuildAttempt closestRebuild = searchWithCompilerFallback(guesser);
     if (checksMachineCode) {
       closestRebuild = rebuildWithPublisherCython(closestRebuild);
     }
@@ -164,10 +162,7 @@ record WheelBuildSettingsFinder(
   }
 
   private EstimatedWheelBuildDate estimateBuildDate(
-      PublishedWheelFile wheel,
-      DistributionFile sdist,
-      Optional<BuildLock> lock,
-      Optional<Long> canonicalTime) {
+      Optional<BuildLock> lock, Optional<Long> canonicalTime) {
     return EstimatedWheelBuildDate.estimate(
         interpreters
             .preferredRebuilder()
@@ -180,10 +175,9 @@ record WheelBuildSettingsFinder(
             .or(() ->
                 canonicalTime.flatMap(time ->
                     EstimatedWheelBuildDate.findAsamanReleaseDate(time, context.sdistListing())))
-            .or(() -> resultBuilder.uploadTime)
-            .or(resultBuilder::lockedTime),
-        wheel.properties(),
-        sdist,
+            .or(resultBuilder::publicationTime),
+        publishedWheel().properties(),
+        context.publishedFiles().sdist(),
         context.sdistListing());
   }
 
@@ -191,12 +185,11 @@ record WheelBuildSettingsFinder(
   /// the publisher most likely used.
   ///
   /// @throws AsamanException if no installed version is suitable
-  private List<String> selectPythonVersions(
-      PublishedWheelFile wheel, DistributionFile sdist, EstimatedWheelBuildDate date) {
-    Optional<String> requiresPython = sdist.requiresPython();
-    interpreters.requireCompatibleInterpreter(wheel.name());
+  private List<String> selectPythonVersions(EstimatedWheelBuildDate date) {
+    Optional<String> requiresPython = context.publishedFiles().sdist().requiresPython();
+    interpreters.requireCompatibleInterpreter(publishedWheel().name());
     List<String> pythonVersions =
-        interpreters.rankPythonVersions(date.instant(), requiresPython, wheel.name());
+        interpreters.rankPythonVersions(date.instant(), requiresPython, publishedWheel().name());
     if (pythonVersions.isEmpty()) {
       throw new AsamanException(
           new Problem.UnresolvedBuildRequirements(
@@ -209,8 +202,7 @@ record WheelBuildSettingsFinder(
 
   /// Returns the rebuild closest to the published wheel. If building with this machine's compiler
   /// fails and machine code verification is enabled, retries with the publisher's compiler version.
-  private WheelRebuildAttempt searchWithCompilerFallback(
-      PublishedWheelFile wheel, WheelBuildSettingsGuesser guesser, List<String> pythonVersions)
+  private WheelRebuildAttempt searchWithCompilerFallback(WheelBuildSettingsGuesser guesser)
       throws InterruptedException {
     try {
       return searchGuesses(guesser, Optional.empty());
@@ -221,8 +213,8 @@ record WheelBuildSettingsFinder(
           || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
         throw e;
       }
-      PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheel);
-      resultBuilder.unstableRustNote = compilerGuesser.describeUnstableRust();
+      PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(publishedWheel());
+      resultBuilder.unstableRustRemark = compilerGuesser.describeUnstableRust();
       CondaToolchainProvider toolchainProvider =
           interpreters.preferredRebuilder().toolchainProvider();
       ToolchainSpec spec =
@@ -235,7 +227,7 @@ record WheelBuildSettingsFinder(
           Optional.of(
               compilerGuesser
                   .guessSettingsForToolchain(
-                      toolchainProvider.resolve(spec), pythonVersions.getFirst())
+                      toolchainProvider.resolve(spec), guesser.pythonVersions().getFirst())
                   .getFirst()));
     }
   }
@@ -292,8 +284,7 @@ record WheelBuildSettingsFinder(
       throws InterruptedException {
     RebuildRecipe recipe = closestRebuild.recipe();
     Optional<List<String>> buildRequirements =
-        PublisherCompilerGuesser.of(context.comparer().publishedWheel())
-            .pinPublisherCython(recipe.tools());
+        PublisherCompilerGuesser.of(publishedWheel()).pinPublisherCython(recipe.tools());
     if (buildRequirements.isEmpty()) {
       return closestRebuild;
     }
@@ -305,10 +296,7 @@ record WheelBuildSettingsFinder(
     try {
       resultBuilder.attemptCount++;
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-          context.build(
-              interpreters.findRebuilder(guess.pythonVersion()).orElseThrow(),
-              guess,
-              recipe.compilation());
+          context.build(interpreters.rebuilder(guess.pythonVersion()), guess, recipe.compilation());
       return new WheelRebuildAttempt(
           createRecipe(guess, rebuiltWheel, recipe.compilation()),
           context.comparer().compare(rebuiltWheel),
@@ -340,8 +328,12 @@ record WheelBuildSettingsFinder(
         .findFirst();
   }
 
+  private PublishedWheelFile publishedWheel() {
+    return context.comparer().publishedWheel();
+  }
+
   private RebuildRecipe.PublishedFile describePublishedWheel() {
-    PublishedWheelFile wheel = context.comparer().publishedWheel();
+    PublishedWheelFile wheel = publishedWheel();
     return new RebuildRecipe.PublishedFile(
         wheel.name().fileName(),
         wheel.digest().hash(),
@@ -377,8 +369,7 @@ record WheelBuildSettingsFinder(
       boolean isMetadataStyleGuess = metadataStyleGuess.equals(Optional.of(guess));
       listener.onEvent(
           new ProgressEvent.Phase(source.subject(), "recipe " + resultBuilder.attemptCount));
-      PublishedWheelRebuilder rebuilder =
-          interpreters.findRebuilder(guess.pythonVersion()).orElseThrow();
+      PublishedWheelRebuilder rebuilder = interpreters.rebuilder(guess.pythonVersion());
       try {
         RebuildComparisonResult comparison =
             context.comparer().compare(context.build(rebuilder, guess, compilerSettings));
@@ -421,8 +412,7 @@ record WheelBuildSettingsFinder(
       BuildSettingsGuess guess,
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
       Optional<RebuildCompilerSettings> compilerSettings) {
-    String pythonVersion =
-        interpreters.findRebuilder(guess.pythonVersion()).orElseThrow().interpreter().version();
+    String pythonVersion = interpreters.rebuilder(guess.pythonVersion()).interpreter().version();
     return createRecipe(
         pythonVersion,
         guess.buildDependencies().cutoff(),

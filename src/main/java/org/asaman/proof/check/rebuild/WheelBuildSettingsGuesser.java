@@ -92,11 +92,7 @@ record WheelBuildSettingsGuesser(
   /// Returns the build settings suggested by the published wheel's own metadata, timestamps and
   /// permissions.
   BuildSettingsGuess createInitialGuess() {
-    List<String> requirements =
-        wheel
-            .generator()
-            .map(backend -> backend.toBuildRequirements(source.buildSystem()))
-            .orElse(List.of());
+    List<String> requirements = wheel.backendRequirements(source.buildSystem());
     return new BuildSettingsGuess(
         pythonVersions.getFirst(),
         new ToolSelection.Resolved(requirements, buildDate.instant()),

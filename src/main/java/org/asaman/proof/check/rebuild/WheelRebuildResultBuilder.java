@@ -32,7 +32,7 @@ final class WheelRebuildResultBuilder {
   Optional<EstimatedWheelBuildDate> buildDate = Optional.empty();
   boolean matchesIndex = true;
   int attemptCount;
-  Optional<String> unstableRustNote = Optional.empty();
+  Optional<String> unstableRustRemark = Optional.empty();
   Optional<String> suggestedImage = Optional.empty();
 
   /// The older Python version to suggest installing, if the build may have failed because the
@@ -44,10 +44,11 @@ final class WheelRebuildResultBuilder {
     this.fetcher = fetcher;
   }
 
-  Optional<Instant> lockedTime() {
-    return wheelToVerify instanceof WheelToVerify.Published publishedWheel
-        ? publishedWheel.lockedTime()
-        : Optional.empty();
+  /// Returns the wheel's upload time according to the index, or else according to the lock file.
+  Optional<Instant> publicationTime() {
+    return uploadTime.isEmpty() && wheelToVerify instanceof WheelToVerify.Published wheel
+        ? wheel.lockedTime()
+        : uploadTime;
   }
 
   /// Creates the verification result for a wheel that could not be rebuilt because of `problem`.
@@ -71,7 +72,7 @@ final class WheelRebuildResultBuilder {
               .withHints(suggestOlderPython(suggestedOlderPython.get()));
     }
     if (cause == VerificationResultCause.BUILD_FAILS) {
-      message = message.withDetails(unstableRustNote.stream().toList());
+      message = message.withDetails(unstableRustRemark.stream().toList());
     }
     List<String> lines = new ArrayList<>(message.withoutHints().lines());
     buildDate.flatMap(EstimatedWheelBuildDate::describeUncertainty).ifPresent(lines::add);

@@ -145,8 +145,7 @@ public record WheelRebuildVerifier(
                   interpreters
                       .preferredRebuilder()
                       .requestedCutoff()
-                      .or(() -> resultBuilder.uploadTime)
-                      .or(resultBuilder::lockedTime)),
+                      .or(resultBuilder::publicationTime)),
               new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
       // The search for build settings stops early if only the files in `pathsNotInSdist` still
       // differ.

@@ -75,7 +75,7 @@ public final class InstalledWheelComparer {
     };
   }
 
-  /// Records a finding for a wheel file whose installed copy is missing or modified.
+  /// Adds a finding for a wheel file whose installed copy is missing or modified.
   private void checkInstalledFile(WheelFileTree wheel, String pathInWheel, String installedPath) {
     DiskFileTree files = environment.files();
     if (!files.hasFile(installedPath)) {

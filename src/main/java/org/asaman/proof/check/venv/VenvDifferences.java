@@ -79,9 +79,9 @@ public record VenvDifferences(
       if (!strayFiles.isEmpty() && wheelComparers.containsKey(release)) {
         // Attribute stray files in this release's RECORD to the release: a different wheel with
         // more files may be installed.
-        Set<String> recordedFiles = Set.copyOf(environment.listRecordedFiles(release));
+        Set<String> listedFiles = Set.copyOf(environment.listRecordedFiles(release));
         strayFiles.stream()
-            .filter(finding -> recordedFiles.contains(finding.path()))
+            .filter(finding -> listedFiles.contains(finding.path()))
             .forEach(findings::add);
       }
       if (!findings.isEmpty()) {

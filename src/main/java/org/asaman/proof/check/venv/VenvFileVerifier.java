@@ -119,13 +119,13 @@ public final class VenvFileVerifier {
     wheel
         .installPaths()
         .forEach(path ->
-            recordOwnedFile(release, path, Optional.ofNullable(wheel.findingsByPath().get(path))));
+            addOwnedFile(release, path, Optional.ofNullable(wheel.findingsByPath().get(path))));
     checkEntryPointScripts(release, wheel.entryPointScripts());
   }
 
   private void checkEntryPointScripts(Release release, List<EntryPointScript> scripts) {
     for (EntryPointScript script : scripts) {
-      recordOwnedFile(release, script.path(), script.check(environment));
+      addOwnedFile(release, script.path(), script.check(environment));
       for (String path : script.listWindowsLauncherPaths().filter(files::isRegularFile).toList()) {
         ownersByPath.put(path, release);
         markUnchecked(VerificationScope.SkipReason.WINDOWS_LAUNCHER, path);
@@ -137,7 +137,7 @@ public final class VenvFileVerifier {
       InstalledDistInfo distInfo, LocalProjectInstallationVerifier projectCheck) {
     checkEntryPointScripts(distInfo.release(), projectCheck.listEntryPointScripts());
     for (String path : listClaimedFiles(distInfo)) {
-      recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
+      addOwnedFile(distInfo.release(), path, projectCheck.check(path));
       if (projectCheck.isDeclaredNativeBinary(path)) {
         // Only a rebuild could verify the binary's content.
         markUnchecked(VerificationScope.SkipReason.OWN_MACHINE_CODE, path);
@@ -208,7 +208,7 @@ public final class VenvFileVerifier {
         .toList();
   }
 
-  private void recordOwnedFile(Release owner, String path, Optional<VerificationFinding> finding) {
+  private void addOwnedFile(Release owner, String path, Optional<VerificationFinding> finding) {
     ownersByPath.put(path, owner);
     if (finding.isPresent()) {
       fileFindings.add(new FileFinding(Optional.of(owner), path, finding.get()));
