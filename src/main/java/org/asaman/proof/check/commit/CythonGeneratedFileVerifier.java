@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -20,7 +20,6 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
-import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.FindingType;
@@ -88,23 +87,21 @@ record CythonGeneratedFileVerifier(
               buildDependencies,
               BuildVariant.NONE,
               outputDirectory);
-      Map<String, FileContentFingerprint> generatedFingerprints;
-      try (SdistOrWheelWithGitBlobIds generatedFiles =
+      try (SdistOrWheelWithGitBlobIds output =
           SdistOrWheelWithGitBlobIds.read(
               String.valueOf(archive.getFileName()), archive, rebuilder.store())) {
-        generatedFingerprints =
-            generatedFiles.files().paths().stream()
-                .collect(Collectors.toMap(path -> path, generatedFiles.files()::fingerprint));
-      }
-      for (CythonJob job : List.copyOf(jobs)) {
-        FileContentFingerprint fingerprint = generatedFingerprints.get(job.outputPath());
-        if (fingerprint != null
-            && fingerprint.equals(releaseFiles.files().fingerprint(job.outputPath()))) {
-          collector.markHarmless(job.outputPath());
-          jobs.remove(job);
-        } else if (fingerprint != null) {
-          collector.findings.addUncheckedFile(
-              job.outputPath(), "Cython " + cythonVersion + " gives other content");
+        for (CythonJob job : List.copyOf(jobs)) {
+          String path = job.outputPath();
+          if (!output.files().hasFile(path)) {
+            continue;
+          }
+          if (output.files().fingerprint(path).equals(releaseFiles.files().fingerprint(path))) {
+            collector.markHarmless(path);
+            jobs.remove(job);
+          } else {
+            collector.findings.addUncheckedFile(
+                path, "Cython " + cythonVersion + " gives other content");
+          }
         }
       }
       if (jobs.isEmpty()) {
@@ -135,6 +132,14 @@ record CythonGeneratedFileVerifier(
       });
     }
     return jobs;
+  }
+
+  /// Returns true if `path` is a C or C++ file that Cython may have generated from a committed
+  /// file.
+  static boolean hasCythonSource(String path, CommitFileTree commitFiles) {
+    String stem = path.replaceFirst("(_api\\.h|\\.(c|cpp|cxx|h))$", "");
+    return !stem.equals(path)
+        && Stream.of(".pyx", ".py").anyMatch(suffix -> commitFiles.hasFile(stem + suffix));
   }
 
   private static String toPyxPath(String outputPath) {

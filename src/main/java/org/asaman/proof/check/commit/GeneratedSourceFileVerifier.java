@@ -27,7 +27,6 @@ import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
-import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.FindingType;
@@ -57,13 +56,13 @@ public record GeneratedSourceFileVerifier(
         builtPaths = builtFiles.files().paths();
         clearReproducedFindings(builtFiles);
       } catch (AsamanException e) {
-        recordBuildFailure(e);
+        reportBuildFailure(e);
       }
       try {
         new CythonGeneratedFileVerifier(release, releaseFiles, commitFiles, rebuilder, collector)
             .verify(builtPaths, workDirectory);
       } catch (AsamanException e) {
-        recordBuildFailure(e);
+        reportBuildFailure(e);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -73,7 +72,7 @@ public record GeneratedSourceFileVerifier(
     }
   }
 
-  private void recordBuildFailure(AsamanException e) {
+  private void reportBuildFailure(AsamanException e) {
     e.rethrowIfTransient();
     collector.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
   }
@@ -106,7 +105,7 @@ public record GeneratedSourceFileVerifier(
   private Optional<String> findCythonRequirement() {
     return collector.findings.sortedFindings().stream()
         .map(VerificationFinding::path)
-        .filter(path -> CythonGeneratedFileDetector.hasCythonSource(path, commitFiles))
+        .filter(path -> CythonGeneratedFileVerifier.hasCythonSource(path, commitFiles))
         .flatMap(path ->
             releaseFiles.files().readBytes(path).flatMap(CythonOutput::parseVersion).stream())
         .findFirst()
@@ -128,8 +127,7 @@ public record GeneratedSourceFileVerifier(
 
     for (VerificationFinding finding : collector.findings.sortedFindings()) {
       String path = finding.path();
-      FileContentFingerprint builtFingerprint =
-          builtFiles.files().hasFile(path) ? builtFiles.files().fingerprint(path) : null;
+      boolean isBuilt = builtFiles.files().hasFile(path);
       // Keep findings about how or whether a file is installed. Equal content does not resolve
       // them.
       if (finding.type() == FindingType.EXECUTABLE_BIT
@@ -139,30 +137,30 @@ public record GeneratedSourceFileVerifier(
               && commitFiles.hasFile(path))) {
         continue;
       }
-      if (builtFingerprint == null
-          ? !finding.existsInPublished()
-          : releaseFiles.files().hasFile(path)
-              && builtFingerprint.equals(releaseFiles.files().fingerprint(path))) {
-        collector.markHarmless(path);
-      } else if (builtFingerprint != null
-          && readComparableMetadata(builtFiles.files(), path)
-              .filter(builtMetadata ->
-                  readComparableMetadata(releaseFiles.files(), path)
-                      .equals(Optional.of(builtMetadata)))
-              .isPresent()) {
+      if (isBuilt ? matchesRelease(builtFiles.files(), path) : !finding.existsInPublished()) {
         collector.markHarmless(path);
       } else if (finding.type() == FindingType.NOT_CHECKED) {
         collector.findings.addUncheckedFile(
             path,
-            builtFingerprint == null
-                ? "a build of the commit does not make it"
-                : "a build of the commit gives other content");
+            isBuilt
+                ? "a build of the commit gives other content"
+                : "a build of the commit does not make it");
       }
     }
   }
 
   public static boolean isMetadata(String path) {
     return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || WheelPath.isInDistInfo(path);
+  }
+
+  /// Returns true if the release has the built file, or package metadata with the same meaning.
+  private boolean matchesRelease(FileTree built, String path) {
+    FileTree published = releaseFiles.files();
+    return (published.hasFile(path) && built.fingerprint(path).equals(published.fingerprint(path)))
+        || readComparableMetadata(built, path)
+            .filter(
+                metadata -> readComparableMetadata(published, path).equals(Optional.of(metadata)))
+            .isPresent();
   }
 
   /// Parses a package metadata file, such as `PKG-INFO`, into a value that can be compared with

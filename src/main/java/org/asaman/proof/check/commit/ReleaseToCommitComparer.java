@@ -240,6 +240,6 @@ public final class ReleaseToCommitComparer {
     return findings.sortedFindings().stream()
         .allMatch(finding ->
             finding.type() == FindingType.NOT_CHECKED
-                && CythonGeneratedFileDetector.hasCythonSource(finding.path(), commit));
+                && CythonGeneratedFileVerifier.hasCythonSource(finding.path(), commit));
   }
 }

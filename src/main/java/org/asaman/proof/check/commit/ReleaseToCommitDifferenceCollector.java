@@ -36,8 +36,8 @@ final class ReleaseToCommitDifferenceCollector {
   private final Map<String, String> ruleNames = new HashMap<>();
   private Optional<String> buildFailure = Optional.empty();
 
-  /// Records that a file's difference from the Git commit is harmless, and removes the file from
-  /// the report.
+  /// Marks a file's difference from the Git commit as harmless, and removes the file from the
+  /// report.
   void markHarmless(String path) {
     findings.removeFinding(path);
     harmlessPaths.add(path);

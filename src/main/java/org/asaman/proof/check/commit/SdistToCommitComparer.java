@@ -89,7 +89,7 @@ record SdistToCommitComparer(
     } else if (commit.hasFile(path)) {
       collector.findings.addChangedFile(FindingType.CHANGED_SINCE_COMMIT, fileTrees, path, path);
       collector.findings.downgradeIfNeverLoaded(fileTrees, path, path);
-    } else if (CythonGeneratedFileDetector.hasCythonSource(path, commit)
+    } else if (CythonGeneratedFileVerifier.hasCythonSource(path, commit)
         && sdist
             .readBytes(path)
             .map(content -> CythonOutput.parseVersion(content).isPresent())

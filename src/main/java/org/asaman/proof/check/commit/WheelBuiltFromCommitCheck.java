@@ -110,7 +110,7 @@ public record WheelBuiltFromCommitCheck(
                   .distinct()
                   .toList()));
     } catch (AsamanException e) {
-      // A commit that fails to build gives only an informational note.
+      // A commit that fails to build gives only a minor finding.
       e.rethrowIfTransient();
       return createNotBuiltNote(ProblemFormatter.oneLine(e.problem()));
     }
@@ -181,7 +181,7 @@ public record WheelBuiltFromCommitCheck(
     return findings;
   }
 
-  /// Replaces each harmless finding in `findings` with an informational note.
+  /// Marks each harmless finding in `findings` as minor.
   ///
   /// @param harmlessnessCheck determines which findings are harmless, such as those caused by a
   ///   timestamp
@@ -207,8 +207,7 @@ public record WheelBuiltFromCommitCheck(
         FindingType.BROKEN_SDIST, fileName, ProblemFormatter.oneLine(e.problem()));
   }
 
-  /// Returns a list with one informational note, which tells the user why the Git commit was not
-  /// built.
+  /// Returns a list with one minor finding, which tells the user why the Git commit was not built.
   public List<VerificationFinding> createNotBuiltNote(String reason) {
     return List.of(
         FindingCollector.createRemark(

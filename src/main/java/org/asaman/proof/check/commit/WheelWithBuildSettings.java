@@ -19,7 +19,7 @@ import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 /// @param builder builds other source code, such as a Git commit, with the same settings
 record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistBuilder builder) {
   /// Returns a published wheel with its likely build settings: the defaults, plus the build backend
-  /// version recorded in the wheel.
+  /// version stated in the wheel.
   ///
   /// @param commit the source code, whose `pyproject.toml` names the backend
   static WheelWithBuildSettings ofPublishedWheel(

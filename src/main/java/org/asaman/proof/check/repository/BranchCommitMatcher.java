@@ -27,7 +27,12 @@ import org.asaman.proof.result.VerificationFinding;
 ///
 /// With the version number ignored, a release of outdated code would match an old commit. So the
 /// commit must not be older than the release that the update replaces.
-public final class BranchCommitMatcher {
+public record BranchCommitMatcher(
+    Release release,
+    ReleaseCommitFinder finder,
+    SdistOrWheelWithGitBlobIds files,
+    GitRepositoryCheck.FileComparison comparison,
+    Optional<ReleaseBaseline> baseline) {
   /// The maximum number of commits to compare file by file. It applies to the search of the main
   /// branches, and again to the search of all branches.
   private static final int MAX_COMPARED_COMMITS = 5;
@@ -42,31 +47,12 @@ public final class BranchCommitMatcher {
   public record Match(
       GitRepositoryCheckResult result, ComparisonResult differences, String assumedTag) {}
 
-  private final ReleaseCommitFinder finder;
-  private final SdistOrWheelWithGitBlobIds files;
-  private final GitRepositoryCheck.FileComparison comparison;
-  private final Optional<ReleaseBaseline> baseline;
-  private final Release release;
-
-  BranchCommitMatcher(
-      ReleaseCommitFinder finder,
-      SdistOrWheelWithGitBlobIds files,
-      GitRepositoryCheck.FileComparison comparison,
-      Optional<ReleaseBaseline> baseline) {
-    this.finder = finder;
-    this.files = files;
-    this.comparison = comparison;
-    this.baseline = baseline;
-    this.release = finder.tagMatcher().release();
-  }
-
   /// Whether it is worth searching for a better commit than the one in `result`. It is not if the
   /// release only adds files, such as generated ones.
   public static boolean mayImprove(GitRepositoryCheckResult result) {
     // Do not search for a generated release, such as typeshed's stubs: no commit has its build
     // files.
-    if (result.problems().stream()
-        .anyMatch(problem -> problem.reason() == ProblemReason.GENERATED)) {
+    if (GitRepositoryCheck.hasProblem(result, ProblemReason.GENERATED)) {
       return false;
     }
     boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();
@@ -83,8 +69,7 @@ public final class BranchCommitMatcher {
   }
 
   private static boolean isOnNoBranch(GitRepositoryCheckResult result) {
-    return result.problems().stream()
-        .anyMatch(problem -> problem.reason() == ProblemReason.NOT_ON_BRANCH);
+    return GitRepositoryCheck.hasProblem(result, ProblemReason.NOT_ON_BRANCH);
   }
 
   /// Returns the findings that guide the search. Omits files that a release job often edits

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -30,7 +31,6 @@ import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -39,6 +39,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
+import org.asaman.proof.check.repository.ReleaseCommitFinder.Scope;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -46,6 +47,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Finds the Git repository and commit that a release comes from, and compares the release's files
 /// with that commit.
@@ -194,12 +196,9 @@ public final class GitRepositoryCheck {
       FileComparison comparison)
       throws InterruptedException {
     try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      CheckRequest request =
-          new CheckRequest(
-              release, file.uploadTime(), /* checksHistory= */ false, files, comparison);
-      return new BranchCommitMatcher(
-              createCommitFinder(gitClone, gitClone.refs(), request), files, comparison, baseline)
-          .find(original);
+      ReleaseCommitFinder finder =
+          ReleaseCommitFinder.of(gitClone, release, files, file.uploadTime());
+      return new BranchCommitMatcher(release, finder, files, comparison, baseline).find(original);
     } catch (AsamanException _) {
       return Optional.empty();
     }
@@ -298,22 +297,20 @@ public final class GitRepositoryCheck {
   /// Returns the repository's branches and tags, which are cached for the whole run. Returns empty
   /// if they cannot be fetched.
   public Optional<GitRefs> findRefs(GitRemote remote) {
-    return ExceptionTranslator.tryGet(() -> {
-      try (CachedGitClone gitClone = cloneCache.open(remote)) {
-        return gitClone.refs();
-      }
-    });
+    return tryListRefs(remote, CachedGitClone::refs);
   }
 
   /// Whether the code host answers a fresh request for the repository's branches.
   public boolean isReachable(GitRemote remote) {
-    return ExceptionTranslator.tryGet(
-            () -> {
-              try (CachedGitClone gitClone = cloneCache.open(remote)) {
-                return gitClone.fetchRefs();
-              }
-            })
-        .isPresent();
+    return tryListRefs(remote, CachedGitClone::fetchRefs).isPresent();
+  }
+
+  private Optional<GitRefs> tryListRefs(GitRemote remote, Function<CachedGitClone, GitRefs> list) {
+    try (CachedGitClone gitClone = cloneCache.open(remote)) {
+      return Optional.of(list.apply(gitClone));
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
   }
 
   /// Warns about the publisher attestations that could not be used to find a repository, such as
@@ -413,20 +410,22 @@ public final class GitRepositoryCheck {
         : GitRepositoryCheckResult.ofEarlyFailure(ProblemReason.NO_REPOSITORY, "");
   }
 
-  private static boolean hasProblem(GitRepositoryCheckResult result, ProblemReason reason) {
+  public static boolean hasProblem(GitRepositoryCheckResult result, ProblemReason reason) {
     return result.problems().stream().anyMatch(problem -> problem.reason() == reason);
   }
 
   private ClaimCheckResult checkRepository(DeclaredSourceRepository claim, CheckRequest request)
       throws InterruptedException {
     List<RepositoryProblem> problems = new ArrayList<>();
-    List<String> notes = new ArrayList<>();
+    List<String> remarks = new ArrayList<>();
     SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.declaredBy());
     Optional<ComparedCommit> bestMatch = Optional.empty();
     boolean lacksProject = false;
     try (CachedGitClone gitClone = cloneCache.open(claim.remote())) {
-      GitRefs refs = gitClone.refs();
-      ReleaseCommitFinder commitFinder = createCommitFinder(gitClone, refs, request);
+      ReleaseCommitFinder commitFinder =
+          ReleaseCommitFinder.of(
+              gitClone, request.release(), request.files(), request.uploadTime());
+      GitRefs refs = commitFinder.refs();
       Optional<CandidateCommit> taggedCommit = commitFinder.findTaggedCommit();
       new MovedGitTagDetector(cloneCache.store(), claim.remote(), request.release())
           .check(refs, taggedCommit)
@@ -463,9 +462,9 @@ public final class GitRepositoryCheck {
                 chosenCommit.tag(),
                 chosenCommit.branch().map(GitRefs.Ref::name),
                 commitFinder.findProjectDirectory(chosenCommit));
-        notes.addAll(describeBestMatchingCommit(claim, source, bestMatch.get(), taggedCommit));
+        remarks.addAll(describeBestMatchingCommit(claim, source, bestMatch.get(), taggedCommit));
         problems.addAll(0, bestMatch.get().fileComparison().obstacles());
-        notes.addAll(bestMatch.get().fileComparison().notes());
+        remarks.addAll(bestMatch.get().fileComparison().notes());
       }
       if (request.checksHistory()
           && (claim.declaredBy() == RepositoryUrlSource.ATTESTATION
@@ -475,7 +474,7 @@ public final class GitRepositoryCheck {
                 .flatMap(comparedCommit -> comparedCommit.candidate().branch())
                 .or(() -> refs.branches().stream().findFirst());
         new RepositoryUrlChangeDetector(index, cloneCache)
-            .check(request.release(), request.uploadTime(), claim.remote(), branch, notes::add)
+            .check(request.release(), request.uploadTime(), claim.remote(), branch, remarks::add)
             .ifPresent(problems::addFirst);
       }
     } catch (AsamanException e) {
@@ -485,21 +484,16 @@ public final class GitRepositoryCheck {
               ProblemFormatter.oneLine(e.problem()),
               claim.remote().isNotFoundError(e)));
     }
-    return new ClaimCheckResult(createResult(source, bestMatch, problems, notes), lacksProject);
-  }
-
-  private static ReleaseCommitFinder createCommitFinder(
-      CachedGitClone gitClone, GitRefs refs, CheckRequest request) {
-    return new ReleaseCommitFinder(
-        gitClone,
-        refs,
-        new ReleaseGitTagMatcher(request.release()),
-        new CommitToReleaseSimilarityScorer(
-            gitClone,
-            request.release(),
-            request.files(),
-            refs.branches().stream().map(GitRefs.Ref::commit).findFirst().orElse("0".repeat(40))),
-        request.uploadTime());
+    List<VerificationFinding> findings =
+        bestMatch.stream().flatMap(match -> match.fileComparison().allFindings()).toList();
+    return new ClaimCheckResult(
+        new GitRepositoryCheckResult(
+            Optional.of(source),
+            List.copyOf(problems),
+            findings,
+            List.copyOf(remarks),
+            Optional.empty()),
+        lacksProject);
   }
 
   /// Compares the release with the commit named in its attestation, if that commit is found.
@@ -521,52 +515,33 @@ public final class GitRepositoryCheck {
             .flatMap(commitFinder::findAttestedCommit));
   }
 
-  /// Returns notes for the report about the commit that best matches the release, such as "the tag
-  /// v1.2 points to another commit".
+  /// Returns remarks for the report about the commit that best matches the release, such as "the
+  /// tag v1.2 points to another commit".
   private static List<String> describeBestMatchingCommit(
       DeclaredSourceRepository claim,
       SourceRevision source,
       ComparedCommit bestMatch,
       Optional<CandidateCommit> taggedCommit) {
-    List<String> notes = new ArrayList<>();
+    List<String> remarks = new ArrayList<>();
     boolean isAttestedCommit = claim.attestedCommit().equals(source.commit());
     claim
         .attestedCommit()
         .ifPresent(id ->
-            notes.add(
+            remarks.add(
                 isAttestedCommit
                     ? "the attestation names this commit (asaman does not check its signature)"
                     : "the attestation names "
                         + id
                         + ", which is on no branch or does not match the release"));
     if (bestMatch.candidate().tag().isEmpty() && bestMatch.matchesRelease()) {
-      notes.add(
+      remarks.add(
           taggedCommit
                   .flatMap(CandidateCommit::tag)
                   .map("the tag %s points to another commit"::formatted)
                   .orElse("the release has no tag")
               + (isAttestedCommit ? "" : ", so the commit was found by content"));
     }
-    return notes;
-  }
-
-  private static GitRepositoryCheckResult createResult(
-      SourceRevision source,
-      Optional<ComparedCommit> bestMatch,
-      List<RepositoryProblem> problems,
-      List<String> notes) {
-    Optional<ReleaseToCommitComparer.ComparisonResult> fileComparison =
-        bestMatch.map(ComparedCommit::fileComparison);
-    return new GitRepositoryCheckResult(
-        Optional.of(source),
-        List.copyOf(problems),
-        fileComparison.stream()
-            .flatMap(comparison ->
-                Stream.concat(
-                    comparison.findings().stream(), comparison.uncheckedFindings().stream()))
-            .toList(),
-        List.copyOf(notes),
-        Optional.empty());
+    return remarks;
   }
 
   /// Finds the commit that best matches the release, starting with the tagged commit. Compares at
@@ -577,7 +552,10 @@ public final class GitRepositoryCheck {
       Optional<CandidateCommit> taggedCommit)
       throws InterruptedException {
     Optional<ComparedCommit> firstResult =
-        compare(request, commitFinder, taggedCommit.or(commitFinder::findClosestOnMainBranches));
+        compare(
+            request,
+            commitFinder,
+            taggedCommit.or(() -> commitFinder.findClosest(Scope.MAIN_BRANCHES)));
     if (firstResult.filter(ComparedCommit::matchesRelease).isPresent()) {
       return firstResult;
     }
@@ -592,7 +570,7 @@ public final class GitRepositoryCheck {
             request,
             commitFinder,
             commitFinder
-                .findClosestOnAllBranches()
+                .findClosest(Scope.ALL_BRANCHES)
                 .filter(candidate -> candidate.score().points() > points))
         .or(() -> firstResult);
   }

@@ -10,11 +10,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
-/// Detects a release tag that points to a different commit than when asaman first saw it. The
-/// recorded commit ID is never overwritten, so later runs report the move too.
+/// Detects a release tag that points to a different commit than when asaman first saw it. The saved
+/// commit ID is never overwritten, so later runs report the move too.
 record MovedGitTagDetector(DiskCacheStore cache, GitRemote remote, Release release) {
   /// Reports a problem if the release's tag was moved or deleted. The first call for a release only
-  /// records the tag's commit.
+  /// saves the tag's commit.
   ///
   /// @param taggedCommit the commit that the release's tag points to now
   Optional<RepositoryProblem> check(

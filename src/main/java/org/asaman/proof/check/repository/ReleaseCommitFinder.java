@@ -20,8 +20,10 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.CommitToReleaseSimilarityScorer.Score;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher.TagPrefixKind;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
 /// Finds the Git commits that a release may have been built from, and the branches that contain
 /// those commits.
@@ -65,6 +67,22 @@ record ReleaseCommitFinder(
 
   private static final Comparator<CandidateCommit> BEST_FIRST =
       Comparator.comparing(CandidateCommit::score, Score.BEST_FIRST);
+
+  static ReleaseCommitFinder of(
+      CachedGitClone gitClone,
+      Release release,
+      SdistOrWheelWithGitBlobIds files,
+      Optional<Instant> uploadTime) {
+    GitRefs refs = gitClone.refs();
+    String sampleObjectId =
+        refs.branches().stream().map(Ref::commit).findFirst().orElse("0".repeat(40));
+    return new ReleaseCommitFinder(
+        gitClone,
+        refs,
+        new ReleaseGitTagMatcher(release),
+        new CommitToReleaseSimilarityScorer(gitClone, release, files, sampleObjectId),
+        uploadTime);
+  }
 
   private CandidateCommit createCandidate(
       GitCommit commit, Optional<String> tag, String releaseRoot) {
@@ -208,16 +226,9 @@ record ReleaseCommitFinder(
     return Optional.ofNullable(matches.firstEntry());
   }
 
-  /// Returns the commit most similar to the release, searching branches such as `main` and `master`
-  /// around the time of the upload.
-  Optional<CandidateCommit> findClosestOnMainBranches() {
-    return findSimilar(Scope.MAIN_BRANCHES, 1).stream().findFirst();
-  }
-
-  /// Returns the commit most similar to the release, searching up to [#MAX_COMMITS_ON_ALL_BRANCHES]
-  /// commits on all branches.
-  Optional<CandidateCommit> findClosestOnAllBranches() {
-    return findSimilar(Scope.ALL_BRANCHES, 1).stream().findFirst();
+  /// Returns the commit most similar to the release, searching around the time of the upload.
+  Optional<CandidateCommit> findClosest(Scope scope) {
+    return findSimilar(scope, 1).stream().findFirst();
   }
 
   /// Returns another commit to try when the tagged commit does not match the release.
@@ -225,7 +236,7 @@ record ReleaseCommitFinder(
     int minPoints = taggedCommit.score().points() + (taggedCommit.branch().isPresent() ? 1 : 0);
     // Exclude ancestors of the project's tag. A release built from an ancestor could lack a fix
     // that reviewers see at the tag.
-    return findClosestOnMainBranches()
+    return findClosest(Scope.MAIN_BRANCHES)
         .filter(candidate -> candidate.score().points() >= minPoints)
         .filter(candidate ->
             !hasProjectSpecificTag(taggedCommit)

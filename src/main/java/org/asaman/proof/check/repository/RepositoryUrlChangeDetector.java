@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitRefs.Ref;
@@ -32,37 +33,30 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   /// problem if they do not.
   ///
   /// @param branch the branch that contains the release's commit
-  /// @param notes receives notes for the report, such as "the repository was renamed or mirrored"
+  /// @param remarks receives remarks for the report, such as "the repository was renamed or
+  ///   mirrored"
   Optional<RepositoryProblem> check(
       Release release,
       Optional<Instant> uploadTime,
       GitRemote declaredRemote,
       Optional<Ref> branch,
-      Consumer<String> notes) {
+      Consumer<String> remarks) {
     Set<String> equivalentUrls = new HashSet<>(Set.of(declaredRemote.canonicalUrl()));
     List<DistributionFile> referenceFiles = selectReferenceReleases(release, uploadTime);
     Optional<RepositoryProblem> unconfirmedProblem = Optional.empty();
     for (DistributionFile file : referenceFiles) {
       PackageMetadataHeaders urlFields = finder().loadUrlFields(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
-      List<GitRemote> earlierRemotes =
-          DeclaredSourceRepository.findDeclaredRepositories(
-                  index.fetchAttestation(
-                      file,
-                      reason -> notes.accept("an earlier attestation was not used: " + reason)),
-                  urlFields,
-                  cloneCache.allowedHosts())
-              .stream()
-              .map(DeclaredSourceRepository::remote)
-              .toList();
+      Optional<PublisherAttestation> attestation =
+          index.fetchAttestation(
+              file, reason -> remarks.accept("an earlier attestation was not used: " + reason));
+      RepositoryClaims claims =
+          RepositoryClaims.read(attestation, urlFields, cloneCache.allowedHosts());
+      if (claims.disallowedUrl().isPresent()) {
+        return otherRepository(version + " names " + claims.disallowedUrl().get());
+      }
+      List<GitRemote> earlierRemotes = claims.remotes();
       if (earlierRemotes.isEmpty()) {
-        Optional<String> otherSourceUrl = DeclaredSourceRepository.findSourceUrl(urlFields);
-        if (otherSourceUrl.isPresent()) {
-          return Optional.of(
-              new RepositoryProblem(
-                  ProblemReason.OTHER_REPOSITORY,
-                  version + " names " + GitRemote.withoutCredentials(otherSourceUrl.get())));
-        }
         unconfirmedProblem = Optional.of(RepositoryProblem.ofUnconfirmedRepository(version));
         continue;
       }
@@ -77,12 +71,12 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
         if (branch
             .filter(ref -> haveSameBranch(cloneCache, oldRemote, declaredRemote, ref))
             .isEmpty()) {
-          return Optional.of(new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, message));
+          return otherRepository(message);
         }
       } catch (AsamanException e) {
         if (oldRemote.isNotFoundError(e)) {
           // A renamed repository would redirect, so the old one was deleted or made private.
-          return Optional.of(new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, message));
+          return otherRepository(message);
         }
         return Optional.of(
             new RepositoryProblem(
@@ -93,12 +87,16 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                     + ProblemFormatter.oneLine(e.problem())));
       }
       equivalentUrls.add(oldRemote.canonicalUrl());
-      notes.accept("the repository was renamed or mirrored: version " + message);
+      remarks.accept("the repository was renamed or mirrored: version " + message);
     }
     if (referenceFiles.isEmpty()) {
-      notes.accept("no earlier release confirms the repository");
+      remarks.accept("no earlier release confirms the repository");
     }
     return unconfirmedProblem;
+  }
+
+  private static Optional<RepositoryProblem> otherRepository(String detail) {
+    return Optional.of(new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, detail));
   }
 
   /// Returns true if the branch points to the same commit in both remotes, as it does after a

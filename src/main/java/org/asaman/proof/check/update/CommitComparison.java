@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
@@ -189,7 +190,7 @@ record CommitComparison(
   }
 
   boolean has(ProblemReason reason) {
-    return result.problems().stream().anyMatch(problem -> problem.reason() == reason);
+    return GitRepositoryCheck.hasProblem(result, reason);
   }
 
   /// Compares other files with the same commit, such as a wheel of the release. Returns empty if
@@ -215,6 +216,11 @@ record CommitComparison(
         : repositories
             .get()
             .readCommit(remote(), result.source().orElseThrow(), commit.get().tag(), reader);
+  }
+
+  /// Returns the branches and tags of the repository in which the commit was found.
+  Optional<GitRefs> findRefs() {
+    return repositories.get().findRefs(remote());
   }
 
   private GitRemote remote() {

@@ -240,10 +240,8 @@ public final class HiddenRequirementFinder {
             .anyMatch(dependency -> {
               List<DistributionFile> files =
                   fetcher.index().listFilesFromAllIndexes(release.name());
-              return Stream.concat(
-                      dependency.line().hashes().stream(), dependency.line().wheelHashes().stream())
-                  .anyMatch(
-                      hash -> files.stream().noneMatch(file -> file.mayHaveAnyHash(List.of(hash))));
+              return !PreviousRelease.areListed(dependency.line().hashes(), files)
+                  || !PreviousRelease.areListed(dependency.line().wheelHashes(), files);
             });
   }
 
@@ -264,9 +262,7 @@ public final class HiddenRequirementFinder {
 
   private static VerificationFinding createFinding(
       Release release, String other, String description) {
-    return RiskyPackageUpdateDetector.createFinding(
-        release,
-        "",
-        new RiskyWheelCapabilities.Ability(ReasonCode.DEPENDENCY.with(other), description));
+    return new RiskyWheelCapabilities.Ability(ReasonCode.DEPENDENCY.with(other), description)
+        .toFinding(release);
   }
 }

@@ -57,10 +57,8 @@ final class PreviousRelease {
   private final Map<Boolean, Optional<ReleaseSource>> sources = new HashMap<>();
   private final Map<Boolean, Boolean> hadMachineCode = new HashMap<>();
   private final ReleaseArchives archives;
-  private final CommitComparisons comparisons;
 
-  PreviousRelease(PackageUpdate update, ReleaseArchives archives, CommitComparisons comparisons) {
-    this.comparisons = comparisons;
+  PreviousRelease(PackageUpdate update, ReleaseArchives archives) {
     this.update = update;
     this.archives = archives;
     this.resources = archives.resources();
@@ -159,7 +157,12 @@ final class PreviousRelease {
   }
 
   private boolean areListed(List<Hash> hashes) {
-    List<DistributionFile> files = files().toList();
+    return areListed(hashes, files.get());
+  }
+
+  /// Whether each hash may belong to one of the index's `files`, so that no locked file was
+  /// deleted.
+  static boolean areListed(List<Hash> hashes, List<DistributionFile> files) {
     return hashes.stream()
         .allMatch(hash -> files.stream().anyMatch(file -> file.mayHaveAnyHash(List.of(hash))));
   }
@@ -169,6 +172,10 @@ final class PreviousRelease {
     return findSource()
         .filter(file -> !file.isWheel() || areListed(replaced.orElseThrow().sdistHashes()))
         .isPresent();
+  }
+
+  private Release release() {
+    return replaced.orElseThrow().release();
   }
 
   Optional<Version> version() {
@@ -305,8 +312,8 @@ final class PreviousRelease {
     return source.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            comparisons.compare(
-                replaced.orElseThrow().release(),
+            archives.compareWithCommit(
+                release(),
                 source.get(),
                 repositories().orElse(RepositoryClaims.NONE),
                 Optional.empty()));
@@ -358,12 +365,12 @@ final class PreviousRelease {
     return new RiskyPackageUpdateDetector(resources.fetcher())
         .findAttestationChange(file, old)
         .filter(change -> change.reason().code() == ReasonCode.LOST_ATTESTATION)
-        .map(change -> RiskyPackageUpdateDetector.createFinding(update.release(), "", change));
+        .map(change -> change.toFinding(update.release()));
   }
 
   /// Returns the files that the release installs.
   Optional<FileTreeWithRenamedPaths> installedFiles() {
-    return openWheel().map(files -> files.toInstalledLayout(replaced.orElseThrow().release()));
+    return openWheel().map(files -> files.toInstalledLayout(release()));
   }
 
   /// Whether this release installs a file at `path` that is identical to the one in `newFiles`.
@@ -378,7 +385,7 @@ final class PreviousRelease {
 
   private Optional<FileTree> loadFilesWithoutBuild() {
     return ExceptionTranslator.tryFind(this::openWheelWithoutBuild)
-        .map(old -> old.toInstalledLayout(replaced.orElseThrow().release()));
+        .map(old -> old.toInstalledLayout(release()));
   }
 
   /// Returns the files that the tripwire compares the update with: those of this release's wheel,
@@ -468,10 +475,7 @@ final class PreviousRelease {
             .repositories()
             .get()
             .isMissingFromTag(
-                remotes.getFirst(),
-                replaced.orElseThrow().release(),
-                archive.orElseThrow().files(),
-                binary.get());
+                remotes.getFirst(), release(), archive.orElseThrow().files(), binary.get());
   }
 
   /// Opens the locked platform-specific wheel that is most similar to the update, even if the

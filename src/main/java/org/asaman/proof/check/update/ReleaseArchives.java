@@ -12,14 +12,17 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
+import org.asaman.proof.check.repository.ReleaseBaseline;
+import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
-/// Opens the wheels and sdists of one package, each only once, and closes them together. This class
-/// is not thread-safe.
+/// Opens the wheels and sdists of one package and compares them with their commits, each only once,
+/// so that the wheels of a release share the work on its sdist. This class is not thread-safe.
 final class ReleaseArchives implements AutoCloseable {
   private final ProjectName name;
   private final UpdateCheck.Resources resources;
   private final Map<List<Object>, SdistOrWheelWithGitBlobIds> openFiles = new HashMap<>();
+  private final Map<List<Object>, CommitComparison> comparisons = new HashMap<>();
 
   ReleaseArchives(ProjectName name, UpdateCheck.Resources resources) {
     this.name = name;
@@ -53,6 +56,26 @@ final class ReleaseArchives implements AutoCloseable {
     return openFiles.computeIfAbsent(
         List.of(fileName, file),
         _ -> SdistOrWheelWithGitBlobIds.read(fileName, file, resources.store()));
+  }
+
+  /// Finds the commit that matches `source` best, and compares the two.
+  ///
+  /// @param baseline the previous release, which the commit must not be older than; empty to allow
+  ///   any commit
+  CommitComparison compareWithCommit(
+      Release release,
+      DistributionFile source,
+      RepositoryClaims repositories,
+      Optional<ReleaseBaseline> baseline)
+      throws InterruptedException {
+    List<Object> key = List.of(source, repositories, baseline.isPresent());
+    CommitComparison comparison = comparisons.get(key);
+    if (comparison == null) {
+      comparison =
+          CommitComparison.of(this, release, source, repositories).orBranchCommit(this, baseline);
+      comparisons.put(key, comparison);
+    }
+    return comparison;
   }
 
   /// Builds a wheel. Returns empty if the build fails, or this run builds nothing.

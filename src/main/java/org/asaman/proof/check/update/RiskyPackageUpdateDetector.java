@@ -16,15 +16,11 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.update.RiskyWheelCapabilities.Ability;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Detects risky capabilities that a package gains in an update, such as running code at Python
 /// startup. The findings call for a review, but do not prove an attack.
@@ -42,7 +38,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
       Supplier<List<WheelToVerify.Published>> previousWheels) {
     List<VerificationFinding> findings = new ArrayList<>();
     BiConsumer<String, Ability> addFinding =
-        (member, capability) -> findings.add(createFinding(wheel.release(), member, capability));
+        (member, capability) -> findings.add(capability.toFinding(wheel.release(), member));
     Version previousVersion = previousRelease.version();
     try {
       List<WheelToVerify.Published> closestWheels =
@@ -96,22 +92,6 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
         "has no source distribution, but " + previousVersion + " had one");
   }
 
-  static VerificationFinding createFinding(
-      Release release, String pathInWheel, Ability capability) {
-    return VerificationFinding.of(FindingType.NEW_IN_UPDATE, pathInWheel)
-        .withMessageDetail(
-            new VerificationFindingDetail.NewCapability(
-                FindingCollector.sanitizeDetail(capability.description())))
-        .withFingerprint(
-            FindingFingerprint.ofReason(
-                pathInWheel.isEmpty()
-                    ? "the release"
-                    : pathInWheel.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
-                release + "\n",
-                capability.reason(),
-                ""));
-  }
-
   private static boolean isPure(WheelToVerify.Published wheel) {
     return wheel.name().isForAnyPlatform();
   }
@@ -126,26 +106,25 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
 
   Optional<Ability> findAttestationChange(
       DistributionFile currentFile, DistributionFile previousFile) {
-    return fetcher
-        .index()
-        .fetchPublisher(previousFile)
-        .flatMap(previousPublisher -> {
-          Optional<String> publisher = fetcher.index().fetchPublisher(currentFile);
-          return publisher.isEmpty()
-              ? Optional.of(
-                  new Ability(
-                      ReasonCode.LOST_ATTESTATION.with(previousPublisher),
-                      "has no attestation that could be read; the release before had one of "
-                          + previousPublisher))
-              : publisher
-                  .filter(name -> !name.equals(previousPublisher))
-                  .map(name ->
-                      new Ability(
-                          ReasonCode.OTHER_PUBLISHER.with(name, previousPublisher),
-                          "has an attestation of another publisher: "
-                              + name
-                              + ", not "
-                              + previousPublisher));
-        });
+    String previousPublisher = fetcher.index().fetchPublisher(previousFile).orElse(null);
+    if (previousPublisher == null) {
+      return Optional.empty();
+    }
+    Optional<String> publisher = fetcher.index().fetchPublisher(currentFile);
+    return publisher.isEmpty()
+        ? Optional.of(
+            new Ability(
+                ReasonCode.LOST_ATTESTATION.with(previousPublisher),
+                "has no attestation that could be read; the release before had one of "
+                    + previousPublisher))
+        : publisher
+            .filter(name -> !name.equals(previousPublisher))
+            .map(name ->
+                new Ability(
+                    ReasonCode.OTHER_PUBLISHER.with(name, previousPublisher),
+                    "has an attestation of another publisher: "
+                        + name
+                        + ", not "
+                        + previousPublisher));
   }
 }

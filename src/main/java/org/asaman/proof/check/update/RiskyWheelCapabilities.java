@@ -1,27 +1,30 @@
 package org.asaman.proof.check.update;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 
 /// The risky things that a wheel can do, such as running code at Python startup or opening sockets
 /// from native code. They are found without running the wheel, so a careful attacker can hide them.
@@ -33,115 +36,123 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
       Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
   /// A risky ability of a wheel, such as running code at startup.
-  record Ability(CodedReason reason, String description) {}
+  record Ability(CodedReason reason, String description) {
+    /// Reports the ability as new in the release as a whole.
+    VerificationFinding toFinding(Release release) {
+      return toFinding(release, "");
+    }
+
+    VerificationFinding toFinding(Release release, String pathInWheel) {
+      String stablePath =
+          pathInWheel.isEmpty()
+              ? "the release"
+              : pathInWheel.replaceFirst("^[^/]+(\\.dist-info/)", "$1");
+      return VerificationFinding.of(FindingType.NEW_IN_UPDATE, pathInWheel)
+          .withMessageDetail(
+              new VerificationFindingDetail.NewCapability(
+                  FindingCollector.sanitizeDetail(description)))
+          .withFingerprint(FindingFingerprint.ofReason(stablePath, release + "\n", reason, ""));
+    }
+  }
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {
     RiskyWheelCapabilities capabilities = ofDeclarations(name, wheel);
-    addAbilitiesOfBinaries(wheel, capabilities.pathByCapability);
+    wheel.paths().stream()
+        .filter(wheel::isMachineCode)
+        .forEach(path -> capabilities.addAbilitiesOfBinary(wheel, path));
     return capabilities;
   }
 
   /// Like [#of], but does not look inside machine code, which can take seconds.
   static RiskyWheelCapabilities ofDeclarations(WheelName name, WheelFileTree wheel) {
-    Map<Ability, String> pathByCapability = new LinkedHashMap<>();
+    RiskyWheelCapabilities found = new RiskyWheelCapabilities(new LinkedHashMap<>());
     String distInfoDirectory = wheel.findDistInfoDirectory(name.release());
-    findStartupFiles(wheel).forEach((path, capability) -> pathByCapability.put(capability, path));
-    // An oversized file could hide any dependency or entry point, so it counts as a capability.
-    Function<String, byte[]> metadataReader =
-        path ->
-            wheel
-                .readMetadataFile(path)
-                .orElseGet(() -> {
-                  pathByCapability.put(
-                      new Ability(
-                          ReasonCode.OVERSIZED_METADATA.with(
-                              ArchiveMemberPaths.fileName(path), wheel.fingerprint(path).sha256()),
-                          "is new or changed, and too large to read"),
-                      path);
-                  return new byte[0];
-                });
-    WheelDeclarations.parseRequirements(metadataReader.apply(distInfoDirectory + "METADATA"))
-        .filter(DeclaredRequirement::mayApplyWithoutExtras)
-        .map(DeclaredRequirement::requiredPackage)
-        .forEach(dependency ->
-            pathByCapability.putIfAbsent(
-                dependency.url().isEmpty()
-                    ? new Ability(
-                        ReasonCode.DEPENDENCY.with(dependency.name()),
-                        "has a new dependency: " + dependency.name())
-                    : new Ability(
-                        ReasonCode.URL_DEPENDENCY.with(dependency.name(), dependency.url()),
-                        "has a new dependency: " + dependency.name() + " from " + dependency.url()),
-                distInfoDirectory + "METADATA"));
-    byte[] entryPoints = metadataReader.apply(distInfoDirectory + "entry_points.txt");
-    EntryPoints.parseLeniently(new String(entryPoints, UTF_8).replace("\r\n", "\n"))
-        .map(line -> EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"))
-        .forEach(line ->
-            pathByCapability.putIfAbsent(
-                new Ability(ReasonCode.ENTRY_POINT.with(line), "has a new entry point: " + line),
-                distInfoDirectory + "entry_points.txt"));
+    findStartupFiles(wheel).forEach((path, ability) -> found.pathByCapability.put(ability, path));
+    found.addDependencies(wheel, distInfoDirectory + "METADATA");
+    found.addEntryPoints(wheel, distInfoDirectory + "entry_points.txt");
     wheel.paths().stream()
         .filter(wheel::isMachineCode)
         .findFirst()
         .ifPresent(path ->
-            pathByCapability.put(
-                new Ability(ReasonCode.MACHINE_CODE.with(), "is the package's first machine code"),
-                path));
-    return new RiskyWheelCapabilities(pathByCapability);
+            found.add(path, ReasonCode.MACHINE_CODE.with(), "is the package's first machine code"));
+    return found;
   }
 
-  private static void addAbilitiesOfBinaries(
-      WheelFileTree wheel, Map<Ability, String> pathByCapability) {
-    for (String path : wheel.paths()) {
-      if (wheel.isMachineCode(path)) {
-        if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
-          pathByCapability.put(
-              new Ability(
-                  ReasonCode.BUNDLED_LIBRARY.with(wheel.fingerprint(path).sha256()),
-                  "is a bundled library that is new or changed"),
-              path);
-        } else if (MachineCode.isElf(wheel.readFirstBytes(path, 4))) {
-          ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
-              ElfSymbolAndStringComparer.scanRiskIndicators(
-                  wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
-          riskIndicators
-              .riskyImports()
-              .forEach(symbol ->
-                  pathByCapability.putIfAbsent(
-                      new Ability(
-                          ReasonCode.IMPORTED_SYMBOL.with(symbol), "newly imports " + symbol),
-                      path));
-          riskIndicators
-              .hosts()
-              .forEach(host ->
-                  pathByCapability.putIfAbsent(
-                      new Ability(ReasonCode.HOST_NAME.with(host), "names a new host: " + host),
-                      path));
-          riskIndicators
-              .libraries()
-              .forEach(library ->
-                  pathByCapability.putIfAbsent(
-                      new Ability(
-                          ReasonCode.LINKED_LIBRARY.with(library),
-                          "needs a new library: " + library),
-                      path));
-          String module = ArchiveMemberPaths.toModulePath(path).orElse(path);
-          // Start at 2, because compilers add one ELF constructor on their own.
-          IntStream.rangeClosed(2, Math.min(riskIndicators.constructorCount(), 1000))
-              .forEach(count ->
-                  pathByCapability.put(
-                      new Ability(
-                          ReasonCode.CONSTRUCTOR.with(module, count),
-                          "has a new constructor, which runs when it is loaded"),
-                      path));
-          if (!riskIndicators.readable()) {
-            pathByCapability.putIfAbsent(
-                new Ability(
-                    ReasonCode.UNREADABLE_MACHINE_CODE.with(),
-                    "is machine code that could not be read"),
-                path);
+  private void add(String path, CodedReason reason, String description) {
+    pathByCapability.putIfAbsent(new Ability(reason, description), path);
+  }
+
+  private byte[] readMetadata(FileTree wheel, String path) {
+    Optional<byte[]> content = wheel.readMetadataFile(path);
+    if (content.isEmpty()) {
+      // An oversized file could hide any dependency or entry point, so report it as a capability.
+      add(
+          path,
+          ReasonCode.OVERSIZED_METADATA.with(
+              ArchiveMemberPaths.fileName(path), wheel.fingerprint(path).sha256()),
+          "is new or changed, and too large to read");
+    }
+    return content.orElse(new byte[0]);
+  }
+
+  private void addDependencies(FileTree wheel, String path) {
+    WheelDeclarations.parseRequirements(readMetadata(wheel, path))
+        .filter(DeclaredRequirement::mayApplyWithoutExtras)
+        .map(DeclaredRequirement::requiredPackage)
+        .forEach(dependency -> {
+          String description = "has a new dependency: " + dependency.name();
+          if (dependency.url().isEmpty()) {
+            add(path, ReasonCode.DEPENDENCY.with(dependency.name()), description);
+          } else {
+            add(
+                path,
+                ReasonCode.URL_DEPENDENCY.with(dependency.name(), dependency.url()),
+                description + " from " + dependency.url());
           }
-        }
+        });
+  }
+
+  private void addEntryPoints(FileTree wheel, String path) {
+    WheelDeclarations.parseEntryPoints(readMetadata(wheel, path))
+        .map(line -> EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"))
+        .forEach(
+            line -> add(path, ReasonCode.ENTRY_POINT.with(line), "has a new entry point: " + line));
+  }
+
+  private void addAbilitiesOfBinary(FileTree wheel, String path) {
+    if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
+      pathByCapability.put(
+          new Ability(
+              ReasonCode.BUNDLED_LIBRARY.with(wheel.fingerprint(path).sha256()),
+              "is a bundled library that is new or changed"),
+          path);
+    } else if (MachineCode.isElf(wheel.readFirstBytes(path, 4))) {
+      ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
+          ElfSymbolAndStringComparer.scanRiskIndicators(
+              wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
+      for (String symbol : riskIndicators.riskyImports()) {
+        add(path, ReasonCode.IMPORTED_SYMBOL.with(symbol), "newly imports " + symbol);
+      }
+      for (String host : riskIndicators.hosts()) {
+        add(path, ReasonCode.HOST_NAME.with(host), "names a new host: " + host);
+      }
+      for (String library : riskIndicators.libraries()) {
+        add(path, ReasonCode.LINKED_LIBRARY.with(library), "needs a new library: " + library);
+      }
+      String module = ArchiveMemberPaths.toModulePath(path).orElse(path);
+      // Start at 2, because compilers add one ELF constructor on their own.
+      for (int count = 2; count <= Math.min(riskIndicators.constructorCount(), 1000); count++) {
+        pathByCapability.put(
+            new Ability(
+                ReasonCode.CONSTRUCTOR.with(module, count),
+                "has a new constructor, which runs when it is loaded"),
+            path);
+      }
+      if (!riskIndicators.readable()) {
+        add(
+            path,
+            ReasonCode.UNREADABLE_MACHINE_CODE.with(),
+            "is machine code that could not be read");
       }
     }
   }

@@ -32,14 +32,13 @@ import org.asaman.proof.result.VerificationFinding;
 final class SdistEvidence {
   private final PackageUpdate update;
   private final FileTracer wheel;
-  private final PreviousRelease previous;
 
   /// How the sdist differs from the commit. Empty if the update is not a wheel, or has no sdist or
   /// no commit.
   private final Optional<ComparisonResult> differences;
 
-  private final Supplier<PreviousFiles> previousFiles = new Lazy<>(this::compareWithOldSdist);
-  private final Supplier<CompilerInputFinder> compilerInputs = new Lazy<>(this::createInputFinder);
+  private final Supplier<PreviousFiles> previousFiles;
+  private final Supplier<CompilerInputFinder> compilerInputs;
   private final Supplier<Boolean> hasMachineCode;
   private final Supplier<Set<String>> submoduleHashes = new Lazy<>(this::hashUnreadSubmodules);
   private final Supplier<Map<String, Set<String>>> reportedByFileName =
@@ -48,29 +47,25 @@ final class SdistEvidence {
   SdistEvidence(PackageUpdate update, FileTracer wheel, PreviousRelease previous) {
     this.update = update;
     this.wheel = wheel;
-    this.previous = previous;
     this.differences =
         wheel
             .source
             .differences()
             .filter(_ -> wheel.archive.isWheel() && !update.source().isWheel());
+    this.previousFiles =
+        new Lazy<>(() ->
+            new PreviousFiles(
+                sdist(),
+                previous,
+                () -> previous.source(/* usesCommit= */ true).flatMap(ReleaseSource::sdist)));
+    this.compilerInputs =
+        new Lazy<>(() -> new CompilerInputFinder(wheel, previous, previousFiles.get()));
     this.hasMachineCode =
         new Lazy<>(() -> wheel.installed.paths().stream().anyMatch(wheel.installed::isMachineCode));
   }
 
   private FileTracer sdist() {
     return wheel.source.sdist().orElseThrow();
-  }
-
-  private PreviousFiles compareWithOldSdist() {
-    return new PreviousFiles(
-        sdist(),
-        previous,
-        () -> previous.source(/* usesCommit= */ true).flatMap(ReleaseSource::sdist));
-  }
-
-  private CompilerInputFinder createInputFinder() {
-    return new CompilerInputFinder(wheel, previous, previousFiles.get());
   }
 
   boolean hasMachineCode() {
@@ -298,7 +293,7 @@ final class SdistEvidence {
     if (differences.filter(ComparisonResult::hasDifferences).isEmpty()) {
       return Map.of();
     }
-    Set<String> notedPaths =
+    Set<String> minorPaths =
         differences
             .get()
             .allFindings()
@@ -308,7 +303,7 @@ final class SdistEvidence {
     return sdist().findDifferences().keySet().stream()
         .filter(path ->
             sdist().installed.hasFile(path)
-                && !notedPaths.contains(path)
+                && !minorPaths.contains(path)
                 && !differences.get().unexplainedFiles().isInUnreadSubmodule(path))
         .collect(Collectors.groupingBy(ArchiveMemberPaths::fileName, Collectors.toSet()));
   }

@@ -98,12 +98,6 @@ public final class UpdateCheck {
     }
   }
 
-  /// The state that is shared while the wheels of one release are checked.
-  private record ReleaseState(
-      ReleaseArchives archives,
-      CommitComparisons comparisons,
-      Supplier<AcceptedFinding.LockedRelease> lockedRelease) {}
-
   public UpdateCheck(Resources resources) {
     this.resources = resources;
   }
@@ -134,13 +128,10 @@ public final class UpdateCheck {
     List<UpdateCheckResult> results = new ArrayList<>();
     try (ReleaseArchives archives =
         new ReleaseArchives(wheels.getFirst().name().name(), resources)) {
-      ReleaseState shared =
-          new ReleaseState(
-              archives,
-              new CommitComparisons(archives),
-              new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index())));
+      Supplier<AcceptedFinding.LockedRelease> lockedRelease =
+          new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index()));
       for (PackageUpdate wheel : wheels) {
-        results.add(check(wheel, shared));
+        results.add(check(wheel, archives, lockedRelease));
         archives.closeWheels();
       }
     }
@@ -148,10 +139,13 @@ public final class UpdateCheck {
     return results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
   }
 
-  private UpdateCheckResult check(PackageUpdate update, ReleaseState shared)
+  private UpdateCheckResult check(
+      PackageUpdate update,
+      ReleaseArchives archives,
+      Supplier<AcceptedFinding.LockedRelease> lockedRelease)
       throws InterruptedException {
     try {
-      return compare(update, shared);
+      return compare(update, archives, lockedRelease);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       // One broken file must not end the check of the other updates.
       Problem problem = VerificationErrorClassification.toReleaseProblem(update.release(), e);
@@ -166,10 +160,12 @@ public final class UpdateCheck {
     }
   }
 
-  private UpdateCheckResult compare(PackageUpdate update, ReleaseState shared)
+  private UpdateCheckResult compare(
+      PackageUpdate update,
+      ReleaseArchives archives,
+      Supplier<AcceptedFinding.LockedRelease> lockedRelease)
       throws InterruptedException {
-    ReleaseArchives archives = shared.archives();
-    PreviousRelease previous = new PreviousRelease(update, archives, shared.comparisons());
+    PreviousRelease previous = new PreviousRelease(update, archives);
     SdistOrWheelWithGitBlobIds wheel = archives.open(update.fileName(), update.wheel());
     FileTree installed = wheel.toInstalledLayout(update.name().release());
     Tripwire tripwire =
@@ -178,7 +174,7 @@ public final class UpdateCheck {
             installed,
             () -> previous.toTripwireBaseline(installed),
             path -> previous.hasSameFile(installed, path));
-    RepositoryChanges repository = findCommit(update, wheel, previous, shared);
+    RepositoryChanges repository = findCommit(update, wheel, previous, archives);
     ReleaseSource source =
         new ReleaseSource(
             update.release(),
@@ -217,7 +213,7 @@ public final class UpdateCheck {
         /* coversQuickCheck= */ false,
         new UpdateDescriber(update, tracer, tripwire, previous, files)
             .describe(changes, repository, tripwire.findCallsOfTests(isCommitted)),
-        Optional.of(shared.lockedRelease().get()));
+        Optional.of(lockedRelease.get()));
   }
 
   /// Chooses the repository, and finds the commit there that fits the release best.
@@ -225,35 +221,34 @@ public final class UpdateCheck {
       PackageUpdate update,
       SdistOrWheelWithGitBlobIds wheel,
       PreviousRelease previous,
-      ReleaseState shared)
+      ReleaseArchives archives)
       throws InterruptedException {
     try {
-      Digest _ = shared.archives().download(update.source());
+      Digest _ = archives.download(update.source());
     } catch (AsamanException e) {
       e.rethrowIfTransient();
       return RepositoryChanges.ofUnreadable(update, previous, resources, e.problem());
     }
     RepositorySelector.Selection selection =
         new RepositorySelector(update, previous, resources)
-            .select(wheel, () -> shared.archives().open(update.source()));
+            .select(wheel, () -> archives.open(update.source()));
     if (selection.move().isPresent()) {
-      RepositoryChanges moved =
-          compareIn(update, selection.move().get(), previous, shared.comparisons());
+      RepositoryChanges moved = compareIn(update, selection.move().get(), previous, archives);
       if (moved.continuesProject()) {
         return moved;
       }
     }
-    return compareIn(update, selection, previous, shared.comparisons());
+    return compareIn(update, selection, previous, archives);
   }
 
   private static RepositoryChanges compareIn(
       PackageUpdate update,
       RepositorySelector.Selection selection,
       PreviousRelease previous,
-      CommitComparisons comparisons)
+      ReleaseArchives archives)
       throws InterruptedException {
     CommitComparison comparison =
-        comparisons.compare(
+        archives.compareWithCommit(
             update.release(), update.source(), selection.candidates(), previous.toBaseline());
     return new RepositoryChanges(
         selection, comparison, previous, update.history().writesComment(), comparison.findOutage());
@@ -315,10 +310,6 @@ public final class UpdateCheck {
             ReasonCode.OTHER_INDEX.with(change.after()),
             "may be another project: it comes from %s, and the old release came from %s"
                 .formatted(change.after(), change.before()));
-    return result.withChanges(
-        result
-            .changes()
-            .withAddedFindings(
-                List.of(RiskyPackageUpdateDetector.createFinding(release, "", move))));
+    return result.withChanges(result.changes().withAddedFindings(List.of(move.toFinding(release))));
   }
 }

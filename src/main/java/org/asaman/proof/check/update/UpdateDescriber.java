@@ -21,7 +21,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
-import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.compare.diff.ChangedLineCount;
 import org.asaman.proof.compare.diff.TextLineComparer;
@@ -104,8 +103,7 @@ record UpdateDescriber(
                 revision.commit().isPresent()
                     && !isNewPackage()
                     && !comparison.has(GitRepositoryCheckResult.ProblemReason.GENERATED));
-    Optional<GitRefs> refs =
-        source.flatMap(revision -> findRefs(revision, comparison.candidates()));
+    Optional<GitRefs> refs = source.flatMap(_ -> comparison.findRefs());
     refs.flatMap(known -> findNewBranch(source.orElseThrow(), known)).ifPresent(remarks::add);
     // If only the old sdist is available, measure the changes against the new sdist. The new wheel
     // would also show the files that a build adds.
@@ -284,13 +282,6 @@ record UpdateDescriber(
   private Optional<SourceRevision> findPreviousSource() {
     return ExceptionTranslator.tryFind(previous::compareWithCommit)
         .flatMap(comparison -> comparison.result().source());
-  }
-
-  private Optional<GitRefs> findRefs(SourceRevision source, RepositoryClaims repositories) {
-    return repositories.remotes().stream()
-        .filter(remote -> remote.toString().equals(source.repositoryUrl()))
-        .findFirst()
-        .flatMap(tracer.source.resources().repositories().get()::findRefs);
   }
 
   /// Returns a diff against the previous release for each stopped file that is not in the commit. A

@@ -192,8 +192,7 @@ final class UpdateEvidence {
           if (previous.openWheel().stream()
               .noneMatch(old ->
                   RiskyWheelCapabilities.findStartupFiles(old.files()).containsValue(ability))) {
-            findings.put(
-                path, RiskyPackageUpdateDetector.createFinding(update.release(), path, ability));
+            findings.put(path, ability.toFinding(update.release(), path));
           }
         });
     return findings;

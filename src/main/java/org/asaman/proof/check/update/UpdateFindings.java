@@ -97,7 +97,8 @@ record UpdateFindings(
                 && !update.ignoresSdist()
                 && update.source().isWheel()
                 && previous.findSource().filter(DistributionFile::isWheel).isEmpty())
-        .map(version -> createFinding(RiskyPackageUpdateDetector.describeLostSdist(version)));
+        .map(version ->
+            RiskyPackageUpdateDetector.describeLostSdist(version).toFinding(update.release()));
   }
 
   /// Returns a finding for each locked archive that asaman has not read. Returns none if the
@@ -107,12 +108,12 @@ record UpdateFindings(
     return files.stream()
         .filter(file -> !hasMachineCode && file.path().isEmpty())
         .map(file ->
-            createFinding(
-                new RiskyWheelCapabilities.Ability(
-                    ReasonCode.UNREAD_FILE.with(file.archive()),
-                    file.reason() == UpdateReason.MISSING_FILE
-                        ? "has a locked hash for which the index has no file: " + file.archive()
-                        : "has a locked wheel that could not be read: " + file.archive())));
+            new RiskyWheelCapabilities.Ability(
+                ReasonCode.UNREAD_FILE.with(file.archive()),
+                file.reason() == UpdateReason.MISSING_FILE
+                    ? "has a locked hash for which the index has no file: " + file.archive()
+                    : "has a locked wheel that could not be read: " + file.archive()))
+        .map(ability -> ability.toFinding(update.release()));
   }
 
   /// Returns a finding if the previous release had an attestation and the update has none. Returns
@@ -125,9 +126,5 @@ record UpdateFindings(
 
   private boolean hasUncheckedFile() {
     return files.stream().anyMatch(file -> file.outcome() == UpdateOutcome.UNCHECKED);
-  }
-
-  private VerificationFinding createFinding(RiskyWheelCapabilities.Ability ability) {
-    return RiskyPackageUpdateDetector.createFinding(update.release(), "", ability);
   }
 }

@@ -52,7 +52,7 @@ final class WheelDeclarations {
                   List.of(requirement.requiredPackage(), requirement.markers()),
                   requirement.text()));
     } else {
-      EntryPoints.parseLeniently(new String(content.get(), UTF_8).replace("\r\n", "\n"))
+      parseEntryPoints(content.get())
           .forEach(line ->
               declarations.put(PYTHON_SUFFIX_PATTERN.matcher(line).replaceFirst("$1 "), line));
     }
@@ -63,5 +63,9 @@ final class WheelDeclarations {
     return CoreMetadata.parse(metadata).interpretations().stream()
         .flatMap(interpretation -> interpretation.requirements().stream())
         .map(DeclaredRequirement::parse);
+  }
+
+  static Stream<String> parseEntryPoints(byte[] content) {
+    return EntryPoints.parseLeniently(new String(content, UTF_8).replace("\r\n", "\n"));
   }
 }
