@@ -44,7 +44,7 @@ record BuildSimulationContext(
     return ProjectName.normalize(projectName()).replace('-', '_');
   }
 
-  /// Records that the wheel is expected to contain a copy of a source file or directory.
+  /// Adds a copy of a source file or directory to the predicted wheel.
   ///
   /// @param wheelPath the destination inside the wheel
   /// @param fileFilter selects the source files to include

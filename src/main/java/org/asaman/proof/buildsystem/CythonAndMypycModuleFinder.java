@@ -5,7 +5,7 @@ package org.asaman.proof.buildsystem;
 final class CythonAndMypycModuleFinder {
   private CythonAndMypycModuleFinder() {}
 
-  /// Records which Python modules Cython probably compiles, such as a `foo.py` with a `foo.pxd`
+  /// Marks the Python modules that Cython probably compiles, such as a `foo.py` with a `foo.pxd`
   /// next to it.
   static void markCythonModules(BuildSimulationContext context) {
     PredictedWheelContents predictedContents = context.predictedContents();
@@ -19,7 +19,7 @@ final class CythonAndMypycModuleFinder {
     });
   }
 
-  /// Records which Python modules the project's build scripts probably compile with mypyc or
+  /// Marks the Python modules that the project's build scripts probably compile with mypyc or
   /// Cython.
   static void markModulesFromBuildScripts(BuildSimulationContext context) {
     if (context.buildScripts().mentionsInCode("mypyc")

@@ -248,8 +248,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
                 presence));
   }
 
-  /// Predicts a top-level extension module and its type stubs, which are `NAME.pyi` or are in the
-  /// directory `NAME`. The stubs are optional, because maturin can generate its own instead.
+  /// Adds a top-level extension module to the predicted wheel, with the type stubs from `NAME.pyi`
+  /// or the directory `NAME/`. The stubs are optional, because maturin can generate stubs instead.
   private static void addTopLevelExtension(
       BuildSimulationContext context, String pythonSourceRoot, String name) {
     context.predictedContents().nativeBinaries.extensionModules.add(name);

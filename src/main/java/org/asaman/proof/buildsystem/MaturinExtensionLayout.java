@@ -14,11 +14,11 @@ enum MaturinExtensionLayout {
   /// At `NAME.so`, in no package.
   TOP_LEVEL;
 
-  /// Returns the layouts that a wheel of the project can have. There are two if `extension-layout`
-  /// is `auto`, and maturin 1.17 infers a different layout than earlier versions do.
+  /// Returns the layouts that a wheel of the project can have. With `extension-layout = "auto"`,
+  /// maturin 1.17 and earlier versions may choose different layouts, so both are returned.
   ///
-  /// @param packageFiles the files of the module's top-level package, such as `demo` for
-  ///   `demo._core`
+  /// @param packageFiles the files in the module's top-level package, such as those in `demo/` for
+  ///   the module `demo._core`
   static Set<MaturinExtensionLayout> find(
       TomlTableReader settings, String moduleName, List<String> packageFiles) {
     return switch (settings.optionalString("extension-layout").orElse("auto")) {

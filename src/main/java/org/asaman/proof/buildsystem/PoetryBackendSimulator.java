@@ -110,8 +110,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
         .collect(Collectors.toSet());
   }
 
-  /// Reads `exclude`, and skips tables such as `{ path = "docs" }`. poetry-core supports tables
-  /// only in `include`. In `exclude`, it uses the table's text as a pattern, which matches nothing.
+  /// Returns the patterns in Poetry's `exclude` setting. Skips table entries such as `{ path =
+  /// "docs" }`, because poetry-core treats such a table as literal text, which excludes no file.
   private static List<String> readExcludePatterns(TomlTableReader poetrySettings) {
     return poetrySettings.mapStringsAndTables("exclude", pattern -> pattern, _ -> "").stream()
         .filter(pattern -> !pattern.isEmpty())

@@ -52,8 +52,8 @@ public final class PredictedWheelContents {
               .collect(Collectors.toSet()));
   private boolean isIncomplete;
 
-  /// True if the build settings do not list the packages or their location, so that they were
-  /// guessed from directory names.
+  /// True if the packages were guessed from directory names, because the build settings do not say
+  /// which packages to install or where they are.
   boolean isLayoutGuessed;
 
   final Set<String> legacyNamespacePackages = new TreeSet<>();
@@ -70,7 +70,7 @@ public final class PredictedWheelContents {
     addFile(installedPath, sourcePath, ExpectedPresence.ALWAYS);
   }
 
-  /// Records that the build copies the file at `sourcePath` into the wheel at `installedPath`.
+  /// Predicts that the build copies the file at `sourcePath` into the wheel at `installedPath`.
   /// Replaces an earlier file at that path only if the new `presence` is `ALWAYS` or is stricter
   /// than the earlier one.
   ///
@@ -94,14 +94,14 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// Records which source directory a package in the wheel comes from, such as `src/pkg` for `pkg`.
+  /// Sets the source directory of a package in the wheel, such as `src/pkg` for `pkg`.
   void addPackageDirectory(String installedDirectory, String sourceDirectory) {
     sourceDirByInstalledDir.putIfAbsent(
         ArchiveMemberPaths.toDirectoryPath(installedDirectory),
         ArchiveMemberPaths.toDirectoryPath(sourceDirectory));
   }
 
-  /// Records that the modules which the filter selects may be compiled into native extensions.
+  /// Predicts that the modules which the filter selects may be compiled into native extensions.
   void markCompiledIf(BiPredicate<String, String> installedAndSourcePathFilter) {
     files.forEach((path, file) ->
         ArchiveMemberPaths.toModulePath(path)
@@ -116,7 +116,7 @@ public final class PredictedWheelContents {
             file -> installedAndSourcePathFilter.test(file.getKey(), file.getValue().sourcePath()));
   }
 
-  /// Records that the wheel's file list may differ from the prediction, for example because a
+  /// Marks the prediction as possibly differing from the wheel's file list, for example because a
   /// custom build script runs.
   void markIncomplete() {
     isIncomplete = true;

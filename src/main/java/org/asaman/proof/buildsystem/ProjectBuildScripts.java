@@ -77,7 +77,7 @@ public final class ProjectBuildScripts {
         .findFirst();
   }
 
-  /// Records that the build imports the given module.
+  /// Registers a module that the build imports.
   void addImportedModule(String module) {
     wordsIncludingComments.add(ArchiveMemberPaths.topLevelName(module));
     wordsInCode.add(ArchiveMemberPaths.topLevelName(module));
@@ -176,7 +176,7 @@ public final class ProjectBuildScripts {
         statements.addAll(node.children());
       }
       hasFileWritingCall |= node.kind() == PythonAstNode.Kind.CALL && isFileWritingCall(node);
-      recordStringOrImport(node, isEntryScript, statements.contains(node));
+      scanStringOrImport(node, isEntryScript, statements.contains(node));
     }
   }
 
@@ -204,8 +204,7 @@ public final class ProjectBuildScripts {
             || FILE_WRITING_CALL_PATTERN.matcher(receiverName + "." + function.text()).matches());
   }
 
-  private void recordStringOrImport(
-      PythonAstNode node, boolean isEntryScript, boolean isStatement) {
+  private void scanStringOrImport(PythonAstNode node, boolean isEntryScript, boolean isStatement) {
     if (node.kind() == PythonAstNode.Kind.STRING || node.kind() == PythonAstNode.Kind.F_STRING) {
       String text = node.text().replaceAll("https?://\\S+", "");
       collectWords(text, wordsIncludingComments);

@@ -22,7 +22,7 @@ final class PythonPackageAutoDiscovery {
     addDiscoveredPackages(context, DEFAULT_SOURCE_ROOTS);
   }
 
-  /// Searches for the project's Python packages, and records their files as expected in the wheel.
+  /// Searches for the project's Python packages, and adds their files to the predicted wheel.
   ///
   /// @param sourceRoots the directories to search, such as `src`
   static void addDiscoveredPackages(BuildSimulationContext context, List<String> sourceRoots) {
@@ -75,7 +75,7 @@ final class PythonPackageAutoDiscovery {
             .anyMatch(file -> file.endsWith(".py") || file.endsWith(".pyi"));
   }
 
-  /// Records the files of a Python module or package as expected in the wheel.
+  /// Adds the files of a Python module or package to the predicted wheel.
   ///
   /// @param isRequired false if the wheel may omit the whole module or package
   static void addModuleOrPackage(

@@ -175,7 +175,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     }
   }
 
-  /// Records that a Python list or dict may have been modified by code that cannot be analyzed.
+  /// Marks a Python list or dict as possibly modified by code that cannot be analyzed.
   ///
   /// @param possiblyInsertedValue a value that the code may have added to `container`
   private void markContentsUnknown(

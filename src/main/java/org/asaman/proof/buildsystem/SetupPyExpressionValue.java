@@ -147,7 +147,8 @@ sealed interface SetupPyExpressionValue {
     return either(this, SetupPyConstantValues.ABSENT);
   }
 
-  /// Removes the alternatives in which the value is absent. This reverses [#orAbsent].
+  /// Returns this value without `ABSENT` ("not set") among its possible values. This reverses
+  /// [#orAbsent].
   default SetupPyExpressionValue withoutAbsent() {
     return mapAlternatives(UnaryOperator.identity());
   }

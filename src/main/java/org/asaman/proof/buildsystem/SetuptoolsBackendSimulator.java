@@ -59,7 +59,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
             context, options, !customBuildCommands.stream().allMatch("build_ext"::equals))
         .addSelectedFiles();
     new SetuptoolsNativeBinaryFinder(context, options)
-        .recordNativeBinaries(
+        .addNativeBinaries(
             options.mayHaveUnknownArguments()
                 || options.hasOption("distclass")
                 || customBuildCommands.stream()

@@ -11,10 +11,10 @@ import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 /// Finds the extension modules and executables that a setuptools project compiles.
 record SetuptoolsNativeBinaryFinder(
     BuildSimulationContext context, SetuptoolsProjectOptions options) {
-  /// Records the project's extension modules and executables in the predicted wheel contents.
+  /// Adds the project's extension modules and executables to the predicted wheel contents.
   ///
   /// @param hasCustomBuildCommands true if the project may override commands such as `build_ext`
-  void recordNativeBinaries(boolean hasCustomBuildCommands) {
+  void addNativeBinaries(boolean hasCustomBuildCommands) {
     ExpectedNativeBinaries nativeBinaries = context.predictedContents().nativeBinaries;
     SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(context.projectFiles());
     context

@@ -63,7 +63,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   /// rebuilt and whether it passed verification.
   ///
   /// @param recipe the inputs and settings of the rebuild
-  public void recordRebuild(
+  public void addRebuildProvenance(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
       SlsaProvenance.PublishedWheelComparison comparison,

@@ -68,7 +68,7 @@ public record SlsaProvenance(
     }
   }
 
-  /// The result of comparing a published wheel with its rebuild, as recorded in an attestation.
+  /// The result of comparing a published wheel with its rebuild, as stated in an attestation.
   ///
   /// @param result how closely the wheels match, counting `minorDifferences`, so that no reader of
   ///   the attestation overestimates the match
@@ -341,7 +341,7 @@ public record SlsaProvenance(
   }
 
   /// Verifies the signature of an attestation from Google's OSS Rebuild service, and converts the
-  /// attestation to a provenance record.
+  /// attestation to a [SlsaProvenance].
   static SlsaProvenance readVerifiedOssRebuild(byte[] content, VerifyingKey key)
       throws AttestationRejectedException {
     OssRebuildAttestation attestation = OssRebuildAttestation.readVerified(content, key);

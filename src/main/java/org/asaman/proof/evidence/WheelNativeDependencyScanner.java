@@ -72,7 +72,7 @@ final class WheelNativeDependencyScanner {
         wheel.wheel().file().map(WheelSbom::read).orElse(new WheelSbom(List.of(), Map.of()));
     sbom.components().stream()
         .filter(component -> !describesWheelItself(component))
-        .map(this::withRecordedLicense)
+        .map(this::withSystemPackageLicense)
         .map(this::enrichComponent)
         .forEach(components::add);
     Set<String> declaredCrates =
@@ -192,7 +192,7 @@ final class WheelNativeDependencyScanner {
     return systemPackage.license().map(SbomComponent.License::named).stream().toList();
   }
 
-  private SbomComponent withRecordedLicense(SbomComponent library) {
+  private SbomComponent withSystemPackageLicense(SbomComponent library) {
     return wheel.bundledLibraries().stream()
         .flatMap(bundledLibrary -> bundledLibrary.owner().stream())
         .filter(systemPackage ->
@@ -291,7 +291,7 @@ final class WheelNativeDependencyScanner {
     }
   }
 
-  /// Records in the SBOM that one of the wheel's files contains a library.
+  /// States in the SBOM that one of the wheel's files contains a library.
   ///
   /// @param declaredLibraries the libraries that the SBOM already lists for the wheel
   /// @param mayAddComponent true to add the library if it is not listed yet, false to ignore it in

@@ -54,7 +54,8 @@ public record DependencyToVerify(
         .map(version -> new Release(requirement.name(), version));
   }
 
-  /// Whether this dependency lets an installer use the file of release `other` with this hash.
+  /// Returns true if an installer would accept a file with the hash `sha256` from the release
+  /// `other` for this dependency.
   public boolean allows(Release other, String sha256) {
     return release.equals(other) && (hashes.isEmpty() || hashes.contains(Hash.sha256(sha256)));
   }

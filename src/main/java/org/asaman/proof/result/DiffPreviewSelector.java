@@ -127,7 +127,8 @@ public final class DiffPreviewSelector {
             finding.path(), finding.excerpt().map(FileTextExcerpt::lines).orElse(List.of()));
 
     Predicate<String> isAddedLine = line -> addedLine.equals(Optional.of(line.strip()));
-    // Take the line from the file itself, to keep its indentation.
+    // Show the added line first. `addedLine` is stripped, so prefer its copy in `bodyLines`, which
+    // is still indented.
     return Stream.concat(
             bodyLines.stream().filter(isAddedLine).findFirst().or(() -> addedLine).stream(),
             bodyLines.stream().filter(isAddedLine.negate()))

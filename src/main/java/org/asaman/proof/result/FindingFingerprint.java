@@ -14,8 +14,9 @@ import org.asaman.formats.problem.CodedReason;
 /// @param sha256 the hash of the published file, or of the requirements or entry points that
 ///   differ; empty if absent
 /// @param source the hash of the content in the rebuilt wheel, sdist or commit; empty if absent
-/// @param legacySha256 the `sha256` of older asaman versions, which hashed the finding's message.
-///   Findings that were accepted with those versions still match by this hash
+/// @param legacySha256 the value that older asaman versions computed for `sha256`, from the
+///   finding's message. It is needed to recognize findings that the user accepted with those
+///   versions
 public record FindingFingerprint(
     String path,
     String sha256,
@@ -26,10 +27,10 @@ public record FindingFingerprint(
     this(path, sha256, source, Optional.empty());
   }
 
-  /// Returns a fingerprint that hashes the reason for a finding. Use it if a file's content alone
-  /// does not identify the finding.
+  /// Returns a fingerprint that hashes `reason` instead of the file's content. Use this if the
+  /// content alone does not identify the finding.
   ///
-  /// @param scope the text to hash before the reason, such as the release
+  /// @param scope extra text to include in the hash, such as the release's name and version
   public static FindingFingerprint ofReason(
       String path, String scope, CodedReason reason, String source) {
     return new FindingFingerprint(

@@ -130,8 +130,8 @@ public record GitRepositoryCheckResult(
   ///
   /// @param detail extra information, such as a URL or Git's error message; may be empty. SARIF
   ///   fingerprints hash this text, so its wording must not change
-  /// @param repositoryNotFound true if the host answered that the repository does not exist.
-  ///   Reports show a missing repository as `unreachable`, and do not store this flag
+  /// @param repositoryNotFound true if the Git host answered that the repository does not exist.
+  ///   This flag is not serialized, so reports show that case as `unreachable`
   public record RepositoryProblem(
       ProblemReason reason, String detail, @JsonIgnore boolean repositoryNotFound) {
     private static final String NO_EARLIER_REPOSITORY_SUFFIX =
@@ -171,7 +171,8 @@ public record GitRepositoryCheckResult(
       return message().oneLine();
     }
 
-    /// Whether the repository's host gave no answer, so that a later run may succeed.
+    /// Returns true if the Git host could not be reached, so a retry may succeed. Returns false if
+    /// the host answered that the repository does not exist.
     @JsonIgnore
     public boolean isUnanswered() {
       return reason == ProblemReason.UNREACHABLE && !repositoryNotFound;

@@ -11,9 +11,9 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// @param hasDynamicFileList true if a build script decides which files go into the wheel, so the
 ///   list cannot be predicted exactly
 /// @param buildHook the build script or plugin that may generate files
-/// @param ambiguousModule a module of the sdist of which only a build can tell whether it belongs
-///   in the wheel
-/// @param failedRebuild the failed attempt to rebuild the wheel, if this result is used instead
+/// @param ambiguousModule a module in the sdist that may or may not belong in the wheel. Only
+///   running the build can decide this
+/// @param failedRebuild present if the sdist failed to build, and this result replaces that failure
 public record QuickVerificationResult(
     List<VerificationFinding> findings,
     List<WheelFileOrigin> memberSources,

@@ -3,23 +3,25 @@ package org.asaman.proof.result;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/// A changed dependency file that `asaman review` has not reviewed, or not in full.
+/// A changed dependency file, such as `uv.lock`, that `asaman review` skipped completely or in
+/// part.
 ///
-/// @param detail the reason, for a reader
+/// @param detail the explanation to show to the user
 /// @param fails whether the file makes the review fail
 public record UnreviewedFile(String file, Reason reason, String detail, boolean fails) {
   public UnreviewedFile(String file, Reason reason, String detail) {
     this(file, reason, detail, /* fails= */ false);
   }
 
-  /// Why a file was left out.
+  /// The reason why `asaman review` skipped a file.
   public enum Reason {
     UNREADABLE,
 
-    /// The lock does not fit its manifest, so an installer may take other releases.
+    /// The lock file is out of date with its manifest, such as `pyproject.toml`, so an installer
+    /// may resolve different versions.
     OUTDATED,
 
-    /// The file declares new dependencies, which no lock is known to have.
+    /// The changed dependencies may not be pinned in any lock file, so their versions are unknown.
     NOT_LOCKED,
 
     /// The file belongs to another project or repository.

@@ -7,17 +7,21 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
-/// The result of comparing an update with its commit, and with the release that it replaces.
+/// The result of checking a dependency update: the new release is compared with its Git commit and
+/// with the previous release.
 ///
-/// @param previous the replaced release's version; empty if the package has no earlier one
-/// @param changes the findings and repository problems that stop the update. Its notes are the
-///   unchecked files that differ from their source
-/// @param obstacle why the release was not compared with a commit of a trusted repository
-/// @param files the verdict on each file, before the user's decisions
-/// @param lostAttestation present if the previous release had an attestation that this one lacks
+/// @param previous the version before the update; empty for a newly added package
+/// @param changes the findings and repository problems that make the update fail. Also contains a
+///   minor finding for each file that differs from its source but is only reported as `unchecked`
+/// @param obstacle the problem, if any, that prevented a comparison with a trusted Git repository
+/// @param files the verdict on each file, before applying the findings that the user has accepted
+/// @param lostAttestation present if the previous release had an attestation and the new one has
+///   none
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
-/// @param coversQuickCheck whether this result overrides that of the quick check
-/// @param lockedRelease what the user accepts to let the update pass; empty if nothing was read
+/// @param coversQuickCheck true if this result alone decides whether the wheel passes, overriding
+///   the comparison of the wheel with its sdist
+/// @param lockedRelease the version and file hashes to save if the user accepts the whole update;
+///   empty if the release could not be read
 public record UpdateCheckResult(
     Optional<Version> previous,
     GitRepositoryCheckResult changes,
@@ -29,7 +33,7 @@ public record UpdateCheckResult(
     UpdateDescription description,
     Optional<AcceptedFinding.LockedRelease> lockedRelease) {
 
-  /// Returns the result for an update that failed before the update check could read it.
+  /// Creates the result for an update whose files could not be downloaded or read.
   public static UpdateCheckResult ofUnread(Optional<Version> previous) {
     return new UpdateCheckResult(
         previous,
@@ -57,8 +61,8 @@ public record UpdateCheckResult(
         lockedRelease);
   }
 
-  /// Returns a copy that overrides the quick check's result, provided that the release could be
-  /// read.
+  /// Returns a copy with `coversQuickCheck` set, so that it overrides the comparison of the wheel
+  /// with its sdist. The flag stays false if no file of the update was checked.
   public UpdateCheckResult coveringQuickCheck() {
     return new UpdateCheckResult(
         previous,
@@ -72,12 +76,13 @@ public record UpdateCheckResult(
         lockedRelease);
   }
 
-  /// Whether a code host did not answer, so that a later run may be able to check more.
+  /// Returns true if the Git host, such as GitHub, could not be reached. A later run may then be
+  /// able to check more files.
   public boolean isIncomplete() {
     return obstacle.filter(RepositoryProblem::isUnanswered).isPresent();
   }
 
-  /// Whether the update has published machine code that nothing has checked.
+  /// Returns true if the update installs a prebuilt native binary that asaman could not verify.
   public boolean hasUncheckedMachineCode() {
     return files.stream().anyMatch(file -> file.reason().isMachineCode());
   }
@@ -102,7 +107,7 @@ public record UpdateCheckResult(
         .filter(_ -> !result.problems().isEmpty() || !result.blockingFindings().isEmpty());
   }
 
-  /// Combines the results for two files of one release.
+  /// Merges this result with the result for another wheel or sdist of the same release.
   public UpdateCheckResult merge(UpdateCheckResult other) {
     return new UpdateCheckResult(
         previous,

@@ -7,14 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What an update changes, for the reviewer. No decision depends on it.
+/// Background information on a dependency update, for the report. It does not affect whether the
+/// update passes.
 ///
-/// @param isNewPackage whether the project had no release of the package
-/// @param size empty if the previous release has no file to compare with
-/// @param previousCommit the commit of the previous release, in the update's repository
-/// @param diffs how the files that stop the update differ from the previous release, by the path of
-///   the finding. The update is the left side
-/// @param unreadSubmodule the error of a submodule that could not be fetched
+/// @param isNewPackage true if the project did not depend on the package before
+/// @param size the size of the diff; empty if the previous release has no wheel or sdist to compare
+///   with
+/// @param previousCommit the previous release's commit, if it was found in the update's repository
+/// @param diffs for each file that makes the update fail, the diff between the new release (left)
+///   and the previous release (right), keyed by the finding's path
+/// @param unreadSubmodule the error, if a Git submodule could not be fetched
 public record UpdateDescription(
     boolean isNewPackage,
     Optional<Size> size,
@@ -23,7 +25,7 @@ public record UpdateDescription(
     Map<String, List<ArchiveDifference>> diffs,
     Optional<GitRepositoryCheckResult.RepositoryProblem> unreadSubmodule) {
 
-  /// The added, changed and removed files outside `.dist-info`, and their changed lines.
+  /// The number of files and lines that an update adds, changes or removes, ignoring `.dist-info`.
   public record Size(int files, long addedLines, long removedLines) {}
 
   /// Describes an update whose files could not be read.
@@ -32,7 +34,8 @@ public record UpdateDescription(
         isNewPackage, Optional.empty(), List.of(), Optional.empty(), Map.of(), Optional.empty());
   }
 
-  /// Combines the descriptions of two wheels of one release. The size is that of the larger change.
+  /// Merges the descriptions of two wheels of the same release, using the larger of their two diff
+  /// sizes.
   UpdateDescription merge(UpdateDescription other) {
     Map<String, List<ArchiveDifference>> allDiffs = new HashMap<>(other.diffs);
     allDiffs.putAll(diffs);
@@ -40,8 +43,8 @@ public record UpdateDescription(
         isNewPackage,
         Stream.concat(size.stream(), other.size.stream())
             .max(Comparator.comparingLong(Size::addedLines).thenComparingInt(Size::files)),
-        // Avoid duplicate remarks: the wheels differ slightly in age, and in the names of their
-        // binaries.
+        // Keep only one wheel's `RECENT` and `FIRST_MACHINE_CODE` remarks. `distinct()` would miss
+        // these duplicates, because each wheel has a slightly different age and binary name.
         Stream.concat(
                 remarks.stream(),
                 other.remarks.stream()

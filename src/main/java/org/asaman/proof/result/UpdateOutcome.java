@@ -2,7 +2,8 @@ package org.asaman.proof.result;
 
 import java.util.Locale;
 
-/// The verdict on an update or on one of its files, worst first.
+/// The verdict on a dependency update or on one of its files. The constants are ordered from worst
+/// to best.
 public enum UpdateOutcome {
   STOPPED,
   UNCHECKED,

@@ -3,10 +3,11 @@ package org.asaman.proof.result;
 import java.util.Locale;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 
-/// Something about an update that a reviewer should know, but that never stops the update.
+/// A fact about a dependency update that is shown to the reviewer, such as a new publisher. A
+/// remark never makes the update fail.
 ///
-/// @param subject a path, a name or an age, as each [Kind] says. It comes from the package and is
-///   untrusted
+/// @param subject the text that replaces `%s` in the message of `kind`, such as a path. It comes
+///   from the package and is untrusted
 public record UpdateRemark(Kind kind, String subject) {
   /// The kinds of remark, most important first.
   public enum Kind {

@@ -8,7 +8,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// The results of the update check in one run, by release.
+/// The results of all dependency updates that one run checked, keyed by the new release.
 public record UpdateSummary(Map<Release, UpdateCheckResult> results) {
 
   public static UpdateSummary of(List<WheelVerificationResult> wheels) {
@@ -21,8 +21,9 @@ public record UpdateSummary(Map<Release, UpdateCheckResult> results) {
     return new UpdateSummary(results);
   }
 
-  /// Returns one warning with the number of updates whose code host did not answer. It omits their
-  /// names, because the report already lists each update.
+  /// Returns a warning that says for how many updates the Git host could not be reached, or empty
+  /// if there are none. The report already lists each update, so the warning omits the package
+  /// names.
   public Optional<Message> createWarning() {
     List<UpdateCheckResult> incomplete =
         results.values().stream().filter(UpdateCheckResult::isIncomplete).toList();

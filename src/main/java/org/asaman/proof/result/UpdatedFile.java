@@ -7,13 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The verdict on one file that an update can install.
+/// The verdict on one file in a wheel or sdist of a dependency update.
 ///
-/// @param archive the name of the wheel or sdist, or its hash if the index has no such file
+/// @param archive the file name of the wheel or sdist, or its locked hash if the index has no file
+///   with that hash
 /// @param path the path in that archive; empty if the verdict is on the whole archive
-/// @param rule the name of the rule that explains a difference, for [UpdateReason#RULE]
-/// @param finding how the file differs from its source, or what it newly does. The user's decisions
-///   refer to this
+/// @param rule for [UpdateReason#RULE], the name of the rule that judged the file's difference
+///   harmless
+/// @param finding the file's difference from its source, or its new risky behavior. This is what
+///   the user can accept in `asaman-accepted.toml`
 public record UpdatedFile(
     String archive,
     String path,
@@ -29,8 +31,8 @@ public record UpdatedFile(
     return new UpdatedFile(archive, path, newReason, rule, finding);
   }
 
-  /// Keeps the worst verdict on each file, and sorts those worst first. A file has several if it
-  /// needs several decisions, or if it was checked for several wheels.
+  /// Returns only the worst verdict for each file, sorted from worst to best. A file can have
+  /// several verdicts: one for each of its findings, or one for each wheel that it was checked for.
   public static List<UpdatedFile> keepWorst(Stream<UpdatedFile> files) {
     Set<List<String>> seenFiles = new HashSet<>();
     return files

@@ -12,7 +12,7 @@ public sealed interface VerificationCheckResult
   /// Returns a one-line summary of the result.
   String summary();
 
-  /// Returns all findings, including informational notes, with the most serious first.
+  /// Returns all findings, including minor findings, with the most serious first.
   List<VerificationFinding> findings();
 
   default List<VerificationFinding> notes() {

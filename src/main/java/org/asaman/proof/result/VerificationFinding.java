@@ -70,7 +70,7 @@ public record VerificationFinding(
     return new VerificationFinding(type, path, true, false, List.of());
   }
 
-  /// Returns a copy downgraded to an informational note, which fails verification only under strict
+  /// Returns a copy downgraded to a minor finding, which fails verification only under strict
   /// settings.
   public VerificationFinding asNote() {
     return withTypeAndCategory(type, FindingCategory.INERT);
@@ -85,8 +85,8 @@ public record VerificationFinding(
     return category.matchLevel() == WheelMatchLevel.DIFFERS;
   }
 
-  /// Converts an informational note into a finding that fails verification. Returns any other
-  /// finding unchanged.
+  /// Converts a minor finding into a finding that fails verification. Returns any other finding
+  /// unchanged.
   public VerificationFinding escalateNote() {
     if (!isNote()) {
       return this;
@@ -113,7 +113,7 @@ public record VerificationFinding(
 
   /// Returns a copy of this finding with the given type.
   public VerificationFinding withType(FindingType newType) {
-    // An informational note stays a note. Any other finding gets the new type's default category.
+    // A minor finding stays minor. Any other finding gets the new type's default category.
     return withTypeAndCategory(newType, isNote() ? category : newType.category());
   }
 
@@ -235,7 +235,8 @@ public record VerificationFinding(
         || (type == FindingType.NOT_BUILT_FROM_COMMIT && existsInPublished && existsInReference);
   }
 
-  /// Returns what the update's code newly does, if that is what this finding reports.
+  /// Returns the details if this finding reports new risky behavior in an update, such as starting
+  /// a process on import.
   public Optional<VerificationFindingDetail.NewBehavior> newBehavior() {
     return messageDetail
         .filter(VerificationFindingDetail.NewBehavior.class::isInstance)

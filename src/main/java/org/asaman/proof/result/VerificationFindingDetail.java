@@ -19,7 +19,8 @@ public sealed interface VerificationFindingDetail {
   /// A requirement, entry point or setting that differs between the published package and its
   /// source.
   ///
-  /// @param reason if present, the finding's fingerprint hashes this instead of `text`
+  /// @param reason a stable code for the difference. If present, it identifies the finding instead
+  ///   of `text`, so that `text` can be reworded
   record ChangedDeclaration(String text, Optional<CodedReason> reason)
       implements VerificationFindingDetail {
     public ChangedDeclaration(String text) {
@@ -31,14 +32,16 @@ public sealed interface VerificationFindingDetail {
   /// cannot, such as loading an additional library.
   record NewCapability(String text) implements VerificationFindingDetail {}
 
-  /// Something that an update's Python code newly does, such as `importing demo now starts a
-  /// process`. The text is a whole sentence.
+  /// Risky behavior that an update adds to a package's Python code. `text` is a whole sentence,
+  /// such as `importing demo now starts a process`.
   ///
-  /// @param line the number of the line in the finding's file, starting at 1
-  /// @param code that line, shortened and escaped for display
-  /// @param way the statement that leads to the watched call, if it is another line, and that call
-  /// @param functions the names of the first functions between the two
-  /// @param change a sentence on what differs from the old release
+  /// @param line the number of the line that causes the behavior, starting at 1
+  /// @param code the text of that line, shortened and escaped for display
+  /// @param way the statement that sets off the behavior, followed by the risky call that it leads
+  ///   to. Contains only the call if both are on the same line
+  /// @param functions the first function names in the call chain from that statement to the risky
+  ///   call
+  /// @param change a sentence that says how the code differs from the previous release
   record NewBehavior(
       String text,
       int line,

@@ -17,8 +17,9 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param wheelDirectory present if the run only compared a virtual environment with the wheels in
 ///   this directory
 /// @param isQuickCheck true if the run compared files without building
-/// @param offline what the run could not confirm; present only with `--bundle`
-/// @param unreviewedFiles the changed files that `asaman review` has left out
+/// @param offline the checks that were skipped because they need the network; present only with
+///   `--bundle`
+/// @param unreviewedFiles the changed dependency files that `asaman review` skipped
 public record VerificationScope(
     Optional<String> pythonVersion,
     List<SkippedItem> skippedItems,

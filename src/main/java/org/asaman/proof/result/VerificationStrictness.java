@@ -6,7 +6,7 @@ import java.util.List;
 /// results signed by trusted builders.
 public enum VerificationStrictness {
   DEFAULT(0),
-  /// Fails verification even for harmless differences, which by default are only reported as notes.
+  /// Fails verification even for harmless differences, which by default are only reported.
   NOTES_FAIL(8),
   /// The `--strict` mode, which fails even on differences that look harmless, such as equivalent
   /// machine code with different instructions.
@@ -27,7 +27,7 @@ public enum VerificationStrictness {
     return hasHarmlessDifferences && this != DEFAULT ? WheelMatchLevel.DIFFERS : matchLevel;
   }
 
-  /// Converts the result's informational notes into failures if this strictness is above `DEFAULT`.
+  /// Converts the result's minor findings into failures if this strictness is above `DEFAULT`.
   public WheelVerificationResult apply(WheelVerificationResult originalResult) {
     WheelVerificationResult escalatedResult =
         this == DEFAULT
@@ -67,7 +67,8 @@ public enum VerificationStrictness {
   ///
   /// @param rulesVersion the version of asaman's verification rules that produced the result
   public boolean trustsRulesVersion(int rulesVersion) {
-    // Results from before version 8 may omit the notes that `NOTES_FAIL` needs. `STRICT` needs
+    // Results from before version 8 may omit the minor findings that `NOTES_FAIL` needs. `STRICT`
+    // needs
     // version 12, because a malicious release could evade the older rules.
     return rulesVersion >= minRulesVersion;
   }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Records where a file in a wheel comes from.
+/// Describes where a file in a wheel comes from.
 ///
 /// @param source the path of the sdist file that the wheel file is copied or generated from
 /// @param explainedBy the name of the rule that allows the file to differ from the sdist, such as

@@ -34,7 +34,8 @@ public record WheelPublicationInfo(
     ALTERED,
     /// The wheel belongs to the user's own release, which has not been uploaded yet.
     NOT_YET,
-    /// The index no longer lists the locked file from which a synced project got this wheel.
+    /// The lock file pins a wheel or sdist for this wheel, but that file was removed from the
+    /// index.
     WITHDRAWN,
     NOT_ASKED
   }

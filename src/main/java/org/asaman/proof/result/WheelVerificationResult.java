@@ -232,7 +232,8 @@ public record WheelVerificationResult(
     return copyWith(copy -> copy.update = Optional.of(newUpdate));
   }
 
-  /// Whether the quick check has compared the wheel with its sdist, or found that it has none.
+  /// Returns true if the wheel was compared with its sdist without a build, or turned out to have
+  /// no sdist. Returns false for a wheel that was tampered with.
   public boolean isScreened() {
     return !isAltered()
         && (wheelComparison instanceof QuickVerificationResult
@@ -243,7 +244,8 @@ public record WheelVerificationResult(
     return publication.status() == WheelPublicationInfo.Status.WITHDRAWN;
   }
 
-  /// Returns the failure of a wheel whose locked file the index no longer lists.
+  /// Creates the failure for a wheel whose locked wheel or sdist, `lockedFile`, was removed from
+  /// the index.
   public static WheelVerificationResult ofWithdrawn(DistributionFileId wheel, String lockedFile) {
     return ofFailure(
             wheel,

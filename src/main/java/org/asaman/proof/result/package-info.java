@@ -11,7 +11,7 @@
 ///
 /// A result uses these terms:
 ///
-/// - A finding is one difference in one file ([VerificationFinding]). A note is a finding that
+/// - A finding is one difference in one file ([VerificationFinding]). A minor finding is one that
 ///   passes by default ([VerificationStrictness]).
 /// - A cause says why bytes differ, or why nothing could be compared ([VerificationResultCause]).
 /// - A match level, such as `repacked`, says how closely a wheel matches its rebuild

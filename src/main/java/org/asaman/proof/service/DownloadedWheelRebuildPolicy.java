@@ -22,10 +22,10 @@ import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 /// Decides how to verify each wheel that `asaman sync` downloaded: by rebuilding it, or just by
 /// comparing its files with the sdist.
 ///
-/// Users often choose `only-binary` because the sdist does not build. After a failed build, the
-/// comparison of files decides, provided that the user's settings name the package and the user's
-/// lock file pins the wheel's hash. The build must still succeed if nothing else shows that the
-/// wheel's modules are the package's own.
+/// Users often choose `only-binary` because the sdist does not build. A failed rebuild therefore
+/// falls back to comparing the files, if the package is listed in `only-binary` and the lock file
+/// pins the wheel's hash. There is no fallback if only a build can show which modules belong in the
+/// wheel.
 final class DownloadedWheelRebuildPolicy {
   private final Set<String> packageNames = new HashSet<>();
   private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
@@ -64,8 +64,8 @@ final class DownloadedWheelRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Returns whether an online run rebuilds a wheel. `screened` is the result of comparing the
-  /// wheel's files with its sdist.
+  /// Returns whether a run with network access rebuilds the wheel, and whether that rebuild must
+  /// succeed. `screened` is the result of comparing the wheel's files with its sdist.
   PublishedWheelScreening.Rebuild rebuildOf(WheelVerificationResult screened) {
     PublishedWheelScreening.Rebuild rebuild = rebuildOf(screened.artifact().filename());
     return rebuild == PublishedWheelScreening.Rebuild.ATTEMPTED
@@ -111,8 +111,8 @@ final class DownloadedWheelRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Downgrades findings about native binaries to notes, if the user chose to trust the package's
-  /// binaries with `only-binary`.
+  /// Downgrades findings about native binaries to minor findings, if the user chose to trust the
+  /// package's binaries with `only-binary`.
   WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
     return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
         .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
@@ -130,7 +130,7 @@ final class DownloadedWheelRebuildPolicy {
       return result;
     }
     String fileName = result.artifact().filename();
-    // Record the sdist too, because attestations name it.
+    // Store the sdist too, because attestations name it.
     Optional<RebuildRecipe.PublishedFile> sdist =
         plans.stream()
             .flatMap(plan -> plan.wheels().stream())

@@ -135,7 +135,8 @@ record DownloadedWheelVerificationPlanner(
                 .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
     if (isLockedSdistMissing) {
       String sdist = "the source distribution locked in " + wheel.line().origin();
-      // An edited build lock must not make a published wheel acceptable.
+      // The user may accept a "withdrawn" failure, so use it only if the user's settings chose the
+      // published wheel. Otherwise, an attacker could edit the build lock to substitute that wheel.
       return wheel.isNamedInSettings()
           ? createPlanWithResult(WheelVerificationResult.ofWithdrawn(wheelId(), sdist))
           : createRejectionPlan("your index is missing " + sdist);

@@ -379,8 +379,8 @@ record LocallyBuiltWheelVerifier(
         Stream.concat(causes.stream(), rebuildResult.notes().stream()).toList());
   }
 
-  /// Suggests `asaman stress`. That command accepts a lock or requirements file, or an sdist, but
-  /// not a package name.
+  /// Returns a hint to run `asaman stress`. That command takes no package name, so the hint passes
+  /// the lock or requirements file, or else asks the user to pass the sdist.
   private static Hint suggestStress(WheelRebuildRequest request) {
     return request.inputs().stream()
         .map(InterpreterFilteredRequirements::path)

@@ -20,10 +20,11 @@ import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.service.PublishedUpdateCheck.CheckedRelease;
 
-/// Checks the updates of a lock, each against its own index, for `asaman review` and `asaman verify
-/// --since --check-updates`.
+/// Checks the dependency updates in a lock file, using for each the package index that it comes
+/// from. Used by `asaman review` and `asaman verify --since --check-updates`.
 ///
-/// @param selector asks all indexes of the project, as `updateCheck` does
+/// @param selector chooses the wheels and sdists to check. It and `updateCheck` query all of the
+///   project's indexes, so [#checkAt] makes copies that query only one
 record LockedUpdatesCheck(
     UpdateFileSelector selector,
     LockFileChangeDetector changes,
@@ -31,7 +32,8 @@ record LockedUpdatesCheck(
     String asamanVersion) {
   private static final int MAX_CONCURRENT_REQUESTS = 8;
 
-  /// Has neither indexes nor a failure if the dependency needs no check.
+  /// The outcome of finding the index of one dependency. Both `indexes` and `failure` are empty if
+  /// the dependency does not need to be checked.
   private record IndexLookup(
       DependencyToVerify dependency,
       Optional<UpdateIndexes> indexes,

@@ -3,7 +3,8 @@ package org.asaman.proof.service;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 
-/// Keeps the progress display from showing a wheel as passed while a later check may still fail it.
+/// Prevents the progress display from showing a wheel as passed while a later check can still fail
+/// it.
 public final class ProvisionalProgress {
   private ProvisionalProgress() {}
 

@@ -30,7 +30,8 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Checks all files that a lock lets an installer take for the updates from one index.
+/// Checks dependency updates that come from one package index. For each update, checks the wheels
+/// and sdists that the lock file allows an installer to use.
 record PublishedUpdateCheck(
     UpdateFileSelector selector,
     LockFileChangeDetector changes,
@@ -38,10 +39,11 @@ record PublishedUpdateCheck(
     UpdateCheckRunner updateCheck) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
-  /// What is known of one locked release.
+  /// The results for one updated release.
   ///
-  /// @param results the quick check's result for each file that was read, or could not be read
-  /// @param updates the files that the update check gets
+  /// @param results for each wheel or sdist, the result of the comparison with the sdist, or an
+  ///   error
+  /// @param updates the wheels and sdists to pass to [UpdateCheckRunner]
   record CheckedRelease(
       DependencyToVerify dependency,
       List<WheelVerificationResult> results,
@@ -62,8 +64,8 @@ record PublishedUpdateCheck(
           dependency, results.stream().map(mapper).toList(), updates, skippedFiles);
     }
 
-    /// Whether the skipped wheels must be read too. They need not be if the release already has
-    /// unchecked machine code.
+    /// Returns true if the release's skipped wheels for other platforms must be checked too. If a
+    /// checked wheel contains unverified machine code, more wheels cannot make the update pass.
     private boolean needsMoreWheels() {
       return results.stream()
           .flatMap(result -> result.update().stream())
@@ -74,7 +76,8 @@ record PublishedUpdateCheck(
     }
   }
 
-  /// Returns the releases, with the update check's result in each of their results.
+  /// Checks each updated dependency. Starts with a sample of its wheels, and checks the wheels for
+  /// other platforms only if needed.
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     List<CheckedRelease> releases = new ArrayList<>(run(dependencies, OtherWheels.SAMPLE));
     for (OtherWheels more : List.of(OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
@@ -132,8 +135,9 @@ record PublishedUpdateCheck(
     }
   }
 
-  /// Lists the updates to check. The release's unread files are attached to its first platform
-  /// wheel, because that wheel's machine code decides whether they matter.
+  /// Returns a [PackageUpdate] for each wheel and sdist to check. The first one also lists the
+  /// release's skipped files. Platform-specific wheels come first, because the skipped wheels
+  /// matter only if such a wheel has no unverified machine code.
   private List<PackageUpdate> listUpdates(
       DependencyToVerify dependency,
       UpdateFileSelector.Selection files,
@@ -156,7 +160,8 @@ record PublishedUpdateCheck(
     Comparator<WheelToVerify.Published> order =
         Comparator.comparing(wheel -> wheel.name().isForAnyPlatform());
     if (otherWheels == OtherWheels.SECOND_PLATFORM) {
-      // The added wheel must come first, as the sample's wheels have no unchecked machine code.
+      // Put the newly selected wheel for another platform first. The wheels from the previous round
+      // are already known to contain no unverified machine code.
       order =
           order
               .thenComparing(wheel -> !finder.isForOtherPlatform(wheel))
@@ -186,7 +191,8 @@ record PublishedUpdateCheck(
     return updates;
   }
 
-  /// Adds the old version to a result, in case the update check cannot read any file.
+  /// Attaches a placeholder update result, so that reports show the previous version even if none
+  /// of the update's files can be read.
   private static WheelVerificationResult markUnread(
       WheelVerificationResult result, Optional<DependencyToVerify> replaced) {
     return result.withUpdate(

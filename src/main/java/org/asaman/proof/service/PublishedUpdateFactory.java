@@ -20,7 +20,8 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
 
-/// Downloads a published file that a lock has gained, and describes it for the [UpdateCheck].
+/// Downloads a wheel or sdist that was added to a lock file, and creates the [PackageUpdate] that
+/// [UpdateCheck] takes as input.
 ///
 /// @param wheelSelector selects the wheels of a release that this run would read
 record PublishedUpdateFactory(
@@ -46,7 +47,10 @@ record PublishedUpdateFactory(
         otherFiles);
   }
 
-  /// @param trustsOldSdist see [PackageHistory]
+  /// Downloads an sdist that an installer would build, and describes it as an update.
+  ///
+  /// @param trustsOldSdist true to tolerate differences from the Git commit that the previous
+  ///   release's sdist already had
   PackageUpdate ofSdist(
       Release release,
       DistributionFile sdist,
@@ -76,8 +80,8 @@ record PublishedUpdateFactory(
         otherFiles);
   }
 
-  /// Describes the old release. Omits its wheels for other platforms, which were never checked,
-  /// unless the update's wheel is for another platform too.
+  /// Describes the previous release, with the wheels to compare the update with. Its wheels for
+  /// other platforms were never checked, so they are used only if `otherPlatformWheel` is present.
   ///
   /// @param otherPlatformWheel the update's wheel, if this machine cannot install it
   private PackageHistory.Replaced toReplaced(

@@ -9,7 +9,8 @@ public record PublishedWheelScreening(WheelVerificationVerdict verdict, Rebuild 
   /// Whether `asaman verify wheels` also rebuilds the wheel. A rebuild overrides the verdict.
   public enum Rebuild {
     NONE,
-    /// The rebuild is tried. If the sdist does not build, the verdict applies.
+    /// The wheel is rebuilt if possible. If the sdist does not build, `verdict` is the final
+    /// result.
     ATTEMPTED,
     /// The wheel fails if the sdist does not build.
     REQUIRED

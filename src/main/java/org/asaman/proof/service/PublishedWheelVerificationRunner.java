@@ -202,9 +202,9 @@ final class PublishedWheelVerificationRunner {
     return options.policy().checksUpdates() && targets.changeDetector().isPresent();
   }
 
-  /// Adds the update check's result to each result of an updated release. That check also reads the
-  /// files for other platforms. They get results of their own only if they cannot be read, or if
-  /// the release has no other result.
+  /// Runs the update check, and attaches its result to the `results` of each updated release. The
+  /// update check also reads wheels for other platforms. Those are added to `results` only if they
+  /// could not be read, or if `results` has nothing for the release yet.
   private void addUpdateResults(List<WheelVerificationResult> results) throws InterruptedException {
     LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
     InstallableWheelFinder finder =

@@ -18,22 +18,23 @@ import org.asaman.proof.input.LockedReleaseFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.ReleaseFiles;
 
-/// Downloads one file of each release that `asaman diff` names, and lists the changed lines. It
-/// runs no code of the package.
+/// Compares two releases for `asaman diff`: downloads one wheel or sdist of each, and lists the
+/// changed lines. Never runs code from the package.
 ///
 /// @param request the project's lock or requirements files, and the index options
 public record ReleaseComparer(
     WheelBuildService buildService, BuildRequest request, ProgressListener listener) {
-  /// An argument of `asaman diff`.
+  /// One of the two things that `asaman diff` compares: a release on the index, or a local file.
   public sealed interface Side {
     record Published(Release release) implements Side {}
 
     record OnDisk(Path file) implements Side {}
   }
 
-  /// The changes between the two files that were chosen.
+  /// The diff between the two wheels or sdists that were compared.
   ///
-  /// @param notes whether the files are locked, and which files were not compared
+  /// @param notes messages for the user, which say whether each release is in a lock file and which
+  ///   of its files were not compared
   public record Result(
       String leftName, String rightName, List<String> notes, ChangedFiles changes) {}
 
@@ -85,7 +86,8 @@ public record ReleaseComparer(
         ChangedFileFinder.find(left.file(), right.file()));
   }
 
-  /// Returns the archive for `side`, in a comparison where one of the two sides is a local file.
+  /// Returns the archive for `side`. For a release, `otherSide` must be a local file, and the most
+  /// similar wheel or sdist is downloaded.
   private static Archive resolve(
       Side side, Side otherSide, Function<Release, ReleaseFiles> fileLister) {
     return switch (side) {

@@ -29,7 +29,8 @@ public record UpdateCheckRunner(
     ProjectConfig config,
     VerificationConfig verifyConfig,
     ProgressListener listener) {
-  /// Returns one result for each release. The keys have no local version label, such as `+cpu`.
+  /// Checks the updates, and returns one result per release. Local version labels are stripped from
+  /// the keys, so `1.0+cpu` becomes `1.0`.
   public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
       throws InterruptedException {
     if (updates.isEmpty()) {

@@ -42,28 +42,31 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// The entry point of `asaman review`. It runs the quick check and the [UpdateCheck] on what lock
-/// files have gained, and builds nothing.
+/// The entry point of `asaman review`. Compares each release that was added to a lock file with its
+/// sdist, and runs the [UpdateCheck] on it. Builds nothing.
 public final class UpdateReviewService {
   private final WheelBuildService buildService;
   private final ProgressListener listener;
 
-  /// The releases that earlier calls have checked. Several locks often gain the same one.
+  /// Caches the results of earlier [#review] calls, because one change often adds the same release
+  /// to several lock files.
   private final Map<List<?>, PublishedUpdateCheck.CheckedRelease> checkedReleases = new HashMap<>();
 
-  /// The results for some files of one project.
+  /// The result of one [#review] call.
   ///
-  /// @param uncheckable the new requirements that pin no release of an index, and do not fail
+  /// @param uncheckable the new requirements that were skipped without failing the review, such as
+  ///   URLs and version ranges
   public record Review(
       VerificationRunResult verification,
       VerifyTargets targets,
       List<WheelVerificationResult> uncheckable) {}
 
-  /// What an entry that asaman cannot read means for a review.
+  /// How a review handles a dependency file with an entry that cannot be parsed.
   public enum InvalidEntries {
     FAIL,
 
-    /// The file is named as not reviewed, as it may be a test's sample.
+    /// Reports the file as not reviewed, without failing. The file may be a test fixture that is
+    /// invalid on purpose.
     LEAVE_OUT
   }
 
@@ -72,10 +75,11 @@ public final class UpdateReviewService {
     this.listener = WheelBuildService.deduplicateMessages(listener);
   }
 
-  /// Checks each release that the lock files have gained.
+  /// Checks each release that was added to the lock files since the baseline revision.
   ///
-  /// @param lockFiles must have a baseline
-  /// @param locksOfChangedManifests see [ChangedDependencyFiles]
+  /// @param lockFiles the files to review, which must specify the baseline to compare with
+  /// @param locksOfChangedManifests the absolute paths of the lock files whose manifest, such as
+  ///   `pyproject.toml`, declares new dependencies
   public Review review(
       VerifyTargets lockFiles,
       VerifyOptions options,
@@ -133,8 +137,9 @@ public final class UpdateReviewService {
     }
   }
 
-  /// Reports an outdated lock. Reviewing it proves nothing, because `uv run` and other tools would
-  /// lock again.
+  /// Returns an [UnreviewedFile] if the lock file is, or may be, out of date with its manifest.
+  /// Tools such as `uv run` would then resolve again, and could install versions that were not
+  /// reviewed.
   private Optional<UnreviewedFile> checkUpToDate(
       Path file, PythonInterpreter python, VerifyOptions options, boolean hasNewDeclarations) {
     OutdatedLockCheck check =
@@ -194,7 +199,8 @@ public final class UpdateReviewService {
     if (pending.isEmpty()) {
       return releases;
     }
-    // Keep only the old and the new release, because an index page can list thousands of files.
+    // Keep only the files of the previous and the new release in memory, because an index page can
+    // list thousands of files.
     session
         .index()
         .filterToReleases(
@@ -246,10 +252,10 @@ public final class UpdateReviewService {
             /* isQuickMode= */ true);
   }
 
-  /// Combines the results of several projects. The worst result of a release comes first, because
-  /// its row shows that one.
+  /// Merges the results of several projects. Sorts them worst first, because the report shows only
+  /// the first result for each release.
   ///
-  /// @param leftOut the changed files for which there is no result
+  /// @param leftOut the changed dependency files that were skipped
   public static VerificationRunResult merge(
       List<VerificationRunResult> runs,
       List<UnreviewedFile> leftOut,

@@ -113,7 +113,7 @@ final class VenvToWheelhouseComparer {
             List.of()));
   }
 
-  /// Determines which wheel a package was installed from, and records either that wheel or a
+  /// Determines which wheel a package was installed from, and stores either that wheel or a
   /// failure.
   private void identifyInstalledWheel(Release release) {
     boolean isInWheelhouse = !wheelhouse.versions(release.name()).isEmpty();
@@ -130,7 +130,7 @@ final class VenvToWheelhouseComparer {
     } else if (projectLock.isPresent()
         && !projectLock.get().allowsRelease(release)
         && !isLockedBuildWithLocalVersion(release, projectLock.get())) {
-      recordNotLockedFailure(release, projectLock.get());
+      addNotLockedFailure(release, projectLock.get());
     } else {
       matchAgainstWheelhouse(release);
     }
@@ -152,7 +152,7 @@ final class VenvToWheelhouseComparer {
                     .orElseGet(() -> wheelhouse.needsNoBuildRecord().test(wheel.file())));
   }
 
-  /// Determines which wheel a preinstalled package such as pip came from, and records either that
+  /// Determines which wheel a preinstalled package such as pip came from, and stores either that
   /// wheel or a failure.
   private void identifySeedWheel(Release release) {
     // A preinstalled package need not be locked. If it is, the installed version must be the locked
@@ -163,7 +163,7 @@ final class VenvToWheelhouseComparer {
         && projectLock.isPresent()
         && projectLock.get().containsPackage(release.name())
         && !projectLock.get().allowsRelease(release)) {
-      recordNotLockedFailure(release, projectLock.get());
+      addNotLockedFailure(release, projectLock.get());
       return;
     }
     bundledWheel
@@ -171,7 +171,7 @@ final class VenvToWheelhouseComparer {
         .ifPresentOrElse(
             wheel -> wheelsByRelease.put(release, wheel),
             () ->
-                recordFailure(
+                addFailure(
                     release,
                     WheelMatchLevel.UNKNOWN,
                     Message.of("the installed files match no known wheel")
@@ -180,13 +180,13 @@ final class VenvToWheelhouseComparer {
                             Hint.of("check your index, or add the package to your lock file"))));
   }
 
-  private void recordNotLockedFailure(Release release, LockedProjectDependencies lockedPackages) {
+  private void addNotLockedFailure(Release release, LockedProjectDependencies lockedPackages) {
     String lockFileList =
         ProblemFormatter.abbreviateList(
             lockedPackages.lockFiles().stream().map(Path::toString).toList(), 3);
     List<String> lockedVersions =
         lockedPackages.findLockedVersions(release.name()).stream().map(String::valueOf).toList();
-    recordFailure(
+    addFailure(
         release,
         WheelMatchLevel.DIFFERS,
         lockedVersions.isEmpty()
@@ -226,7 +226,7 @@ final class VenvToWheelhouseComparer {
     String messagePrefix =
         publishedWheel.isPresent() ? "the published wheel is installed" : "is installed";
     if (closestWheel.isEmpty()) {
-      recordFailure(
+      addFailure(
           release,
           WheelMatchLevel.DIFFERS,
           Message.of(
@@ -235,7 +235,7 @@ final class VenvToWheelhouseComparer {
               Hint.of(
                   "if it is in a group or extra, first add that to the `groups` or `extras` setting")));
     } else if (publishedWheel.isPresent()) {
-      recordFailure(
+      addFailure(
           release,
           WheelMatchLevel.DIFFERS,
           Message.of(
@@ -295,7 +295,7 @@ final class VenvToWheelhouseComparer {
             List.of()));
   }
 
-  private void recordFailure(Release release, WheelMatchLevel matchLevel, Message message) {
+  private void addFailure(Release release, WheelMatchLevel matchLevel, Message message) {
     results.put(
         release,
         WheelVerificationResult.ofFailure(DistributionFileId.of(release), matchLevel, message)

@@ -21,8 +21,8 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// Writes signed attestations for wheel verification results.
 ///
-/// @param results the results before any policy was applied, so that an attestation does not depend
-///   on how strict its signer's settings are
+/// @param results the results before applying any policy, so that the signer's settings, such as
+///   `--strict`, do not affect the attestations
 /// @param locallyBuiltWheels the verified wheels that asaman built, with their build records
 /// @param store the cache that holds the attestations downloaded from trusted builders
 public record VerificationAttestationWriter(
@@ -50,7 +50,7 @@ public record VerificationAttestationWriter(
     // A downloaded wheel gets no attestation if it differs from the index's copy.
     if (rebuildSummary.rebuiltWheel().isPresent()
         && wheelResult.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
-      attestationDirectory.recordRebuild(
+      attestationDirectory.addRebuildProvenance(
           rebuildSummary.recipe().orElseThrow(),
           rebuildSummary.rebuiltWheel().get(),
           new SlsaProvenance.PublishedWheelComparison(

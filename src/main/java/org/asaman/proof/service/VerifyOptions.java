@@ -57,7 +57,8 @@ public record VerifyOptions(
     return policy.requiresRepository() && !isOffline();
   }
 
-  /// Creates the options that a plain `asaman verify wheels` has in a project with these settings.
+  /// Creates the options that `asaman verify wheels` would use in this project if no flags were
+  /// passed.
   ///
   /// @param policy decides which results pass
   public static VerifyOptions forProject(

@@ -47,8 +47,8 @@ record WheelVerificationPipeline(
     ProgressListener warningListener) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
-  /// The causes that mean that an sdist does not build on this machine. An unreachable index does
-  /// not count as a build failure.
+  /// The failure causes which show that an sdist cannot be built on this machine. An unreachable
+  /// index is deliberately not among them.
   private static final Set<VerificationResultCause> BUILD_FAILURE_CAUSES =
       Set.of(
           VerificationResultCause.BUILD_FAILS,
@@ -293,8 +293,9 @@ record WheelVerificationPipeline(
     }
   }
 
-  /// If the sdist failed to build, returns the result of comparing the wheel's files with the sdist
-  /// instead. It never replaces a rebuild that differs, or a failure that the user has waived.
+  /// Falls back to `screening`, the comparison of the wheel's files with the sdist, if the sdist
+  /// failed to build. Returns `result` unchanged if the build succeeded or the user has waived the
+  /// failure.
   private WheelVerificationResult screenIfBuildFailed(
       WheelVerificationResult result, QuickVerificationResult screening) {
     if (result.wheelComparison() instanceof VerificationNotRunResult failure

@@ -68,8 +68,8 @@ public record WheelVerificationService(
 
   /// The results of a verification run, together with the files and releases that were verified.
   ///
-  /// @param comparisons the results as the checks found them, before `--strict` turned any note
-  ///   into a failure
+  /// @param comparisons the results as the checks found them, before `--strict` turned any minor
+  ///   finding into a failure
   public record ResultWithTargets(
       VerificationRunResult verification,
       VerifyTargets targets,
@@ -138,7 +138,8 @@ public record WheelVerificationService(
             .map(failure ->
                 failure.isWithdrawn() ? failure.withUpdateFrom(syncOutput.updates()) : failure)
             .toList());
-    // A quarantined or deleted release already has a result, so do not add a passing one.
+    // A release that was quarantined or deleted from the index was already reported above. Do not
+    // also report its locally built wheel as passing.
     Set<Release> withdrawn =
         syncOutput.fileFailures().stream()
             .filter(failure ->

@@ -19,7 +19,8 @@
 /// With `--wheels DIR`, [VenvToWheelhouseComparer] replaces the pipeline, and compares the
 /// environment only with those wheels and with the lock file.
 ///
-/// With `--since`, `RiskyPackageUpdateDetector` adds the capabilities that a release has gained.
+/// With `--since`, `RiskyPackageUpdateDetector` reports risky capabilities, such as network access,
+/// that an update adds.
 ///
-/// `asaman review` starts at [UpdateReviewService], which needs only the first step.
+/// `asaman review` starts at [UpdateReviewService]. Of the steps above, it runs only the first.
 package org.asaman.proof.service;

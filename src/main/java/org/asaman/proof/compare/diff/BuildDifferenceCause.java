@@ -20,7 +20,7 @@ public enum BuildDifferenceCause {
   ENVIRONMENT,
   KERNEL,
   RANDOMNESS,
-  /// The builds differ because of some property of the build machine that asaman does not record.
+  /// The builds differ because of some property of the build machine that no build record lists.
   MACHINE,
   /// The builds used different Python interpreters.
   INTERPRETER,

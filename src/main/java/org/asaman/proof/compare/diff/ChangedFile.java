@@ -5,13 +5,13 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// A file that differs between two archives, with all its changed lines. Every text is escaped for
-/// display.
+/// A file that differs between two archives, with all its changed lines. All strings are already
+/// escaped for display.
 ///
 /// @param left a description of the file in the first archive; empty if the file was added
 /// @param right a description of the file in the second archive; empty if the file was removed
-/// @param notes the changes that the lines do not show, such as other line endings
-/// @param omission why `lines` is empty although the content differs
+/// @param notes descriptions of changes that `lines` cannot show, such as changed line endings
+/// @param omission present if the diff of the content was left out, for example for a binary file
 /// @param lines the hunks of a unified diff
 public record ChangedFile(
     String path,
@@ -65,7 +65,7 @@ public record ChangedFile(
     return omission.filter(reason -> reason != Omission.BINARY).isPresent();
   }
 
-  /// Describes this change in one entry, without its lines.
+  /// Converts this change to an [ArchiveDifference], without the diff lines.
   public ArchiveDifference toDifference() {
     ArchiveDifference.Kind kind =
         status != Status.CHANGED

@@ -25,11 +25,11 @@ import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.formats.wheel.WheelRecordFile;
 
-/// Lists every changed line of two wheels or sdists, for a person who reviews an update.
+/// Computes the full diff between two wheels or sdists, for a person who reviews an update.
 ///
-/// Unlike [ArchiveComparer], it pairs the directories that are named after the version, and leaves
-/// out how the archives are packed. The archives are untrusted, so the diff has size limits. A file
-/// beyond them is still listed, with its [ChangedFile.Omission].
+/// Unlike [ArchiveComparer], this class treats `demo-1.0.dist-info/` and `demo-1.1.dist-info/` as
+/// the same directory, and ignores timestamps and compression. The archives are untrusted, so the
+/// diff has size limits. A file that exceeds a limit is listed without its diff.
 public final class ChangedFileFinder {
   private static final int MAX_FILE_BYTES = 16_000_000;
   private static final int MAX_FILE_LINES = 500_000;
@@ -38,8 +38,8 @@ public final class ChangedFileFinder {
   static final String FILE_LIMIT = "16 MB or 500,000 lines";
   static final String TOTAL_LIMIT = "64 MB or 1,000,000 lines";
 
-  /// Matches the end of a line. A lone carriage return stays in its line, where the reader can see
-  /// it, because it ends a comment in Python but not in a shell script.
+  /// Matches the end of a line. A carriage return without a line feed is left in the line's text,
+  /// so that the reviewer sees it: Python ends a comment there, but a shell does not.
   private static final Pattern LINE_END = Pattern.compile("\r?\n|(?<=\r)");
 
   private long totalChars;
@@ -94,7 +94,8 @@ public final class ChangedFileFinder {
     }
   }
 
-  /// The two versions of a file, of which one may be missing.
+  /// The old (`left`) and new (`right`) version of a file. One is empty if the file was added or
+  /// removed.
   private record MemberPair(String path, Optional<Member> left, Optional<Member> right) {
     Stream<Member> members() {
       return Stream.concat(left.stream(), right.stream());
@@ -116,7 +117,7 @@ public final class ChangedFileFinder {
     return archive.file.toString().endsWith(".whl");
   }
 
-  /// Returns the files that are not the same in both archives.
+  /// Returns the files that were added, removed or changed, with the metadata files last.
   private static List<MemberPair> pairMembers(DiffableArchive left, DiffableArchive right) {
     Map<String, Member> leftMembers = listMembers(left);
     Map<String, Member> rightMembers = listMembers(right);
@@ -140,7 +141,8 @@ public final class ChangedFileFinder {
     return pairs;
   }
 
-  /// Returns the files and links by path. The paths of an sdist lack its one top-level directory.
+  /// Returns the archive's files and links by path. For an sdist, strips the top-level directory,
+  /// such as `demo-1.0/`, from each path.
   private static Map<String, Member> listMembers(DiffableArchive archive) {
     List<String> paths =
         archive.members.keySet().stream()
@@ -155,8 +157,9 @@ public final class ChangedFileFinder {
     return members;
   }
 
-  /// Maps each directory such as `demo-1.0.dist-info/` to its new name. A directory counts as
-  /// renamed only if it is the only one of its kind on each side, so no two files get one path.
+  /// Maps each directory with a version in its name to its new name, such as `demo-1.0.dist-info/`
+  /// to `demo-1.1.dist-info/`. Skips a suffix such as `.dist-info` if an archive has several
+  /// directories with it, because two files could otherwise be mapped to the same path.
   private static Map<String, String> findRenamedDirectories(
       Set<String> leftPaths, Set<String> rightPaths) {
     Map<String, Set<String>> rightDirectories = groupVersionedDirectories(rightPaths);
@@ -181,7 +184,8 @@ public final class ChangedFileFinder {
                 directory -> directory.substring(directory.lastIndexOf('.')), Collectors.toSet()));
   }
 
-  /// Returns empty for a `RECORD` file that only repeats what the other files show.
+  /// Diffs the two versions of a file. Returns empty for a `RECORD` file whose only changes are the
+  /// correct hashes and sizes of other files.
   private Optional<ChangedFile> compare(MemberPair pair) {
     List<String> notes = new ArrayList<>(describeAttributeChanges(pair));
     if (pair.hasSameContent()) {
@@ -242,10 +246,11 @@ public final class ChangedFileFinder {
     return notes;
   }
 
-  /// Returns a file's text, or empty for a binary file. Bytes that are no UTF-8 count as Latin-1.
+  /// Decodes a file as UTF-8, falling back to Latin-1. Returns empty for a binary file.
   ///
-  /// A stray byte must not hide code. So a file is binary only if it has both a NUL byte and
-  /// invalid UTF-8, and Python source never is.
+  /// A file is treated as binary only if it contains both a NUL byte and invalid UTF-8, and Python
+  /// source is always treated as text. Otherwise an attacker could add one byte to keep code out of
+  /// the diff.
   private static Optional<String> readText(Member member) {
     byte[] content = member.read();
     return ExceptionTranslator.tryRead(
@@ -273,7 +278,7 @@ public final class ChangedFileFinder {
     return lines;
   }
 
-  /// Returns the lines of a `RECORD` file that describe the wheel's files correctly.
+  /// Returns the lines that a correct `RECORD` file would contain, computed from the wheel's files.
   private static Set<String> listExpectedRecordLines(Member recordFile) {
     Set<String> lines = new HashSet<>(Set.of(recordFile.path() + ",,"));
     recordFile

@@ -8,13 +8,15 @@ import java.util.Map;
 
 /// The number of lines that a new version of a text adds and removes.
 public record ChangedLineCount(int added, int removed) {
-  /// Aligning more lines than this can take seconds. Beyond it, a moved line counts as unchanged.
+  /// The most lines to pass to the diff algorithm, which can take seconds on larger inputs. Longer
+  /// texts are compared ignoring line order, so moved lines are not counted as changes.
   private static final int MAX_LINES_TO_ALIGN = 4000;
 
   public static ChangedLineCount of(String oldText, String newText) {
     List<String> oldLines = oldText.lines().toList();
     List<String> newLines = newText.lines().toList();
-    // Lines that only one side has are changes in any alignment, so they need not be aligned.
+    // A line that occurs in only one of the two texts is always a change, so leave such lines out
+    // of the slow diff.
     int commonCount =
         countCommon(
             oldLines.stream().filter(new HashSet<>(newLines)::contains).toList(),

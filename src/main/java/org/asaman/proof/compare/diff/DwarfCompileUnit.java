@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.formats.wheel.ElfSectionReader;
 
-/// The compiler details that DWARF debug information (versions 2 to 5) records for one source file.
+/// The compiler details that DWARF debug information (versions 2 to 5) stores for one source file.
 ///
 /// @param producer the compiler's name, version and options
 /// @param compilationDirectory the compiler's working directory

@@ -22,8 +22,8 @@ public final class JvmHeapTrimmer {
     collectGarbageIfHeapGrew(MIN_GROWTH_BYTES);
   }
 
-  /// Keeps trimming the heap until the caller closes the result. Use this for tasks that leave much
-  /// garbage before they end.
+  /// Starts a thread that runs the garbage collector whenever the heap has grown, until the caller
+  /// closes the returned executor. Use this for long tasks that produce a lot of garbage.
   public static ExecutorService startTrimming() {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(

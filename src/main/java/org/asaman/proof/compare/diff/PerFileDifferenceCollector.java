@@ -36,7 +36,7 @@ final class PerFileDifferenceCollector {
     }
   }
 
-  /// Records that a list, such as the dependencies in `METADATA`, has different items in the left
+  /// Reports that a list, such as the dependencies in `METADATA`, has different items in the left
   /// and right files.
   ///
   /// @param location the list's name in the report, such as `field Requires-Dist`

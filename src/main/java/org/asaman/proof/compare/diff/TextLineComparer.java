@@ -23,7 +23,8 @@ public final class TextLineComparer {
   private static final int MAX_DIFF_LINES = 50;
   private static final int CONTEXT_LINES = 3;
 
-  /// Bounds the time for [#formatCompleteDiff]. It is enough to align about 10,000 changed lines.
+  /// Limits the running time of [#formatCompleteDiff]. This many comparisons are enough for a diff
+  /// with about 10,000 changed lines.
   private static final long MAX_LINE_COMPARISONS = 50_000_000;
 
   private TextLineComparer() {}
@@ -91,8 +92,9 @@ public final class TextLineComparer {
             .toList());
   }
 
-  /// Returns the hunks of a unified diff with all their lines. If the files are too different to
-  /// align, one hunk replaces everything from the first to the last changed line.
+  /// Returns a unified diff that is never truncated. If computing it exceeds
+  /// [#MAX_LINE_COMPARISONS], returns a single hunk that replaces everything from the first to the
+  /// last changed line.
   static List<String> formatCompleteDiff(List<String> left, List<String> right) {
     Patch<String> patch = replaceChangedRange(left, right);
     AbstractDelta<String> range = patch.getDeltas().getFirst();
@@ -114,7 +116,8 @@ public final class TextLineComparer {
                 if (++comparisonCount[0] > MAX_LINE_COMPARISONS) {
                   throw new CancellationException();
                 }
-                // A string caches its hash code, so long lines that differ are cheap to compare.
+                // Compare the hash codes first. Java caches them, so this is fast even for long
+                // lines.
                 return leftLine.hashCode() == rightLine.hashCode() && leftLine.equals(rightLine);
               }));
     } catch (CancellationException _) {
@@ -150,7 +153,7 @@ public final class TextLineComparer {
   private static Patch<String> computePatch(List<String> left, List<String> right) {
     Patch<String> patch = replaceChangedRange(left, right);
     AbstractDelta<String> range = patch.getDeltas().getFirst();
-    // Aligning more lines would be too slow, so report them as a single change.
+    // Diffing a longer range would be too slow, so report the whole range as one change.
     return range.getSource().size() + range.getTarget().size() <= MAX_LINES_TO_ALIGN
         ? DiffUtils.diff(left, right)
         : patch;

@@ -114,11 +114,11 @@ record DistInfoFileComparer(
 
     // Extra RECORD entries are dangerous, because uninstalling deletes every listed path.
     return WheelMetadataReader.parseRecordPaths(recordContent)
-        .map(recordedPaths -> {
+        .map(listedPaths -> {
           Set<String> mismatchedPaths = new HashSet<>(wheel.paths());
-          recordedPaths.forEach(mismatchedPaths::remove);
-          recordedPaths.stream()
-              .filter(recordedPath -> !wheel.hasFile(recordedPath))
+          listedPaths.forEach(mismatchedPaths::remove);
+          listedPaths.stream()
+              .filter(listedPath -> !wheel.hasFile(listedPath))
               .forEach(mismatchedPaths::add);
           return mismatchedPaths;
         });

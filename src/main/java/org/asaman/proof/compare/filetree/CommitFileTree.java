@@ -170,8 +170,8 @@ public final class CommitFileTree implements FileTree {
     return Objects.requireNonNull(entriesByPath.get(path), path);
   }
 
-  /// Returns the directories of the submodules whose files this tree lacks, because they were not
-  /// loaded or could not be fetched.
+  /// Returns the directories of the Git submodules that have no files in this tree, because they
+  /// were never fetched or the fetch failed.
   public Set<String> unreadSubmodules() {
     return submoduleDirectories.stream()
         .filter(directory -> !hasDirectory(directory))

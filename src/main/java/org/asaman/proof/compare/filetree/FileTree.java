@@ -66,7 +66,8 @@ public interface FileTree {
     return ExceptionTranslator.read(path, () -> open(path), in -> in.readNBytes(maxBytes));
   }
 
-  /// Returns true if the name and header of the file at `path` identify a binary.
+  /// Returns true if the file at `path` is a native binary, judging by its name and its first
+  /// bytes.
   default boolean isMachineCode(String path) {
     return MachineCode.hasBinaryNameAndHeader(path, maxBytes -> readFirstBytes(path, maxBytes));
   }

@@ -74,7 +74,8 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     return sdist;
   }
 
-  /// Like [#read], but extracts the files in the same pass, for a caller that will read them all.
+  /// Like [#read], but also extracts every file to a temporary file. This saves a second pass over
+  /// the archive if the caller will read all files.
   static SdistFileTree extract(String fileName, Path archive, DiskCacheStore tempFileStore) {
     SdistFileTree sdist = new SdistFileTree(fileName, archive, tempFileStore);
     try (CountingOutputStream out = sdist.createTempFile()) {
@@ -106,7 +107,7 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
         new BufferedOutputStream(Files.newOutputStream(tempDirectory.resolve("content")), 1 << 16));
   }
 
-  /// Opens a file of any size. The tree must come from [#extract].
+  /// Opens the file at `path`, without a size limit. Works only on a tree created by [#extract].
   InputStream openExtracted(String path) throws IOException {
     FileContentFingerprint fingerprint = fingerprint(path);
     return BoundedInputStream.builder()
@@ -118,8 +119,8 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
         .get();
   }
 
-  /// Reads one regular file of an sdist, without hashing the others. Returns empty if the file is
-  /// missing, is a link or has more than [#MAX_CONTENT_BYTES].
+  /// Reads one file from an sdist, without hashing the other files. Returns empty if the file does
+  /// not exist, is a link or is larger than [#MAX_CONTENT_BYTES].
   public static Optional<byte[]> readFile(
       String fileName, Path archive, DiskCacheStore tempFileStore, String wantedPath) {
     AtomicReference<byte[]> content = new AtomicReference<>();

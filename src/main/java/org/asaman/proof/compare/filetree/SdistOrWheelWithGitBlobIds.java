@@ -88,8 +88,8 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
     return files;
   }
 
-  /// Returns a wheel's files under the paths at which they are installed, or an sdist's as they
-  /// are.
+  /// Returns a view of the files at the paths to which the wheel installs them. For an sdist, the
+  /// paths are unchanged.
   public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
     return files instanceof WheelFileTree wheel
         ? wheel.toInstalledLayout(release)

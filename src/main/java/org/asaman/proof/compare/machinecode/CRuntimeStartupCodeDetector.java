@@ -84,11 +84,11 @@ final class CRuntimeStartupCodeDetector {
     var initMatch = INIT_PATTERN.matchAt(image, dynamicSection.get(ElfDynamicSection.Tag.INIT));
     if (initMatch != null) {
       requireImport(initMatch, initMatch.get("slot"), "__gmon_start__");
-      recordRole(initMatch, StartupRole.INIT);
+      assignRole(initMatch, StartupRole.INIT);
     }
     var finiMatch = FINI_PATTERN.matchAt(image, dynamicSection.get(ElfDynamicSection.Tag.FINI));
     if (finiMatch != null) {
-      recordRole(finiMatch, StartupRole.FINI);
+      assignRole(finiMatch, StartupRole.FINI);
     }
     readFunctionPointers(
             dynamicSection.get(ElfDynamicSection.Tag.INIT_ARRAY),
@@ -111,7 +111,7 @@ final class CRuntimeStartupCodeDetector {
     var match = CONSTRUCTOR_PATTERN.matchAt(image, address);
     if (match != null
         && detectTmCloneFunction(REGISTER_TM_CLONES_PATTERN, match, "_ITM_registerTMCloneTable")) {
-      recordRole(match, StartupRole.CONSTRUCTOR);
+      assignRole(match, StartupRole.CONSTRUCTOR);
     }
   }
 
@@ -141,7 +141,7 @@ final class CRuntimeStartupCodeDetector {
     image.markAccounted(dsoHandleAddress, 8);
     relocations.markChecked(dsoHandleAddress);
     rolesByAddress.put(dsoHandleAddress, StartupRole.HANDLE);
-    recordRole(match, StartupRole.DESTRUCTOR);
+    assignRole(match, StartupRole.DESTRUCTOR);
   }
 
   private boolean detectTmCloneFunction(
@@ -169,7 +169,7 @@ final class CRuntimeStartupCodeDetector {
     relocations.markGotSlotChecked(gotSlot);
   }
 
-  private void recordRole(MachineCodeBytePattern.Match match, StartupRole role) {
+  private void assignRole(MachineCodeBytePattern.Match match, StartupRole role) {
     require(!rolesByAddress.containsValue(role), START_UP_CODE, "repeated start-up code");
     image.markAccounted(match.start(), match.end() - match.start());
     rolesByAddress.put(match.start(), role);

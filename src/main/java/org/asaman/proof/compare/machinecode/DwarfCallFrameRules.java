@@ -77,45 +77,45 @@ final class DwarfCallFrameRules {
   private void readRules(String programHex, Map<Long, Long> initialRules) {
     ByteBuffer program =
         ByteBuffer.wrap(HexFormat.of().parseHex(programHex)).order(ByteOrder.LITTLE_ENDIAN);
-    SortedMap<Long, Long> row = new TreeMap<>(initialRules);
-    Deque<SortedMap<Long, Long>> savedRows = new ArrayDeque<>();
+    SortedMap<Long, Long> rules = new TreeMap<>(initialRules);
+    Deque<SortedMap<Long, Long>> savedRules = new ArrayDeque<>();
     long address = unwindEntry.start();
     while (program.hasRemaining()) {
       int opcode = Byte.toUnsignedInt(program.get());
       long inlineOperand = opcode & 0x3f;
-      rulesByAddress.put(address, new TreeMap<>(row));
+      rulesByAddress.put(address, new TreeMap<>(rules));
       switch (opcode < 0x40 ? opcode : opcode & 0xc0) {
         case 0 -> {}
         case 0x40 -> address += inlineOperand;
         case 2 -> address += Byte.toUnsignedInt(program.get());
         case 3 -> address += Short.toUnsignedInt(program.getShort());
         case 4 -> address += Integer.toUnsignedLong(program.getInt());
-        case 0x80 -> row.put(requireCalleeSaved(inlineOperand), readUleb128(program));
+        case 0x80 -> rules.put(requireCalleeSaved(inlineOperand), readUleb128(program));
         case 0xc0 -> {
           // Reject DW_CFA_restore for a register that has an initial rule, because unwinders
           // disagree on whether that rule is restored.
           if (initialRules.containsKey(inlineOperand)) {
             throw createUnsupportedRulesError();
           }
-          row.remove(requireCalleeSaved(inlineOperand));
+          rules.remove(requireCalleeSaved(inlineOperand));
         }
-        case 0x0a -> savedRows.push(new TreeMap<>(row));
+        case 0x0a -> savedRules.push(new TreeMap<>(rules));
         case 0x0b -> {
-          Long argsSize = row.get(ARGS_SIZE_KEY); // DW_CFA_restore_state keeps the argument size.
-          row = savedRows.pop();
-          row.compute(ARGS_SIZE_KEY, (_, _) -> argsSize);
+          Long argsSize = rules.get(ARGS_SIZE_KEY); // DW_CFA_restore_state keeps the argument size.
+          rules = savedRules.pop();
+          rules.compute(ARGS_SIZE_KEY, (_, _) -> argsSize);
         }
         case 0x0c ->
-            row.putAll(
+            rules.putAll(
                 Map.of(
                     CFA_REGISTER_KEY, readUleb128(program), CFA_OFFSET_KEY, readUleb128(program)));
-        case 0x0d -> row.put(CFA_REGISTER_KEY, readUleb128(program));
-        case 0x0e -> row.put(CFA_OFFSET_KEY, readUleb128(program));
-        case 0x2e -> row.put(ARGS_SIZE_KEY, readUleb128(program));
+        case 0x0d -> rules.put(CFA_REGISTER_KEY, readUleb128(program));
+        case 0x0e -> rules.put(CFA_OFFSET_KEY, readUleb128(program));
+        case 0x2e -> rules.put(ARGS_SIZE_KEY, readUleb128(program));
         default -> throw createUnsupportedRulesError();
       }
     }
-    rulesByAddress.put(address, row);
+    rulesByAddress.put(address, rules);
   }
 
   private static long requireCalleeSaved(long register) {
@@ -171,18 +171,18 @@ final class DwarfCallFrameRules {
   /// @param isCall true if the instruction is a call. Only calls can throw, so the result includes
   ///   an exception handler only for calls.
   X86Function.UnwindInfo unwindInfoAt(long address, boolean isCall) {
-    SortedMap<Long, Long> row =
+    SortedMap<Long, Long> rules =
         Objects.requireNonNull(rulesByAddress.floorEntry(address)).getValue();
-    long cfaRegister = row.getOrDefault(CFA_REGISTER_KEY, DWARF_RSP);
+    long cfaRegister = rules.getOrDefault(CFA_REGISTER_KEY, DWARF_RSP);
     long requiredRegisterMask =
         cfaRegister == DWARF_RSP
             ? 0
             : 1L << CALLEE_SAVED_BY_DWARF_NUMBER.getOrDefault(requireCalleeSaved(cfaRegister), 0);
     for (var register : CALLEE_SAVED_BY_DWARF_NUMBER.entrySet()) {
-      requiredRegisterMask |= row.containsKey(register.getKey()) ? 0 : 1L << register.getValue();
+      requiredRegisterMask |= rules.containsKey(register.getKey()) ? 0 : 1L << register.getValue();
     }
     if (!isCall || unwindEntry.exceptionTableAddress() == 0) {
-      return new X86Function.UnwindInfo(row.toString(), requiredRegisterMask, 0);
+      return new X86Function.UnwindInfo(rules.toString(), requiredRegisterMask, 0);
     }
     Optional<CallSite> site =
         Optional.ofNullable(callSitesByStart.floorEntry(address))
@@ -192,7 +192,7 @@ final class DwarfCallFrameRules {
     // function's name to identify the table. Tables of functions with the same name count as the
     // same table.
     return new X86Function.UnwindInfo(
-        row
+        rules
             + site.map(callSite ->
                     (callSite.handlerOffset == 0 ? " action " : " handler and action ")
                         + callSite.action

@@ -159,14 +159,14 @@ final class ElfCodeAndDataLocator {
               rebuiltImage, publishedImage, function.block().start() + shift)) {
         for (Reference reference : function.references()) {
           long publishedTarget = addressMap.readPublishedTarget(reference, shift);
-          recordCandidateShift(reference.operandAddress(), reference.target(), publishedTarget);
+          addCandidateShift(reference.operandAddress(), reference.target(), publishedTarget);
           if (addressMap.rebuiltBlocks.isInGot(reference.target())) {
-            recordShiftFromPointers(reference.target(), publishedTarget);
+            addShiftFromPointers(reference.target(), publishedTarget);
           }
         }
       }
     }
-    recordShiftsFromLoaderTables();
+    addShiftsFromLoaderTables();
     while (!shiftCountsByBlock.isEmpty()) {
       List<Block> locatedBlocks = List.copyOf(shiftCountsByBlock.keySet());
       shiftCountsByBlock.forEach((block, counts) ->
@@ -181,7 +181,7 @@ final class ElfCodeAndDataLocator {
             .entriesByAddress
             .subMap(block.start(), block.end())
             .keySet()
-            .forEach(address -> recordShiftFromPointers(address, address + shift));
+            .forEach(address -> addShiftFromPointers(address, address + shift));
       }
     }
     // No reference leads to the remaining data sections. Assume that each moved by the same
@@ -196,9 +196,9 @@ final class ElfCodeAndDataLocator {
     }
   }
 
-  private void recordShiftsFromLoaderTables() {
+  private void addShiftsFromLoaderTables() {
     for (var tag : List.of(ElfDynamicSection.Tag.INIT_ARRAY, ElfDynamicSection.Tag.FINI_ARRAY)) {
-      recordCandidateShift(
+      addCandidateShift(
           0,
           addressMap.rebuiltLibrary.dynamicSection().get(tag),
           addressMap.publishedLibrary.dynamicSection().get(tag));
@@ -206,7 +206,7 @@ final class ElfCodeAndDataLocator {
     Segment rebuiltTls = rebuiltImage.findSegment(ElfMemoryImage.PT_TLS);
     Segment publishedTls = publishedImage.findSegment(ElfMemoryImage.PT_TLS);
     if (rebuiltTls != null && publishedTls != null && rebuiltTls.fileSize() > 0) {
-      recordCandidateShift(0, rebuiltTls.start(), publishedTls.start());
+      addCandidateShift(0, rebuiltTls.start(), publishedTls.start());
     }
     Map<String, Long> exports = new HashMap<>();
     addressMap
@@ -215,7 +215,7 @@ final class ElfCodeAndDataLocator {
         .forEach(symbol -> exports.put(symbol.name(), symbol.value()));
     for (DynamicSymbol symbol : addressMap.rebuiltLibrary.symbols()) {
       if (symbol.isDefined() && !symbol.isThreadLocal()) {
-        recordCandidateShift(0, symbol.value(), exports.getOrDefault(symbol.name(), -1L));
+        addCandidateShift(0, symbol.value(), exports.getOrDefault(symbol.name(), -1L));
       }
     }
     var rebuiltEntry =
@@ -227,25 +227,25 @@ final class ElfCodeAndDataLocator {
             .filter(unwindEntry -> unwindEntry.exceptionTableAddress() != 0)
             .findFirst();
     if (rebuiltEntry.isPresent() && publishedEntry.isPresent()) {
-      recordCandidateShift(
+      addCandidateShift(
           0,
           rebuiltEntry.get().exceptionTableAddress(),
           publishedEntry.get().exceptionTableAddress());
-      recordCandidateShift(
+      addCandidateShift(
           0,
           rebuiltEntry.get().commonInfo().personalityAddress(),
           publishedEntry.get().commonInfo().personalityAddress());
     }
   }
 
-  private void recordShiftFromPointers(long rebuiltAddress, long publishedAddress) {
-    recordCandidateShift(
+  private void addShiftFromPointers(long rebuiltAddress, long publishedAddress) {
+    addCandidateShift(
         rebuiltAddress,
         addressMap.rebuiltLibrary.relocations().pointerTargetAt(rebuiltAddress),
         addressMap.publishedLibrary.relocations().pointerTargetAt(publishedAddress));
   }
 
-  private void recordCandidateShift(
+  private void addCandidateShift(
       long referenceAddress, long rebuiltAddress, long publishedAddress) {
     Block block =
         rebuiltAddress > 0 && publishedAddress > 0

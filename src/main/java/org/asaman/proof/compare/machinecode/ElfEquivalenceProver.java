@@ -142,7 +142,7 @@ public final class ElfEquivalenceProver {
             .max();
   }
 
-  /// Runs a check and records its failure instead of throwing, so that the remaining checks still
+  /// Runs a check and stores its failure instead of throwing, so that the remaining checks still
   /// run.
   private void runCheck(Runnable check) {
     try {

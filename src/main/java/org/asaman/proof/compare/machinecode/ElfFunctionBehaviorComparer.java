@@ -195,7 +195,7 @@ final class ElfFunctionBehaviorComparer {
     if (Set.copyOf(targetsByPublishedAddress.values()).size() < targetsByPublishedAddress.size()) {
       throw new X86EquivalenceNotProvenException("two addresses have one counterpart");
     }
-    addressMap.recordRewrittenFunction(entryBlock, publishedSizes, jumpTables);
+    addressMap.addRewrittenFunction(entryBlock, publishedSizes, jumpTables);
   }
 
   private boolean areUnwindEntriesComparable(

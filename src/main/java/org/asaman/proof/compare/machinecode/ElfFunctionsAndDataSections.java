@@ -127,7 +127,7 @@ final class ElfFunctionsAndDataSections {
         // Ignore R_X86_64_NONE and offsets into thread-local storage, whose bytes must be equal in
         // both files.
         case 0, 17, 21 -> {}
-        // Record absolute pointers (type 1) and 32-bit relative offsets, which lead to the target
+        // Store absolute pointers (type 1) and 32-bit relative offsets, which lead to the target
         // directly (type 2) or through the PLT or the GOT.
         case 1, 2, 4, 9, 19, 20, 22, 41, 42 ->
             linkTimeRelocations.put(

@@ -56,8 +56,9 @@ final class ElfProgramHeaderComparer {
         countExecutableSegments(publishedImage) == countExecutableSegments(rebuiltImage),
         LINKING,
         "executable segments");
-    // Check separately whether the first segment is writable. It holds the loader's tables but no
-    // data, so the comparison of data does not cover it.
+    // The first segment must be writable in both files or in neither. ElfDataSectionComparer checks
+    // permissions only for data sections, and this segment contains only the dynamic loader's
+    // tables.
     require(
         publishedImage.isMapped(0, 1, ElfMemoryImage.WRITE)
             == rebuiltImage.isMapped(0, 1, ElfMemoryImage.WRITE),

@@ -66,14 +66,14 @@ final class ElfUnwindTableReader {
             && !image.isMapped(firstEntryAddress, 1, ElfMemoryImage.WRITE));
     NavigableMap<Long, CommonInfoEntry> commonInfoByAddress = new TreeMap<>();
     List<UnwindEntry> unwindEntries = new ArrayList<>();
-    for (long row = headerSegment.start() + 12; row < headerSegment.end(); row += 8) {
-      long address = headerSegment.start() + image.readSigned(row + 4, 4);
+    for (long slot = headerSegment.start() + 12; slot < headerSegment.end(); slot += 8) {
+      long address = headerSegment.start() + image.readSigned(slot + 4, 4);
       CommonInfoEntry commonInfo =
           commonInfoByAddress.computeIfAbsent(
               address + 4 - image.readSigned(address + 4, 4), this::readCommonInfoEntry);
       UnwindEntry unwindEntry = readUnwindEntry(address, commonInfo);
       requireValid(
-          unwindEntry.start == headerSegment.start() + image.readSigned(row, 4)
+          unwindEntry.start == headerSegment.start() + image.readSigned(slot, 4)
               && (unwindEntries.isEmpty()
                   || unwindEntries.getLast().start + unwindEntries.getLast().size
                       <= unwindEntry.start));

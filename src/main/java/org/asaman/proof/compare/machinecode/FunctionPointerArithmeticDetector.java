@@ -51,7 +51,7 @@ final class FunctionPointerArithmeticDetector {
   /// memory at `register + offset`.
   private record ValueLocation(int register, @Nullable Long offset) {}
 
-  /// Records that `location` holds a function pointer just before the instruction at
+  /// States that `location` holds a function pointer just before the instruction at
   /// `instructionAddress` runs.
   private record TrackedPointer(long instructionAddress, ValueLocation location) {}
 

@@ -19,7 +19,7 @@ import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Records which addresses in a published ELF file and in its rebuild refer to the same code or
+/// Tracks which addresses in a published ELF file and in its rebuild refer to the same code or
 /// data.
 final class PublishedToRebuiltAddressMap {
   final ElfSharedLibrary publishedLibrary;
@@ -81,12 +81,12 @@ final class PublishedToRebuiltAddressMap {
         }
       }
     }
-    jumpTablesByFunction.forEach(this::recordSwitchTables);
+    jumpTablesByFunction.forEach(this::addSwitchTables);
   }
 
   /// Finds which of a function's `jumpTables` implement a `switch` statement, and adds their
   /// addresses to [#switchTableAddresses].
-  private void recordSwitchTables(Block function, Map<Long, List<Long>> jumpTables) {
+  private void addSwitchTables(Block function, Map<Long, List<Long>> jumpTables) {
     // Look for straight-line code that loads a table's address, adds one of its entries, and jumps
     // to the sum.
     Map<Integer, Long> tableAddressByRegister = new HashMap<>();
@@ -151,7 +151,7 @@ final class PublishedToRebuiltAddressMap {
     return jumpTablesByFunction.getOrDefault(function, Collections.emptySortedMap());
   }
 
-  void recordRewrittenFunction(
+  void addRewrittenFunction(
       Block entryBlock, Map<Block, Long> publishedSizes, Map<Long, List<Long>> jumpTables) {
     rewrittenEntryPoints.add(entryBlock.start());
     rewrittenFunctionSizes.putAll(publishedSizes);

@@ -36,7 +36,8 @@ public record MultiProjectVerificationPolicy(
         policy.requiredLevel(), policy.config().withAcceptedFindings(commonFindings));
   }
 
-  /// Returns a copy for a run that checks too few wheels to know that an entry is obsolete.
+  /// Returns a copy that never removes entries from `asaman-accepted.toml`. Use this if a run
+  /// checks only some wheels, because the other wheels may still need the entries.
   public MultiProjectVerificationPolicy keepingAllEntries() {
     return new MultiProjectVerificationPolicy(
         policy,
@@ -50,8 +51,8 @@ public record MultiProjectVerificationPolicy(
             .toList());
   }
 
-  /// Returns the `asaman-accepted.toml` of a project in which the wheel fails, or else of the first
-  /// project that uses the wheel.
+  /// Returns the `asaman-accepted.toml` file of the first project in which the wheel fails. If it
+  /// fails in none, returns the file of the first project that uses the wheel.
   public Path findAcceptedFindingsFile(WheelVerificationResult wheel) {
     return findProjectsUsing(wheel).stream()
         .min(Comparator.comparing(project -> !createPolicyFor(project).evaluate(wheel).fails()))

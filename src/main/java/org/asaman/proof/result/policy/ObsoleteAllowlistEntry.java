@@ -102,7 +102,7 @@ public record ObsoleteAllowlistEntry(
   /// tolerates.
   private static boolean noLongerNeedsEntry(
       WheelVerificationResult wheel, VerificationConfig.AllowEntry allowEntry) {
-    // Informational notes fail under `--strict`, so the allow entry may still be needed.
+    // Minor findings fail under `--strict`, so the allow entry may still be needed.
     if (!wheel.notes().isEmpty()) {
       return false;
     }

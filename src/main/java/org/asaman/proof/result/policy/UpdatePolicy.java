@@ -16,7 +16,8 @@ import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// The part of the [VerificationPolicy] that applies the user's decisions to a checked update.
+/// Decides whether a dependency update passes, given the findings that the user has accepted or
+/// allowed. Used by [VerificationPolicy].
 final class UpdatePolicy {
   private final VerificationPolicy policy;
   private final WheelVerificationResult wheel;
@@ -28,7 +29,8 @@ final class UpdatePolicy {
       WheelVerificationResult wheel,
       Release release,
       UpdateCheckResult update) {
-    // If the user has accepted a file in a published wheel, accept it for the update too.
+    // A file that the user accepted when a wheel was compared with its sdist is also accepted when
+    // the update is compared with its Git commit.
     List<AcceptedFinding> entries = new ArrayList<>(policy.config().acceptedFindings());
     policy.config().acceptedFindings().stream()
         .filter(entry ->
@@ -50,11 +52,12 @@ final class UpdatePolicy {
     this.update = update;
   }
 
-  /// Decides whether the user has waived every finding that stops the update. Returns empty if the
-  /// update has no such finding.
+  /// Returns the pass or fail decision on the findings that block the update, which depends on
+  /// whether the user has waived them all. Returns empty if no finding blocks the update.
   Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> evaluate() {
-    // Files that a pattern accepts stay unchecked. So if the release has lost its attestation, the
-    // user must accept that too.
+    // Nobody has reviewed a file that is accepted only by a path pattern. If there is such a file,
+    // and the previous release had an attestation but this one has none, the user must also accept
+    // the missing attestation.
     List<VerificationFinding> lostAttestation =
         update.lostAttestation().stream()
             .filter(finding -> !update.changes().findings().contains(finding))
@@ -76,7 +79,9 @@ final class UpdatePolicy {
   /// @param decision the result of [#evaluate]
   List<UpdatedFile> decideFiles(
       Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> decision) {
-    // Only an `allow` entry for the whole release lets an update pass with a stopped file.
+    // If the update passes although a file is still `STOPPED`, the user has waived the whole
+    // release. Such a file is reported as `ACCEPTED` if the user accepted the release, and as
+    // `PATTERN` (unchecked) if an `allow` entry waived it.
     boolean passes = decision.stream().noneMatch(VerificationPolicyDecision::fails);
     boolean isReleaseAccepted =
         policy.config().acceptedFindings().stream()

@@ -69,23 +69,23 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             : VerificationStrictness.DEFAULT;
   }
 
-  /// Returns true if a yanked build dependency in the build lock fails verification, provided that
-  /// neither the package nor the user pins that version. By default it passes, as it may have been
-  /// yanked after it was locked.
+  /// Returns true if verification fails when the build lock pins a yanked build dependency. By
+  /// default it does not fail, because the version may have been yanked after it was locked. This
+  /// does not apply to a version that the package or the user explicitly requires.
   ///
-  /// @param isNewPin true if the revision that `--since` names lacks the pin
+  /// @param isNewPin true if the pin was added after the Git revision given with `--since`
   public boolean rejectsYankedBuildDependency(boolean isNewPin) {
     return isNewPin || strictness() == VerificationStrictness.STRICT;
   }
 
-  /// Returns true if a locked release that the index no longer lists fails until the user accepts
-  /// it. An index removes the files of a release that it quarantines.
+  /// Returns true if a locked release that was removed from the index fails unless the user accepts
+  /// it. The removal may mean that the index has quarantined the release as malware.
   public boolean rejectsUnlistedRelease() {
     return checksUpdates() || strictness() == VerificationStrictness.STRICT;
   }
 
-  /// Whether `asaman review` passes a requirement that it cannot check because it pins no release
-  /// of an index.
+  /// Returns true if `asaman review` may skip the requirement without failing. Except with
+  /// `--strict`, it may skip those that it cannot check, such as a URL or a version range.
   public boolean mayStayUnchecked(WheelVerificationResult requirement) {
     return strictness() != VerificationStrictness.STRICT
         && (requirement.hasCause(VerificationResultCause.DIRECT_REFERENCE)
@@ -146,8 +146,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             known -> result.update().map(update -> new UpdatePolicy(this, result, known, update)));
     Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> updateDecision =
         updatePolicy.flatMap(UpdatePolicy::evaluate);
-    // The repository check and the update check share one place in the report, so keep the first of
-    // their decisions that fails.
+    // The verdict has only one field for the decisions of the repository check and the update
+    // check. Use the first decision that fails, or else the first one.
     List<VerificationPolicyDecision<GitRepositoryCheckResult>> decisions =
         Stream.concat(repositoryDecision.stream(), updateDecision.stream()).toList();
     return new WheelVerificationVerdict(
@@ -324,7 +324,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   /// Decides whether the comparison of the sdist with its commit passes, taking into account the
   /// failures that the user has waived.
   ///
-  /// @param lockedRelease present for the check of an update
+  /// @param lockedRelease when checking a dependency update, identifies the release so that the
+  ///   user can accept it as a whole; otherwise empty
   VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
       WheelVerificationResult wheel,
       Release release,

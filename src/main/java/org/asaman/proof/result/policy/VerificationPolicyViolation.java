@@ -37,7 +37,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param subject what the violation is about, such as a file's path and hashes
 /// @param distributionFilename the wheel or sdist in which the violation was found
 /// @param finding the differing file; empty for a general problem, such as a missing sdist
-/// @param release present if the violation stops an update, which one entry accepts as a whole
+/// @param release present if the violation belongs to a dependency update. The user then accepts
+///   the whole release instead of each violation
 public record VerificationPolicyViolation(
     Check check,
     AcceptedFinding.Subject subject,
@@ -214,8 +215,8 @@ public record VerificationPolicyViolation(
         check, subject, distributionFilename, finding, newRelease);
   }
 
-  /// Returns each form in which the user may have accepted this violation: its current subject, and
-  /// the subject with the hash that older asaman versions computed.
+  /// Returns the keys under which `asaman-accepted.toml` may list this violation: `subject`, and
+  /// the same subject with the hash that older asaman versions computed.
   Stream<AcceptedFinding.Subject> acceptableSubjects() {
     return Stream.concat(
         Stream.of(subject),
@@ -233,7 +234,8 @@ public record VerificationPolicyViolation(
         : finding.orElseThrow().type().toString();
   }
 
-  /// Returns the entries that accept the violations. The violations of one update share one entry.
+  /// Creates the `asaman-accepted.toml` entries that accept the violations. All violations of a
+  /// dependency update share a single entry for the release.
   public static List<AcceptedFinding> acceptAll(
       ProjectName name, List<VerificationPolicyViolation> violations, String reason) {
     return violations.stream()
@@ -250,7 +252,8 @@ public record VerificationPolicyViolation(
         .toList();
   }
 
-  /// Returns one entry with the pattern for each check that has reported one of the violations.
+  /// Creates `asaman-accepted.toml` entries that accept all files matching `pattern`. An entry
+  /// applies to one kind of check, so one is created for each kind that occurs in `violations`.
   public static List<AcceptedFinding> acceptByPattern(
       ProjectName name,
       PathGlob pattern,

@@ -18,8 +18,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param wheelDecision the decision on the comparison of the wheel with the sdist
 /// @param repositoryDecision the decision on the comparison of the sdist with the commit; empty if
 ///   not required or not run
-/// @param updatedFiles the verdict on each file of the release, worst first; empty unless it is a
-///   checked update
+/// @param updatedFiles if the release was checked as a dependency update, the verdict on each of
+///   its files, worst first; otherwise empty
 public record WheelVerificationVerdict(
     WheelVerificationResult result,
     VerificationPolicyDecision<WheelToSdistComparisonResult> wheelDecision,

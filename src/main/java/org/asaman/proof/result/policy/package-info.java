@@ -29,9 +29,9 @@
 ///   has the hash in the user's lock file (`DownloadedWheelVerificationPlanner`).
 ///
 /// In `asaman review`, the update check decides in place of the quick check
-/// (`UpdateCheckResult.coversQuickCheck`), and a requirement that pins no release of an index stays
-/// unchecked (`mayStayUnchecked`). In every command, an unchecked update passes, and [UpdatePolicy]
-/// applies the user's decisions to a stopped one.
+/// (`UpdateCheckResult.coversQuickCheck`), and a requirement such as a URL or a version range is
+/// skipped (`mayStayUnchecked`). In every command, an update with the result `unchecked` passes.
+/// For the result `stopped`, [UpdatePolicy] decides whether the user has waived the findings.
 ///
 /// The user can waive a failure in two ways:
 ///
@@ -49,16 +49,16 @@
 /// - With `--repository`, the comparison with the commit must be verified, or `allow` entries and
 ///   accepted findings must cover the rest (`evaluateRepositoryCheck`). A dependency from git, a
 ///   URL or a path has no such comparison.
-/// - `VerificationStrictness` says what else counts against a wheel: notes, a weaker proof of
-///   machine code, or an attestation that was made under older rules.
+/// - `VerificationStrictness` says what else counts against a wheel: minor findings, a weaker proof
+///   of machine code, or an attestation that was made under older rules.
 /// - With `--strict` and `--since`, the new capabilities of an update must be accepted too.
 /// - With `--strict`, an update's generated files must be accepted, and its code host must answer
 ///   (`UpdateCheckResult.findBlockingChanges`).
 /// - With `--strict`, or for a pin that is new after `--since`, a synced project's build lock must
 ///   not pin a yanked build dependency (`rejectsYankedBuildDependency`).
-/// - With `--strict` or `check-updates`, the index must list a synced project's locked files
-///   (`rejectsUnlistedRelease`). The user can accept such a wheel by its hash, even if it cannot be
-///   rebuilt any more. No `allow` entry covers it.
+/// - With `--strict` or `check-updates`, a synced project's locked files must still be on the index
+///   (`rejectsUnlistedRelease`). The user can accept a removed wheel by its hash, even if it cannot
+///   be rebuilt any more. An `allow` entry cannot waive this failure.
 /// - With `--strict` and `--bundle`, the run fails if an online run would prove more
 ///   (`evaluateOffline`).
 ///

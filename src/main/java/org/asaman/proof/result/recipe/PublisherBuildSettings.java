@@ -23,7 +23,7 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 ///
 /// @param sourceDateEpoch the value of `SOURCE_DATE_EPOCH`; empty to leave the variable unset
 /// @param sourceFiles the permissions and timestamps of the source files
-/// @param zipSystem the host system recorded in zip entries: 3 for Unix, 0 for FAT (Windows)
+/// @param zipSystem the host system stored in zip entries: 3 for Unix, 0 for FAT (Windows)
 /// @param extensions true to build the package's extension modules
 /// @param switches the environment variables to set to `1` to enable extension modules
 /// @param mypyc the modules to compile with mypyc, if no environment variable enables mypyc

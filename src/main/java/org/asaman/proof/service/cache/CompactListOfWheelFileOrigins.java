@@ -15,8 +15,8 @@ import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.proof.result.WheelFileOrigin;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A list that records which source file each file in a wheel came from. The list is kept
-/// compressed in memory, because a large project's wheels can hold millions of files.
+/// A list that says which source file each file in a wheel came from. The list is kept compressed
+/// in memory, because a large project's wheels can hold millions of files.
 final class CompactListOfWheelFileOrigins extends AbstractList<WheelFileOrigin> {
   private final String compressedBase64;
   private final int size;

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Symbolically executes an x86-64 function from a start address up to the next conditional branch,
-/// indirect jump or exit. Calls are recorded as side effects and are not followed.
+/// indirect jump or exit. Calls are logged as side effects and are not followed.
 final class X86BasicBlockInterpreter {
   /// An address at which execution can continue after the basic block, with the register state at
   /// that point.
@@ -84,10 +84,10 @@ final class X86BasicBlockInterpreter {
         return executeCall(instruction);
       }
       case Code.JMP_RM64 -> executeIndirectJump(instruction);
-      case Code.RETNQ -> recordFunctionExit("return", terms.zero, conventions.returnRegisterMask());
+      case Code.RETNQ -> logFunctionExit("return", terms.zero, conventions.returnRegisterMask());
       case Code.UD2, Code.INT3 -> {
         var _ =
-            instructionInterpreter.recordSideEffect(
+            instructionInterpreter.logSideEffect(
                 "trap", List.of(terms.internConstant(instruction.getCode())));
         // Execution can continue after `int3` if a signal handler returns.
         if (instruction.getCode() == Code.INT3) {
@@ -113,13 +113,13 @@ final class X86BasicBlockInterpreter {
     return function.instructions().containsKey(branch.getNearBranchTarget());
   }
 
-  /// Symbolically executes a conditional jump: records its condition, and adds the taken and the
+  /// Symbolically executes a conditional jump: logs its condition, and adds the taken and the
   /// not-taken path to [#successors].
   private void executeConditionalBranch(Instruction instruction) {
     X86EquivalenceNotProvenException.require(
         instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
     X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
-    var _ = instructionInterpreter.recordSideEffect("branch", List.of(condition.term()));
+    var _ = instructionInterpreter.logSideEffect("branch", List.of(condition.term()));
     // A jump into another function is encoded as the negated address of the jump instruction.
     List<Long> successorAddresses =
         List.of(
@@ -133,21 +133,21 @@ final class X86BasicBlockInterpreter {
 
   private long executeDirectTailCall(Instruction jump) {
     X86Function.ExternalTarget target = function.resolveTarget(jump.getIP());
-    recordTailCall(
+    logTailCall(
         terms.intern(new SymbolicExpressionPool.Symbol(target)),
         conventions.calleeEffectsAt(target.address()));
     return 0;
   }
 
-  /// Records that the function ends by jumping to another function (a tail call), together with the
+  /// Logs that the function ends by jumping to another function (a tail call), together with the
   /// register values that it passes on.
   ///
   /// @param target the ID of the symbolic expression for the jump's destination
-  private void recordTailCall(int target, X86CallingConventions.CalleeEffects callee) {
+  private void logTailCall(int target, X86CallingConventions.CalleeEffects callee) {
     // Besides the arguments, record the return value registers that the callee may leave unchanged,
     // because their values reach the original caller.
     instructionInterpreter.sideEffects.add(readVectorArgumentCount(callee));
-    recordFunctionExit(
+    logFunctionExit(
         "jump",
         target,
         callee.readMask()
@@ -159,9 +159,9 @@ final class X86BasicBlockInterpreter {
     int target = instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
     Optional<Long> tableAddress = findJumpTable(target);
     if (tableAddress.isPresent()) {
-      var _ = instructionInterpreter.recordSideEffect("switch", List.of(target));
+      var _ = instructionInterpreter.logSideEffect("switch", List.of(target));
     } else {
-      recordTailCall(target, X86CallingConventions.CalleeEffects.UNKNOWN);
+      logTailCall(target, X86CallingConventions.CalleeEffects.UNKNOWN);
     }
     // An unrecognized indirect jump may still implement a `switch`, so in that case follow every
     // jump table.
@@ -195,10 +195,10 @@ final class X86BasicBlockInterpreter {
     return Optional.empty();
   }
 
-  private void recordFunctionExit(String exitKind, int target, long registerMask) {
+  private void logFunctionExit(String exitKind, int target, long registerMask) {
     // Callee-saved registers are always compared, so `registerMask` need not include them.
     var _ =
-        instructionInterpreter.recordSideEffect(
+        instructionInterpreter.logSideEffect(
             exitKind, collectOperandIds(target, registerMask | X86RegisterBitmasks.CALLEE_SAVED));
   }
 
@@ -218,7 +218,7 @@ final class X86BasicBlockInterpreter {
     instructionInterpreter.sideEffects.addAll(
         List.of(readVectorArgumentCount(callee), terms.internOperation(unwindInfo.rules())));
     int callOutcome =
-        instructionInterpreter.recordSideEffect(
+        instructionInterpreter.logSideEffect(
             "call",
             collectOperandIds(
                 target,

@@ -29,7 +29,7 @@ public final class X86FunctionEquivalenceProver {
   private final SymbolicExpressionPool terms = new SymbolicExpressionPool();
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
-  /// Records which registers are known to be equal at the start of each pair of basic blocks. Each
+  /// Tracks which registers are known to be equal at the start of each pair of basic blocks. Each
   /// array lists the rebuilt function's registers and then the published function's, with the same
   /// number for equal registers.
   private final Map<BlockPair, int[]> entryValuesByBlockPair = new HashMap<>();

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Symbolically executes x86-64 instructions other than jumps, calls and returns. Updates the
-/// register state and records side effects, such as stores.
+/// register state and logs side effects, such as stores.
 final class X86InstructionInterpreter {
   private static final Set<Integer> SHIFT_MNEMONICS =
       Set.of(
@@ -61,9 +61,9 @@ final class X86InstructionInterpreter {
     this.memoryTerm = terms.internOperation("memory");
   }
 
-  /// Records a side effect, such as a store or a call. Returns the ID of the symbolic expression
-  /// for the state of memory afterwards.
-  int recordSideEffect(Object operationName, List<Integer> operandIds) {
+  /// Logs a side effect, such as a store or a call. Returns the ID of the symbolic expression for
+  /// the state of memory afterwards.
+  int logSideEffect(Object operationName, List<Integer> operandIds) {
     // Sort the stack reads so that comparisons ignore their order, because a compiler may safely
     // reorder them.
     sideEffects.add(
@@ -89,7 +89,7 @@ final class X86InstructionInterpreter {
         state.set(
             X86RegisterBitmasks.RSP,
             terms.addScaled(Long.BYTES, stackPointer, terms.internConstant(-8), 1));
-        var _ = recordSideEffect("push", List.of(stackPointer, value));
+        var _ = logSideEffect("push", List.of(stackPointer, value));
       }
       case Code.POP_R64 -> pop(instruction.getOp0Register(), stackPointer);
       case Code.LEAVEQ -> pop(Register.RBP, state.read(Register.RBP));
@@ -101,12 +101,12 @@ final class X86InstructionInterpreter {
     state.undefinedFlags |= instruction.getRflagsUndefined() & ~RflagsBits.AF;
     if (state.get(X86RegisterBitmasks.RSP) != stackPointer) {
       // A signal handler may overwrite memory below rsp.
-      var _ = recordSideEffect("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
+      var _ = logSideEffect("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
     }
   }
 
   private void pop(int register, int stackAddress) {
-    int value = recordSideEffect("pop", List.of(stackAddress));
+    int value = logSideEffect("pop", List.of(stackAddress));
     state.set(
         X86RegisterBitmasks.RSP,
         terms.addScaled(Long.BYTES, stackAddress, terms.internConstant(8), 1));
@@ -207,7 +207,7 @@ final class X86InstructionInterpreter {
             instruction.getSegmentPrefix());
     int result =
         hasSideEffects
-            ? recordSideEffect(operationKey, inputs)
+            ? logSideEffect(operationKey, inputs)
             : terms.intern(new SymbolicExpressionPool.Operation(operationKey, inputs));
     for (int operand = 0; operand < instruction.getOpCount(); operand++) {
       int access = info.getOpAccess(operand);
@@ -358,7 +358,7 @@ final class X86InstructionInterpreter {
       state.write(instruction.getOpRegister(operand), value);
     } else {
       var _ =
-          recordSideEffect(
+          logSideEffect(
               "store",
               List.of(
                   internMemoryAccess(instruction),

@@ -3,7 +3,7 @@
 ///
 /// [org.asaman.proof.compare.machinecode.function.X86FunctionEquivalenceProver] executes both
 /// functions symbolically, side by side. Each register holds a symbolic expression ("term"), and
-/// equal terms have equal values. Each observable action is recorded as a side effect: a store, a
+/// equal terms have equal values. Each observable action is logged as a side effect: a store, a
 /// read or instruction that can fault, a call, a return or a branch condition. Both functions must
 /// produce the same side effects in the same order.
 ///
