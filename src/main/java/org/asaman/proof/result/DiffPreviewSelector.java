@@ -103,11 +103,8 @@ public final class DiffPreviewSelector {
   private static List<String> findPublishedOnlyLines(VerificationFinding finding) {
     Optional<String> addedLine =
         finding
-            .messageDetail()
-            .filter(detail ->
-                detail instanceof VerificationFindingDetail.AddedLine
-                    && finding.type() != FindingType.NOT_IN_COMMIT)
-            .map(VerificationFindingDetail::text);
+            .detailText(VerificationFindingDetail.AddedLine.class)
+            .filter(_ -> finding.type() != FindingType.NOT_IN_COMMIT);
     boolean isUnrecognizedInstalledFile =
         finding.type() == FindingType.INSTALLED_LAUNCHER
             || finding.type() == FindingType.INSTALLED_OWN_FILE;

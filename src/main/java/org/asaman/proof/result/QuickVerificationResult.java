@@ -26,22 +26,6 @@ public record QuickVerificationResult(
   public QuickVerificationResult(
       List<VerificationFinding> findings,
       List<WheelFileOrigin> memberSources,
-      boolean hasMachineCode,
-      boolean hasDynamicFileList,
-      Optional<String> buildHook) {
-    this(
-        findings,
-        memberSources,
-        hasMachineCode,
-        hasDynamicFileList,
-        buildHook,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  public QuickVerificationResult(
-      List<VerificationFinding> findings,
-      List<WheelFileOrigin> memberSources,
       boolean hasDynamicFileList) {
     this(
         findings,
@@ -49,40 +33,21 @@ public record QuickVerificationResult(
         memberSources.stream()
             .anyMatch(memberSource -> memberSource.kind() == WheelFileOrigin.Kind.MACHINE_CODE),
         hasDynamicFileList,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
   public QuickVerificationResult withBuildHook(Optional<String> newBuildHook) {
-    return new QuickVerificationResult(
-        findings,
-        memberSources,
-        hasMachineCode,
-        hasDynamicFileList,
-        newBuildHook,
-        ambiguousModule,
-        failedRebuild);
+    return copyWith(findings, newBuildHook, ambiguousModule, failedRebuild);
   }
 
   public QuickVerificationResult withFailedRebuild(VerificationNotRunResult failure) {
-    return new QuickVerificationResult(
-        findings,
-        memberSources,
-        hasMachineCode,
-        hasDynamicFileList,
-        buildHook,
-        ambiguousModule,
-        Optional.of(failure));
+    return copyWith(findings, buildHook, ambiguousModule, Optional.of(failure));
   }
 
   public QuickVerificationResult withAmbiguousModule(Optional<String> sdistPath) {
-    return new QuickVerificationResult(
-        findings,
-        memberSources,
-        hasMachineCode,
-        hasDynamicFileList,
-        buildHook,
-        sdistPath,
-        failedRebuild);
+    return copyWith(findings, buildHook, sdistPath, failedRebuild);
   }
 
   /// Returns true if the wheel has at most harmless differences from the sdist. The content of
@@ -122,8 +87,16 @@ public record QuickVerificationResult(
 
   @Override
   public QuickVerificationResult withFindings(List<VerificationFinding> newFindings) {
+    return copyWith(newFindings, buildHook, ambiguousModule, failedRebuild);
+  }
+
+  private QuickVerificationResult copyWith(
+      List<VerificationFinding> findings,
+      Optional<String> buildHook,
+      Optional<String> ambiguousModule,
+      Optional<VerificationNotRunResult> failedRebuild) {
     return new QuickVerificationResult(
-        newFindings,
+        findings,
         memberSources,
         hasMachineCode,
         hasDynamicFileList,

@@ -60,10 +60,11 @@ public record TrustedBuilderResults(
   }
 
   public boolean confirmsWheel(BuilderResult builderResult) {
-    return builderResult
-        .result()
-        .filter(matchLevel -> matchLevel.compareTo(require) <= 0)
-        .isPresent();
+    return reaches(builderResult, require);
+  }
+
+  private static boolean reaches(BuilderResult builderResult, WheelMatchLevel level) {
+    return builderResult.result().filter(result -> result.isAtLeastAsGoodAs(level)).isPresent();
   }
 
   /// Returns the results of the builders whose rebuild confirms the wheel, with the closest match
@@ -86,14 +87,11 @@ public record TrustedBuilderResults(
   @Override
   public String toString() {
     // A mismatch on this machine is omitted, because reports show it separately.
-    StringBuilder text = new StringBuilder();
-    text.append("confirmed by ").append(confirmingResults().size());
-    text.append(" of ").append(quorum).append(" builders");
-    if (!confirmingResults().isEmpty()) {
-      text.append(
-          confirmingResults().stream()
-              .map(BuilderResult::builder)
-              .collect(Collectors.joining(", ", " (", ")")));
+    List<String> names = confirmingResults().stream().map(BuilderResult::builder).toList();
+    StringBuilder text =
+        new StringBuilder("confirmed by " + names.size() + " of " + quorum + " builders");
+    if (!names.isEmpty()) {
+      text.append(" (" + String.join(", ", names) + ")");
     }
     groupDisagreeingBuildersByReason()
         .forEach((reason, builders) -> text.append("; " + builders + ": " + reason));
@@ -133,11 +131,7 @@ public record TrustedBuilderResults(
   public boolean wasReproducedByOthers() {
     return !includesLocalRebuild()
         && votes.stream()
-                .filter(builderResult ->
-                    builderResult
-                        .result()
-                        .filter(matchLevel -> matchLevel.compareTo(WheelMatchLevel.EQUIVALENT) <= 0)
-                        .isPresent())
+                .filter(builderResult -> reaches(builderResult, WheelMatchLevel.EQUIVALENT))
                 .filter(builderResult -> builderResult.statement().isPresent())
                 .count()
             >= quorum;

@@ -49,21 +49,16 @@ public record UpdateCheckResult(
   }
 
   public UpdateCheckResult withChanges(GitRepositoryCheckResult newChanges) {
-    return new UpdateCheckResult(
-        previous,
-        newChanges,
-        obstacle,
-        files,
-        lostAttestation,
-        sourceDiffers,
-        coversQuickCheck,
-        description,
-        lockedRelease);
+    return copyWith(newChanges, coversQuickCheck);
   }
 
   /// Returns a copy with `coversQuickCheck` set, so that it overrides the comparison of the wheel
   /// with its sdist. The flag stays false if no file of the update was checked.
   public UpdateCheckResult coveringQuickCheck() {
+    return copyWith(changes, !files.isEmpty());
+  }
+
+  private UpdateCheckResult copyWith(GitRepositoryCheckResult changes, boolean coversQuickCheck) {
     return new UpdateCheckResult(
         previous,
         changes,
@@ -71,7 +66,7 @@ public record UpdateCheckResult(
         files,
         lostAttestation,
         sourceDiffers,
-        !files.isEmpty(),
+        coversQuickCheck,
         description,
         lockedRelease);
   }

@@ -243,6 +243,16 @@ public record VerificationFinding(
         .map(VerificationFindingDetail.NewBehavior.class::cast);
   }
 
+  /// Returns the text that this finding's message quotes, such as an added line.
+  public Optional<String> detailText() {
+    return messageDetail.map(VerificationFindingDetail::text);
+  }
+
+  /// Like [#detailText()], but returns empty unless the detail is of the given kind.
+  public Optional<String> detailText(Class<? extends VerificationFindingDetail> kind) {
+    return messageDetail.filter(kind::isInstance).map(VerificationFindingDetail::text);
+  }
+
   public boolean isFileOutsideDistInfo() {
     return !path.isEmpty() && !WheelPath.isInDistInfo(path);
   }
@@ -255,8 +265,13 @@ public record VerificationFinding(
 
   /// Returns the first non-blank line that appears only in the published file.
   public static Optional<String> findFirstAddedLine(List<ArchiveDifference> differences) {
+    return findFirstChangedLine(differences, "-");
+  }
+
+  static Optional<String> findFirstChangedLine(
+      List<ArchiveDifference> differences, String diffPrefix) {
     return toDiffLines(differences).stream()
-        .filter(line -> line.startsWith("-") && !line.substring(1).isBlank())
+        .filter(line -> line.startsWith(diffPrefix) && !line.substring(1).isBlank())
         .map(line -> line.substring(1).strip())
         .findFirst();
   }

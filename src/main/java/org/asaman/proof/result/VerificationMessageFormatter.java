@@ -156,7 +156,7 @@ public final class VerificationMessageFormatter {
           "is malformed, or lists other packages' files, which uninstalling would delete";
       case MISPLACED_FILE ->
           "equals "
-              + finding.messageDetail().map(VerificationFindingDetail::text).orElse("a file")
+              + finding.detailText().orElse("a file")
               + " of the source distribution, but the project's layout does not install it here";
       case UNEXPECTED_MACHINE_CODE ->
           "is machine code that nothing in the source distribution accounts for";
@@ -165,17 +165,12 @@ public final class VerificationMessageFormatter {
               + formatDetailSuffix(finding);
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE ->
-          "does not match what a build generates from "
-              + finding.messageDetail().map(VerificationFindingDetail::text).orElse("its input");
+          "does not match what a build generates from " + finding.detailText().orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
-      case NOT_IN_COMMIT ->
-          "is not in the commit"
-              + (finding.executionRisk() == FileExecutionRisk.STARTUP
-                  ? ", and runs whenever Python starts"
-                  : "");
+      case NOT_IN_COMMIT -> "is not in the commit" + formatStartupSuffix(finding.executionRisk());
       case CHANGED_SINCE_COMMIT -> describeChangedFile(finding, "the commit");
       case CHANGED_SINCE_ACCEPTED -> describeChangedFile(finding, "the accepted file");
-      case NEW_IN_UPDATE -> finding.messageDetail().map(VerificationFindingDetail::text).orElse("");
+      case NEW_IN_UPDATE, UNNAMED -> finding.detailText().orElse("");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
       case NOT_DECLARED_IN_COMMIT ->
           "differs from what the commit declares" + formatDetailSuffix(finding);
@@ -191,34 +186,31 @@ public final class VerificationMessageFormatter {
           "matches neither a file of your project nor a known kind of editable install";
       case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
-          "is not the bytecode of "
-              + finding.messageDetail().map(VerificationFindingDetail::text).orElse("its module");
+          "is not the bytecode of " + finding.detailText().orElse("its module");
       case OTHER_BUILDER -> describeBuilderMismatch(finding);
-      case UNNAMED -> finding.messageDetail().map(VerificationFindingDetail::text).orElse("");
       case RECORD -> "lists different hashes";
-      case ARCHIVE -> describeArchiveDifferences(finding);
+      case ARCHIVE -> "differs in " + joinPlaces(finding, Integer.MAX_VALUE);
     };
   }
 
   private static String describeAddedFile(VerificationFinding finding) {
-    return MachineCode.hasLibraryOrProgramName(finding.path()) && !finding.differences().isEmpty()
-        ? "is a binary that a rebuild does not produce (it may need a build option)"
-        : finding
-                .messageDetail()
-                .filter(VerificationFindingDetail.RelatedFilePath.class::isInstance)
-                .map(sourceFile ->
-                    "is not among the files that the source installs, though the source has "
-                        + sourceFile.text())
-                .orElse("is not in the source distribution")
-            + (FileExecutionRisk.of(finding.path()) == FileExecutionRisk.STARTUP
-                ? ", and runs whenever Python starts"
-                : "");
+    if (MachineCode.hasLibraryOrProgramName(finding.path()) && !finding.differences().isEmpty()) {
+      return "is a binary that a rebuild does not produce (it may need a build option)";
+    }
+    return finding
+            .detailText(VerificationFindingDetail.RelatedFilePath.class)
+            .map("is not among the files that the source installs, though the source has "::concat)
+            .orElse("is not in the source distribution")
+        + formatStartupSuffix(FileExecutionRisk.of(finding.path()));
+  }
+
+  private static String formatStartupSuffix(FileExecutionRisk risk) {
+    return risk == FileExecutionRisk.STARTUP ? ", and runs whenever Python starts" : "";
   }
 
   private static String describeChangedMachineCode(VerificationFinding finding) {
     return finding
-        .messageDetail()
-        .map(VerificationFindingDetail::text)
+        .detailText()
         .map(detail ->
             detail.startsWith(UNREADABLE_CODE_PREFIX)
                 ? "differs from the rebuilt file, and " + detail
@@ -235,42 +227,26 @@ public final class VerificationMessageFormatter {
   }
 
   private static String describeBuilderMismatch(VerificationFinding finding) {
-    return finding.differences().stream()
-        .map(ArchiveDifference::place)
-        .distinct()
-        .limit(3)
-        .collect(
-            Collectors.joining(
-                ", ",
-                "is different for the trusted builder "
-                    + finding.messageDetail().map(VerificationFindingDetail::text).orElse("")
-                    + " (",
-                ")"));
+    return "is different for the trusted builder %s (%s)"
+        .formatted(finding.detailText().orElse(""), joinPlaces(finding, 3));
   }
 
-  private static String describeArchiveDifferences(VerificationFinding finding) {
+  private static String joinPlaces(VerificationFinding finding, int maxPlaces) {
     return finding.differences().stream()
         .map(ArchiveDifference::place)
         .distinct()
-        .collect(Collectors.joining(", ", "differs in ", ""));
+        .limit(maxPlaces)
+        .collect(Collectors.joining(", "));
   }
 
   private static String describeChangedFile(VerificationFinding finding, String referenceLabel) {
     List<ArchiveDifference> differences = finding.differences();
-    Optional<String> firstRemovedLine =
-        VerificationFinding.toDiffLines(differences).stream()
-            .filter(line -> line.startsWith("+") && !line.substring(1).isBlank())
-            .map(line -> line.substring(1).strip())
-            .findFirst();
-    if (finding
-        .messageDetail()
-        .filter(VerificationFindingDetail.AddedLine.class::isInstance)
-        .filter(line -> !isBinarySnippet(line.text(), differences))
-        .isPresent()) {
-      return "has a line that is not in "
-          + referenceLabel
-          + ": "
-          + finding.messageDetail().get().text();
+    Optional<String> addedLine =
+        finding
+            .detailText(VerificationFindingDetail.AddedLine.class)
+            .filter(line -> !isBinarySnippet(line, differences));
+    if (addedLine.isPresent()) {
+      return "has a line that is not in " + referenceLabel + ": " + addedLine.get();
     }
     if (differences.isEmpty() || differences.getFirst().kind() != ArchiveDifference.Kind.TEXT) {
       return "differs from "
@@ -285,8 +261,8 @@ public final class VerificationMessageFormatter {
     return VerificationFinding.findFirstAddedLine(differences)
         .map(line -> "has a line at a different position than in " + referenceLabel + ": " + line)
         .or(() ->
-            firstRemovedLine.map(
-                line -> "is missing a line that " + referenceLabel + " has: " + line))
+            VerificationFinding.findFirstChangedLine(differences, "+")
+                .map(line -> "is missing a line that " + referenceLabel + " has: " + line))
         .orElse(
             "has different blank lines than "
                 + referenceLabel
@@ -342,10 +318,6 @@ public final class VerificationMessageFormatter {
   }
 
   private static String formatDetailSuffix(VerificationFinding finding) {
-    return finding
-        .messageDetail()
-        .map(VerificationFindingDetail::text)
-        .map(detail -> ": " + detail)
-        .orElse("");
+    return finding.detailText().map(detail -> ": " + detail).orElse("");
   }
 }

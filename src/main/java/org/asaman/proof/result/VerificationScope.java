@@ -52,32 +52,22 @@ public record VerificationScope(
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
       Optional<LoosenedVerificationSettingsReport> newLoosenedSettings, boolean isQuickMode) {
-    return new VerificationScope(
-        pythonVersion,
-        skippedItems,
-        skippedGroups,
-        hasNoDependencies,
-        newLoosenedSettings,
-        wheelDirectory,
-        isQuickMode,
-        offline,
-        unreviewedFiles);
+    return copyWith(newLoosenedSettings, isQuickMode, offline, unreviewedFiles);
   }
 
   public VerificationScope withOffline(SkippedOnlineChecks skippedChecks) {
-    return new VerificationScope(
-        pythonVersion,
-        skippedItems,
-        skippedGroups,
-        hasNoDependencies,
-        loosenedSettings,
-        wheelDirectory,
-        isQuickCheck,
-        Optional.of(skippedChecks),
-        unreviewedFiles);
+    return copyWith(loosenedSettings, isQuickCheck, Optional.of(skippedChecks), unreviewedFiles);
   }
 
   public VerificationScope withUnreviewedFiles(List<UnreviewedFile> files) {
+    return copyWith(loosenedSettings, isQuickCheck, offline, files);
+  }
+
+  private VerificationScope copyWith(
+      Optional<LoosenedVerificationSettingsReport> loosenedSettings,
+      boolean isQuickCheck,
+      Optional<SkippedOnlineChecks> offline,
+      List<UnreviewedFile> unreviewedFiles) {
     return new VerificationScope(
         pythonVersion,
         skippedItems,
@@ -87,7 +77,7 @@ public record VerificationScope(
         wheelDirectory,
         isQuickCheck,
         offline,
-        files);
+        unreviewedFiles);
   }
 
   public List<String> skippedNames(SkipReason reason) {

@@ -73,7 +73,9 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
             quickCheck.memberSources(),
             true,
             quickCheck.hasDynamicFileList(),
-            quickCheck.buildHook());
+            quickCheck.buildHook(),
+            Optional.empty(),
+            Optional.empty());
     return result
         .withWheelComparison(updatedQuickCheck)
         .withQuickCheck(Optional.of(updatedQuickCheck));

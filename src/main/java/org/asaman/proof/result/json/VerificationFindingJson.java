@@ -63,6 +63,8 @@ public record VerificationFindingJson(
   }
 
   private static VerificationFindingJson of(VerificationFinding finding) {
+    Optional<String> ruleName =
+        finding.detailText(VerificationFindingDetail.HarmlessDifferenceRuleName.class);
     return new VerificationFindingJson(
         finding.path(),
         finding.category(),
@@ -80,22 +82,11 @@ public record VerificationFindingJson(
                     difference.lines()))
             .toList(),
         Optional.of(finding.type()),
+        ruleName,
+        finding.detailText().filter(_ -> ruleName.isEmpty()),
         finding
-            .messageDetail()
-            .filter(
-                detail -> detail instanceof VerificationFindingDetail.HarmlessDifferenceRuleName)
-            .map(VerificationFindingDetail::text),
-        finding
-            .messageDetail()
-            .filter(
-                detail -> !(detail instanceof VerificationFindingDetail.HarmlessDifferenceRuleName))
-            .map(VerificationFindingDetail::text),
-        finding
-            .messageDetail()
-            .filter(detail ->
-                finding.type() == FindingType.ADDED_FILE
-                    && detail instanceof VerificationFindingDetail.RelatedFilePath)
-            .map(VerificationFindingDetail::text),
+            .detailText(VerificationFindingDetail.RelatedFilePath.class)
+            .filter(_ -> finding.type() == FindingType.ADDED_FILE),
         finding.existsInPublished(),
         finding.existsInReference(),
         finding.excerpt(),

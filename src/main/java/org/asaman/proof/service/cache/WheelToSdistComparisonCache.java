@@ -24,12 +24,13 @@ public record WheelToSdistComparisonCache(DiskCacheStore store, String asamanVer
       String origins) {
     QuickVerificationResult toResult() {
       return new QuickVerificationResult(
-              VerificationFindingJson.toFindings(List.of(findings, notes)),
-              new CompactListOfWheelFileOrigins(origins, files),
-              machineCode,
-              openPlan,
-              buildHook)
-          .withAmbiguousModule(ambiguousModule);
+          VerificationFindingJson.toFindings(List.of(findings, notes)),
+          new CompactListOfWheelFileOrigins(origins, files),
+          machineCode,
+          openPlan,
+          buildHook,
+          ambiguousModule,
+          Optional.empty());
     }
   }
 
