@@ -96,22 +96,21 @@ record FileChangesSinceLastReviewFinder(
         || finding.type() == FindingType.NOT_CHECKED) {
       return Optional.empty();
     }
-    return currentArchive
+    Optional<byte[]> current =
+        currentArchive.get().flatMap(tree -> readMatchingFile(tree, currentFile));
+    if (current.isEmpty()) {
+      return Optional.empty();
+    }
+    return acceptedArchive
         .get()
-        .flatMap(tree -> readMatchingFile(tree, currentFile))
-        .flatMap(currentContent ->
-            acceptedArchive
-                .get()
-                .flatMap(tree -> readMatchingFile(tree, acceptedFile))
-                .map(acceptedContent ->
-                    finding
-                        .withType(FindingType.CHANGED_SINCE_ACCEPTED)
-                        .withMessageDetail(
-                            FindingCollector.describeFirstAddedLine(
-                                currentContent, acceptedContent))
-                        .withDifferencesAndNoExcerpt(
-                            TextLineComparer.compareIgnoringLineEndings(
-                                finding.path(), currentContent, acceptedContent))))
+        .flatMap(tree -> readMatchingFile(tree, acceptedFile))
+        .map(accepted ->
+            finding
+                .withType(FindingType.CHANGED_SINCE_ACCEPTED)
+                .withMessageDetail(FindingCollector.describeFirstAddedLine(current.get(), accepted))
+                .withDifferencesAndNoExcerpt(
+                    TextLineComparer.compareIgnoringLineEndings(
+                        finding.path(), current.get(), accepted)))
         .filter(updatedFinding -> !updatedFinding.differences().isEmpty());
   }
 

@@ -233,13 +233,8 @@ final class GitRepositoryCheckRunner {
       FollowUpChecks followUpChecks =
           repositoryResult
               .source()
-              .flatMap(selectedSource ->
-                  selectedSource
-                      .commit()
-                      .map(commitId ->
-                          Objects.requireNonNull(
-                              checksByCommitAndDirectory.get(
-                                  List.of(commitId, selectedSource.subdirectory())))))
+              .flatMap(source -> source.commit().map(id -> List.of(id, source.subdirectory())))
+              .map(key -> Objects.requireNonNull(checksByCommitAndDirectory.get(key)))
               .orElse(new FollowUpChecks(UncommittedFileInWheelDetector.NONE, Optional.empty()));
       comparison =
           new CommitComparison(repositoryResult.withComparedFile(archiveId), followUpChecks);

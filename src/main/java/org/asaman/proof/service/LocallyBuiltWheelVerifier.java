@@ -3,6 +3,7 @@ package org.asaman.proof.service;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
+import org.asaman.proof.compare.diff.ArchiveComparisonResult;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.reproducibility.NondeterminismFindingFormatter;
@@ -81,26 +83,24 @@ record LocallyBuiltWheelVerifier(
       Optional<WheelReproducibilityResult> earlierRebuild =
           Optional.ofNullable(syncedWheels.get(request))
               .flatMap(WheelsFromAsamanSync.LocallyBuiltWheel::rebuildResult);
-      Optional<WheelVerificationResult> earlyResult =
-          findInputMismatch(request)
-              .map(outcome ->
-                  createResult(request, outcome, LocalRebuildSummary.NONE, Optional.empty()));
-      if (earlyResult.isEmpty() && attestationFetcher.isPresent() && wheel.matchesRecordedHash()) {
-        TrustedBuilderResults builderResults =
-            attestationFetcher
-                .get()
-                .collectBuilderResults(
-                    TrustedAttestationFetcher.WheelQuery.of(wheel.record(), request.expected()));
-        builderResultsByRequest.put(request, builderResults);
-        earlyResult =
-            earlierRebuild.isPresent()
-                ? earlyResult
-                : verifyFromAttestations(request, builderResults);
+      Optional<WheelToSdistComparisonResult> mismatch = findInputMismatch(request);
+      if (mismatch.isPresent()) {
+        results.put(
+            request,
+            createResult(request, mismatch.get(), LocalRebuildSummary.NONE, Optional.empty()));
+        continue;
       }
-      earlyResult
+      if (attestationFetcher.isPresent() && wheel.matchesRecordedHash()) {
+        TrustedAttestationFetcher.WheelQuery query =
+            TrustedAttestationFetcher.WheelQuery.of(wheel.record(), request.expected());
+        builderResultsByRequest.put(request, attestationFetcher.get().collectBuilderResults(query));
+      }
+      earlierRebuild
+          .map(rebuildResult ->
+              combineWithBuilderResults(request, rebuildResult, builderResultsByRequest))
           .or(() ->
-              earlierRebuild.map(rebuildResult ->
-                  combineWithBuilderResults(request, rebuildResult, builderResultsByRequest)))
+              Optional.ofNullable(builderResultsByRequest.get(request))
+                  .flatMap(builderResults -> verifyFromAttestations(request, builderResults)))
           .ifPresentOrElse(
               result -> results.put(request, result),
               () ->
@@ -129,7 +129,7 @@ record LocallyBuiltWheelVerifier(
     TrustedBuilderResults builderResults = builderResultsByRequest.get(request);
     return builderResults == null
         ? result
-        : addAllBuilderDifferences(
+        : addBuilderDifferences(
             result.withBuilderAndLocalResults(builderResults),
             builderResults,
             request.wheel().wheel());
@@ -204,47 +204,42 @@ record LocallyBuiltWheelVerifier(
                 .filter(line -> line.pinsSdist() && line.hashes().contains(sdistHash))
                 .isPresent()
             || (request.isFromIndex() && request.wheel().isSdistOnIndex(index));
-    return rebuildPolicy == WhenToRebuildWheelLocally.NEVER
+    boolean skipsRebuild =
+        rebuildPolicy == WhenToRebuildWheelLocally.NEVER
             || (rebuildPolicy == WhenToRebuildWheelLocally.MISSING
                 && isKnownSdist
-                && builderResults.reachesQuorum())
-        ? Optional.of(
-            addAllBuilderDifferences(
-                createResult(
-                        request,
-                        isKnownSdist
-                            ? builderResults.toComparisonResult()
-                            : WheelToSdistComparisonResult.ofFailure(
-                                WheelMatchLevel.UNKNOWN, MISSING_SDIST_MESSAGE),
-                        LocalRebuildSummary.NONE,
-                        Optional.empty())
-                    .withBuilderResults(builderResults),
-                builderResults,
-                request.wheel().wheel()))
-        : Optional.empty();
+                && builderResults.reachesQuorum());
+    if (!skipsRebuild) {
+      return Optional.empty();
+    }
+    WheelToSdistComparisonResult outcome =
+        isKnownSdist
+            ? builderResults.toComparisonResult()
+            : WheelToSdistComparisonResult.ofFailure(
+                WheelMatchLevel.UNKNOWN, MISSING_SDIST_MESSAGE);
+    return Optional.of(
+        addBuilderDifferences(
+            createResult(request, outcome, LocalRebuildSummary.NONE, Optional.empty())
+                .withBuilderResults(builderResults),
+            builderResults,
+            request.wheel().wheel()));
   }
 
   private List<List<WheelReproducibilityResult>> rebuildBatch(List<WheelRebuildRequest> batch)
       throws InterruptedException {
-    Map<Release, WheelWithBuildRecord> wheelsByRelease =
-        batch.stream()
-            .map(WheelRebuildRequest::wheel)
-            .collect(
-                Collectors.toMap(
-                    WheelWithBuildRecord::release,
-                    wheel -> wheel,
-                    (firstWheel, duplicateWheel) -> {
-                      throw AsamanException.badFile(
-                          duplicateWheel.wheel(),
-                          Message.of("another wheel in this run has the same name and version")
-                              .withDetail("the other wheel: " + firstWheel.wheel())
-                              .withHints(
-                                  Hint.command(
-                                      "to verify this one separately, run",
-                                      "asaman",
-                                      "verify",
-                                      duplicateWheel.wheel())));
-                    }));
+    Map<Release, WheelWithBuildRecord> wheelsByRelease = new HashMap<>();
+    for (WheelRebuildRequest request : batch) {
+      Path file = request.wheel().wheel();
+      WheelWithBuildRecord other = wheelsByRelease.put(request.wheel().release(), request.wheel());
+      if (other != null) {
+        throw AsamanException.badFile(
+            file,
+            Message.of("another wheel in this run has the same name and version")
+                .withDetail("the other wheel: " + other.wheel())
+                .withHints(
+                    Hint.command("to verify this one separately, run", "asaman", "verify", file)));
+      }
+    }
     boolean usesSandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
     return buildService.rebuild(
         batch,
@@ -256,45 +251,36 @@ record LocallyBuiltWheelVerifier(
 
   /// Returns the result with added findings that show how the trusted builders' wheels differ from
   /// the local wheel.
-  private WheelVerificationResult addAllBuilderDifferences(
+  private WheelVerificationResult addBuilderDifferences(
       WheelVerificationResult result, TrustedBuilderResults builderResults, Path localWheel) {
-    WheelVerificationResult updatedResult = result;
-    for (TrustedBuilderResults.BuilderResult builderResult : builderResults.votes()) {
-      Optional<Digest> builderWheelDigest =
-          attestationFetcher.flatMap(
-              collector -> collector.downloadDifferingWheel(builderResult, buildService.store()));
-      if (builderWheelDigest.isPresent()) {
-        updatedResult =
-            addBuilderDifferences(
-                updatedResult, localWheel, builderResult.builder(), builderWheelDigest.get());
-      }
+    List<VerificationFinding> findings = new ArrayList<>(result.wheelComparison().findings());
+    for (TrustedBuilderResults.BuilderResult vote : builderResults.votes()) {
+      attestationFetcher
+          .flatMap(fetcher -> fetcher.downloadDifferingWheel(vote, buildService.store()))
+          .ifPresent(digest -> findings.addAll(compareWheels(vote.builder(), digest, localWheel)));
     }
-    return updatedResult;
+    return result.withWheelComparison(result.wheelComparison().withFindings(findings));
   }
 
-  private WheelVerificationResult addBuilderDifferences(
-      WheelVerificationResult result,
-      Path localWheel,
-      String builderName,
-      Digest builderWheelDigest) {
+  private List<VerificationFinding> compareWheels(
+      String builderName, Digest builderWheelDigest, Path localWheel) {
     DiskCacheStore store = buildService.store();
     try (ScratchFolder scratchDirectory = store.createScratchFolder("other")) {
       Path builderWheel = scratchDirectory.resolve("other.whl");
       store.materialize(builderWheelDigest, builderWheel);
-      Map<String, List<ArchiveDifference>> differencesByMember =
-          new ArchiveComparer()
-              .compare(builderWheel, localWheel).differences().stream()
-                  .collect(
-                      Collectors.groupingBy(
-                          ArchiveDifference::member, LinkedHashMap::new, Collectors.toList()));
-      List<VerificationFinding> findings = new ArrayList<>(result.wheelComparison().findings());
-      differencesByMember.forEach((path, differences) ->
-          findings.add(
-              new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
-                  .withMessageDetail(new VerificationFindingDetail.BuilderName(builderName))));
-      return result.withWheelComparison(result.wheelComparison().withFindings(findings));
+      ArchiveComparisonResult comparison = new ArchiveComparer().compare(builderWheel, localWheel);
+      List<VerificationFinding> findings = new ArrayList<>();
+      comparison.differences().stream()
+          .collect(
+              Collectors.groupingBy(
+                  ArchiveDifference::member, LinkedHashMap::new, Collectors.toList()))
+          .forEach((path, differences) ->
+              findings.add(
+                  new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
+                      .withMessageDetail(new VerificationFindingDetail.BuilderName(builderName))));
+      return findings;
     } catch (AsamanException _) {
-      return result; // The builder's file is not a valid wheel, so there is nothing to compare.
+      return List.of(); // The builder's file is not a valid wheel, so there is nothing to compare.
     } catch (IOException e) {
       throw AsamanException.unreadable(localWheel, e);
     }

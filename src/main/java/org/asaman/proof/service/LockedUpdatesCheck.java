@@ -7,29 +7,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.input.IndexChange;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.ReleaseIndexFinder;
 import org.asaman.proof.input.ReleaseIndexFinder.UpdateIndexes;
 import org.asaman.proof.input.UpdateFileSelector;
+import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.service.PublishedUpdateCheck.CheckedRelease;
 
 /// Checks the dependency updates in a lock file, using for each the package index that it comes
 /// from. Used by `asaman review` and `asaman verify --since --check-updates`.
-///
-/// @param selector chooses the wheels and sdists to check. It and `updateCheck` query all of the
-///   project's indexes, so [#checkAt] makes copies that query only one
 record LockedUpdatesCheck(
-    UpdateFileSelector selector,
-    LockFileChangeDetector changes,
+    VerifyTargets targets,
+    PythonInterpreter python,
     UpdateCheckRunner updateCheck,
-    String asamanVersion) {
+    VerifyOptions options) {
   private static final int MAX_CONCURRENT_REQUESTS = 8;
 
   /// The outcome of finding the index of one dependency. Both `indexes` and `failure` are empty if
@@ -43,7 +45,7 @@ record LockedUpdatesCheck(
     ReleaseIndexFinder finder =
         new ReleaseIndexFinder(
             updateCheck.index(),
-            changes.baselineIndexes(),
+            changes().baselineIndexes(),
             updateCheck.buildService().environment());
     List<IndexLookup> lookups =
         ParallelTasks.map(
@@ -53,14 +55,11 @@ record LockedUpdatesCheck(
     Map<PackageIndexClient, List<DependencyToVerify>> byIndex = new LinkedHashMap<>();
     for (IndexLookup lookup : lookups) {
       lookup.failure().ifPresent(releases::add);
-      lookup
-          .indexes()
-          .ifPresent(found -> {
-            indexes.put(lookup.dependency(), found);
-            byIndex
-                .computeIfAbsent(found.client(), _ -> new ArrayList<>())
-                .add(lookup.dependency());
-          });
+      if (lookup.indexes().isPresent()) {
+        UpdateIndexes found = lookup.indexes().get();
+        indexes.put(lookup.dependency(), found);
+        byIndex.computeIfAbsent(found.client(), _ -> new ArrayList<>()).add(lookup.dependency());
+      }
     }
     for (Map.Entry<PackageIndexClient, List<DependencyToVerify>> group : byIndex.entrySet()) {
       for (CheckedRelease release : checkAt(group.getKey(), group.getValue())) {
@@ -76,9 +75,9 @@ record LockedUpdatesCheck(
 
   private IndexLookup lookUp(ReleaseIndexFinder finder, DependencyToVerify dependency) {
     try {
-      Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
+      Optional<DependencyToVerify> replaced = changes().findReplacedDependency(dependency);
       boolean needsCheck =
-          changes.loosenedSettings().hasOtherIndexes()
+          changes().loosenedSettings().hasOtherIndexes()
               || replaced.filter(old -> finder.addsOnlyHashes(dependency, old)).isEmpty();
       return new IndexLookup(
           dependency,
@@ -87,19 +86,30 @@ record LockedUpdatesCheck(
     } catch (AsamanException e) {
       CheckedRelease failure =
           CheckedRelease.ofFailure(
-              dependency, changes.findReplacedDependency(dependency), e.problem());
+              dependency, changes().findReplacedDependency(dependency), e.problem());
       return new IndexLookup(dependency, Optional.empty(), Optional.of(failure));
     }
   }
 
+  private LockFileChangeDetector changes() {
+    return targets.changeDetector().orElseThrow();
+  }
+
   private List<CheckedRelease> checkAt(
       PackageIndexClient index, List<DependencyToVerify> dependencies) throws InterruptedException {
+    DiskCacheStore store = updateCheck.buildService().store();
+    InstallableWheelFinder finder =
+        new InstallableWheelFinder(
+            store,
+            index,
+            new InstallableWheelNameMatcher(python),
+            PublishedDistributionFetcher.WheelFilter.BEST,
+            options.checksAllPlatforms());
     return new PublishedUpdateCheck(
-            new UpdateFileSelector(
-                selector.finder().withIndex(index), selector.python(), selector.inputs()),
-            changes,
+            new UpdateFileSelector(finder, python, targets.resolvedInputs()),
+            changes(),
             new WheelToSdistQuickCheck(
-                new PublishedDistributionFetcher(selector.finder().store(), index), asamanVersion),
+                new PublishedDistributionFetcher(store, index), options.asamanVersion()),
             updateCheck.withIndex(index))
         .run(dependencies);
   }

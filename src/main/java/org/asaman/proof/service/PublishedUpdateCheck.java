@@ -18,7 +18,6 @@ import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.OtherFiles;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.LockFileChangeDetector;
-import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.UpdateFileSelector.OtherWheels;
 import org.asaman.proof.input.WheelToVerify;
@@ -144,12 +143,8 @@ record PublishedUpdateCheck(
       OtherWheels otherWheels,
       Predicate<WheelToVerify> isReadable) {
     InstallableWheelFinder finder = selector.finder();
-    PublishedUpdateFactory factory =
-        new PublishedUpdateFactory(
-            new PublishedDistributionFetcher(finder.store(), finder.indexClient()),
-            finder::select,
-            finder::isForOtherPlatform);
     Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
+    PublishedUpdateFactory factory = new PublishedUpdateFactory(finder, dependency, replaced);
     OtherFiles otherFiles =
         new OtherFiles(
             files.sdistUse(),
@@ -172,19 +167,11 @@ record PublishedUpdateCheck(
         .filter(isReadable)
         .sorted(order)
         .forEachOrdered(wheel ->
-            updates.add(
-                factory.ofWheel(
-                    wheel,
-                    dependency.hashes(),
-                    replaced,
-                    updates.isEmpty() ? otherFiles : OtherFiles.NONE)));
+            updates.add(factory.ofWheel(wheel, updates.isEmpty() ? otherFiles : OtherFiles.NONE)));
     for (DistributionFile sdist : files.sdists()) {
       updates.add(
           factory.ofSdist(
-              dependency.release(),
               sdist,
-              dependency.hashes(),
-              replaced,
               replaced.stream().allMatch(old -> selector.buildsSdist(old, dependency)),
               updates.isEmpty() ? otherFiles : OtherFiles.NONE));
     }

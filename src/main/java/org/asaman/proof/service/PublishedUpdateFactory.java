@@ -3,8 +3,6 @@ package org.asaman.proof.service;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -23,25 +21,22 @@ import org.asaman.proof.result.DependencyToVerify;
 /// Downloads a wheel or sdist that was added to a lock file, and creates the [PackageUpdate] that
 /// [UpdateCheck] takes as input.
 ///
-/// @param wheelSelector selects the wheels of a release that this run would read
+/// @param replaced the package's entry in the previous lock file, if it had one
 record PublishedUpdateFactory(
-    PublishedDistributionFetcher fetcher,
-    Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector,
-    Predicate<WheelToVerify.Published> isForOtherPlatform) {
+    InstallableWheelFinder finder,
+    DependencyToVerify dependency,
+    Optional<DependencyToVerify> replaced) {
 
-  PackageUpdate ofWheel(
-      WheelToVerify.Published wheel,
-      List<Hash> lockedHashes,
-      Optional<DependencyToVerify> replaced,
-      PackageUpdate.OtherFiles otherFiles) {
+  PackageUpdate ofWheel(WheelToVerify.Published wheel, PackageUpdate.OtherFiles otherFiles) {
     return new PackageUpdate(
         wheel.name(),
-        fetcher.store().verifiedPath(fetcher.download(wheel)),
+        finder.store().verifiedPath(fetcher().download(wheel)),
         PackageUpdate.WheelOrigin.PUBLISHED,
-        fetcher.findSdistOrWheel(wheel),
-        lockedHashes,
+        fetcher().findSdistOrWheel(wheel),
+        dependency.hashes(),
         PackageHistory.withoutComments(
-            replaced.map(old -> toReplaced(old, Optional.of(wheel).filter(isForOtherPlatform)))),
+            replaced.map(
+                old -> toReplaced(old, Optional.of(wheel).filter(finder::isForOtherPlatform)))),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,
         otherFiles);
@@ -52,12 +47,8 @@ record PublishedUpdateFactory(
   /// @param trustsOldSdist true to tolerate differences from the Git commit that the previous
   ///   release's sdist already had
   PackageUpdate ofSdist(
-      Release release,
-      DistributionFile sdist,
-      List<Hash> lockedHashes,
-      Optional<DependencyToVerify> replaced,
-      boolean trustsOldSdist,
-      PackageUpdate.OtherFiles otherFiles) {
+      DistributionFile sdist, boolean trustsOldSdist, PackageUpdate.OtherFiles otherFiles) {
+    Release release = dependency.release();
     WheelName name =
         WheelName.parse(
             release.name().value().replace('-', '_')
@@ -66,10 +57,10 @@ record PublishedUpdateFactory(
                 + "-py3-none-any.whl");
     return new PackageUpdate(
         name,
-        fetcher.store().verifiedPath(fetcher.findOrDownload(release.name(), sdist)),
+        finder.store().verifiedPath(fetcher().findOrDownload(release.name(), sdist)),
         PackageUpdate.WheelOrigin.UNBUILT,
         sdist,
-        lockedHashes,
+        dependency.hashes(),
         new PackageHistory(
             replaced.map(old -> toReplaced(old, Optional.empty())),
             Optional.empty(),
@@ -90,12 +81,12 @@ record PublishedUpdateFactory(
         old.hashes().isEmpty()
             ? List.of()
             : Stream.concat(
-                    ExceptionTranslator.tryGet(() -> wheelSelector.apply(old)).stream()
+                    ExceptionTranslator.tryGet(() -> finder.select(old)).stream()
                         .flatMap(selection -> selection.wheels().stream())
                         .filter(wheel ->
-                            otherPlatformWheel.isPresent() || !isForOtherPlatform.test(wheel))
+                            otherPlatformWheel.isPresent() || !finder.isForOtherPlatform(wheel))
                         .map(wheel -> Hash.sha256(wheel.sha256())),
-                    fetcher.index().listFilesFromAllIndexes(old.release().name()).stream()
+                    finder.indexClient().listFilesFromAllIndexes(old.release().name()).stream()
                         .filter(file -> file.belongsTo(old.release()))
                         .filter(file ->
                             WheelName.tryParse(file.filename())
@@ -108,6 +99,10 @@ record PublishedUpdateFactory(
                 .distinct()
                 .toList();
     return PackageHistory.Replaced.ofLock(old.release(), old.hashes(), wheels);
+  }
+
+  private PublishedDistributionFetcher fetcher() {
+    return new PublishedDistributionFetcher(finder.store(), finder.indexClient());
   }
 
   private static boolean shareTag(WheelName first, WheelName second) {

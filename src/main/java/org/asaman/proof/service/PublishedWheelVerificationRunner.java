@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
@@ -31,7 +30,6 @@ import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
-import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.input.venv.VirtualEnvironment;
@@ -40,6 +38,7 @@ import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.cache.InstallableWheelListCache;
 
@@ -111,20 +110,7 @@ final class PublishedWheelVerificationRunner {
     // With `--quick`, restrict index pages to the releases being verified. Skip this with
     // `--repository` and `--check-updates`, which also need earlier releases.
     if (options.isQuickCheck() && pipeline.repositoryCheckRunner().isEmpty() && !checksUpdates()) {
-      fetcher
-          .index()
-          .filterToReleases(
-              Stream.of(
-                      targets.dependencies().stream().map(DependencyToVerify::release),
-                      targets.dependencies().stream()
-                          .flatMap(
-                              dependency -> findBaselineDependency(dependency.release()).stream())
-                          .map(DependencyToVerify::release),
-                      targets.wheelsAndRecipes().stream().map(WheelToVerify::release),
-                      targets.environments().stream()
-                          .flatMap(venv -> venv.releasesFromIndex().stream()))
-                  .flatMap(releases -> releases)
-                  .toList());
+      fetcher.index().filterToReleases(listNeededReleases());
     }
     List<ReleaseVerificationPlan> plans =
         new ArrayList<>(
@@ -138,10 +124,7 @@ final class PublishedWheelVerificationRunner {
     plans.forEach(plan -> skippedItems.addAll(plan.skippedItems()));
     plans.stream()
         .filter(ReleaseVerificationPlan::isEmpty)
-        .forEach(plan ->
-            listener.onEvent(
-                new ProgressEvent.Finished(
-                    plan.release().displayName(), ProgressEvent.Outcome.CACHED, "unchanged")));
+        .forEach(plan -> reportSkipped(plan.release(), "unchanged"));
     plans.removeIf(ReleaseVerificationPlan::isEmpty);
     List<WheelVerificationResult> results =
         new ArrayList<>(
@@ -155,12 +138,7 @@ final class PublishedWheelVerificationRunner {
               environment, findBaseInterpreter.apply(environment), fetcher, python, listener);
       Map<Release, Path> seedWheels =
           new VenvSeedPackageDetector(venvComparer).findUnmodifiedSeedWheels();
-      seedWheels
-          .keySet()
-          .forEach(seed ->
-              listener.onEvent(
-                  new ProgressEvent.Finished(
-                      seed.displayName(), ProgressEvent.Outcome.CACHED, "came with your Python")));
+      seedWheels.keySet().forEach(seed -> reportSkipped(seed, "came with your Python"));
       List<ReleaseVerificationPlan> venvPlans =
           ParallelTasks.mapIo(
               environment.releasesFromIndex().stream()
@@ -190,6 +168,23 @@ final class PublishedWheelVerificationRunner {
         .toList();
   }
 
+  /// Returns the releases to verify, and the releases that they replace.
+  private List<Release> listNeededReleases() {
+    List<Release> releases = new ArrayList<>();
+    for (DependencyToVerify dependency : targets.dependencies()) {
+      releases.add(dependency.release());
+      findBaselineDependency(dependency.release()).ifPresent(old -> releases.add(old.release()));
+    }
+    targets.wheelsAndRecipes().forEach(wheel -> releases.add(wheel.release()));
+    targets.environments().forEach(venv -> releases.addAll(venv.releasesFromIndex()));
+    return releases;
+  }
+
+  private void reportSkipped(Release release, String reason) {
+    listener.onEvent(
+        new ProgressEvent.Finished(release.displayName(), ProgressEvent.Outcome.CACHED, reason));
+  }
+
   private InstallableWheelFinder.WheelSelection selectWheels(DependencyToVerify dependency) {
     InstallableWheelFinder.WheelSelection selection = wheelListCache.selectWheels(dependency);
     return targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name())
@@ -207,19 +202,7 @@ final class PublishedWheelVerificationRunner {
   /// could not be read, or if `results` has nothing for the release yet.
   private void addUpdateResults(List<WheelVerificationResult> results) throws InterruptedException {
     LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
-    InstallableWheelFinder finder =
-        new InstallableWheelFinder(
-            fetcher.store(),
-            fetcher.index(),
-            wheelFinder.nameMatcher(),
-            PublishedDistributionFetcher.WheelFilter.BEST,
-            options.checksAllPlatforms());
-    LockedUpdatesCheck check =
-        new LockedUpdatesCheck(
-            new UpdateFileSelector(finder, python, targets.resolvedInputs()),
-            changes,
-            updateCheck,
-            options.asamanVersion());
+    LockedUpdatesCheck check = new LockedUpdatesCheck(targets, python, updateCheck, options);
     for (PublishedUpdateCheck.CheckedRelease release :
         check.run(targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList())) {
       if (release.updates().isEmpty()) {
@@ -281,11 +264,9 @@ final class PublishedWheelVerificationRunner {
                                   () -> wheelListCache.selectWheels(baselineDependency).wheels()))
                       .orElse(List.of());
           JvmHeapTrimmer.collectGarbageIfHeapGrew();
+          WheelPublicationInfo info = result.publication();
           return result.withPublication(
-              result
-                  .publication()
-                  .withYankReasonAndCapabilities(
-                      result.publication().yankReason(), newCapabilityFindings));
+              info.withYankReasonAndCapabilities(info.yankReason(), newCapabilityFindings));
         });
   }
 

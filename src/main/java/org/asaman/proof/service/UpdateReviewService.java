@@ -24,11 +24,8 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
-import org.asaman.proof.input.InstallableWheelFinder;
-import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.LockFileChangeDetector;
-import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.result.DependencyToVerify;
@@ -98,11 +95,9 @@ public final class UpdateReviewService {
       VerifyTargets targets = resolver.build();
       List<UnreviewedFile> unreviewed = new ArrayList<>();
       for (Path file : targets.dependencyFiles()) {
-        checkUpToDate(
-                file,
-                session.python(),
-                options,
-                locksOfChangedManifests.contains(PathCanonicalizer.resolveParent(file)))
+        boolean hasNewDeclarations =
+            locksOfChangedManifests.contains(PathCanonicalizer.resolveParent(file));
+        checkUpToDate(file, session.python(), options, hasNewDeclarations)
             .ifPresent(unreviewed::add);
       }
       List<PublishedUpdateCheck.CheckedRelease> releases = check(targets, session, options);
@@ -125,15 +120,9 @@ public final class UpdateReviewService {
                   "some of its entries cannot be read"));
         }
       }
-      return new Review(
-          options
-              .policy()
-              .evaluate(
-                  results,
-                  describeScope(targets, session.python(), releases)
-                      .withUnreviewedFiles(unreviewed)),
-          targets,
-          uncheckable);
+      VerificationScope scope =
+          describeScope(targets, session.python(), releases).withUnreviewedFiles(unreviewed);
+      return new Review(options.policy().evaluate(results, scope), targets, uncheckable);
     }
   }
 
@@ -210,26 +199,16 @@ public final class UpdateReviewService {
                         .flatMap(old -> Stream.of(update.release(), old.release())))
                 .toList());
     listener.onEvent(new ProgressEvent.Stage("comparing wheels with their source distributions"));
-    InstallableWheelFinder finder =
-        new InstallableWheelFinder(
-            buildService.store(),
+    UpdateCheckRunner updateCheck =
+        new UpdateCheckRunner(
+            buildService,
             session.index(),
-            new InstallableWheelNameMatcher(session.python()),
-            options.wheelKind(),
-            options.checksAllPlatforms());
+            /* builders= */ List::of,
+            session.config(),
+            options.policy().config(),
+            listener);
     for (PublishedUpdateCheck.CheckedRelease release :
-        new LockedUpdatesCheck(
-                new UpdateFileSelector(finder, session.python(), targets.resolvedInputs()),
-                changes,
-                new UpdateCheckRunner(
-                    buildService,
-                    session.index(),
-                    /* builders= */ List::of,
-                    session.config(),
-                    options.policy().config(),
-                    listener),
-                options.asamanVersion())
-            .run(pending)) {
+        new LockedUpdatesCheck(targets, session.python(), updateCheck, options).run(pending)) {
       releases.add(release);
       if (!release.updates().isEmpty() && !release.dependency().hashes().isEmpty()) {
         checkedReleases.put(keyOf.apply(release.dependency()), release);

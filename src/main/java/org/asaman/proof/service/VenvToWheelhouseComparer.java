@@ -71,29 +71,20 @@ final class VenvToWheelhouseComparer {
     reportWheelhouseWarnings();
     VenvFileVerifier fileVerifier =
         venvComparer.compareAllWheels(wheelsByRelease, Optional.of(wheelhouse.location()));
-    wheelsByRelease
-        .keySet()
-        .forEach(release -> {
-          List<VerificationFinding> findings = fileVerifier.listFindings(Optional.of(release));
-          if (!findings.isEmpty()) {
-            results.put(
-                release,
-                venvComparer.failIfModified(
-                    results.getOrDefault(
-                        release,
-                        WheelVerificationResult.unknown(DistributionFileId.of(release), "")),
-                    findings));
-          } else if (!results.containsKey(release)) {
-            skippedItems.add(
-                new VerificationScope.SkippedItem(
-                    VerificationScope.SkipReason.SEED, release.displayName()));
-          }
-        });
+    for (Release release : wheelsByRelease.keySet()) {
+      List<VerificationFinding> findings = fileVerifier.listFindings(Optional.of(release));
+      if (!findings.isEmpty()) {
+        WheelVerificationResult result =
+            results.getOrDefault(
+                release, WheelVerificationResult.unknown(DistributionFileId.of(release), ""));
+        results.put(release, venvComparer.failIfModified(result, findings));
+      } else if (!results.containsKey(release)) {
+        skip(VerificationScope.SkipReason.SEED, release.displayName());
+      }
+    }
     skippedItems.addAll(fileVerifier.uncheckedFiles());
     if (projectLock.isEmpty()) {
-      skippedItems.add(
-          new VerificationScope.SkippedItem(
-              VerificationScope.SkipReason.NO_LOCK, environment.root().toString()));
+      skip(VerificationScope.SkipReason.NO_LOCK, environment.root().toString());
     }
     List<WheelVerificationResult> allResults = new ArrayList<>(results.values());
     allResults.addAll(
@@ -118,9 +109,7 @@ final class VenvToWheelhouseComparer {
   private void identifyInstalledWheel(Release release) {
     boolean isInWheelhouse = !wheelhouse.versions(release.name()).isEmpty();
     if (environment.firstPartyReleases().contains(release)) {
-      skippedItems.add(
-          new VerificationScope.SkippedItem(
-              VerificationScope.SkipReason.OWN_PROJECT, release.displayName()));
+      skip(VerificationScope.SkipReason.OWN_PROJECT, release.displayName());
     } else if (new VenvSeedPackageDetector(venvComparer).isSeedPackage(release)
         && !(isInWheelhouse
             && projectLock
@@ -197,6 +186,10 @@ final class VenvToWheelhouseComparer {
                 "is installed, but is locked at %s in %s"
                     .formatted(ProblemFormatter.abbreviateList(lockedVersions, 3), lockFileList),
                 suggestReinstall()));
+  }
+
+  private void skip(VerificationScope.SkipReason reason, String name) {
+    skippedItems.add(new VerificationScope.SkippedItem(reason, name));
   }
 
   private Hint suggestReinstall() {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
@@ -89,30 +89,20 @@ final class WheelToSdistQuickCheck {
     Map<FetchedSdist, StaticallyAnalyzedProject> projects = new HashMap<>();
     comparisonPermits.acquire();
     try {
-      fetchedWheels.forEach((wheel, fetchedWheel) -> {
+      fetchedWheels.forEach((wheel, fetched) -> {
+        Supplier<StaticallyAnalyzedProject> projectLoader =
+            () ->
+                projects.computeIfAbsent(
+                    fetched.sdist(),
+                    sdist ->
+                        StaticallyAnalyzedProject.analyze(
+                            openSdists.computeIfAbsent(sdist, this::openSdist),
+                            fetched.name().release()));
         try {
-          results.put(
-              wheel,
-              compare(
-                  fetchedWheel,
-                  sdist ->
-                      projects.computeIfAbsent(
-                          sdist,
-                          _ ->
-                              StaticallyAnalyzedProject.analyze(
-                                  openSdists.computeIfAbsent(
-                                      sdist,
-                                      _ ->
-                                          SdistFileTree.read(
-                                              sdist.filename(),
-                                              store.verifiedPath(sdist.digest()),
-                                              store)),
-                                  fetchedWheel.name().release()))));
+          results.put(wheel, compare(fetched, projectLoader));
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-          results.put(
-              wheel,
-              createErrorResult(
-                  wheel, VerificationErrorClassification.toReleaseProblem(wheel.release(), e)));
+          Problem problem = VerificationErrorClassification.toReleaseProblem(wheel.release(), e);
+          results.put(wheel, createErrorResult(wheel, problem));
         }
       });
     } finally {
@@ -120,6 +110,10 @@ final class WheelToSdistQuickCheck {
       openSdists.values().forEach(SdistFileTree::close);
     }
     return results;
+  }
+
+  private SdistFileTree openSdist(FetchedSdist sdist) {
+    return SdistFileTree.read(sdist.filename(), store.verifiedPath(sdist.digest()), store);
   }
 
   private FetchedWheel fetchWheelAndSdist(WheelToVerify target) {
@@ -150,7 +144,7 @@ final class WheelToSdistQuickCheck {
   }
 
   private WheelVerificationResult compare(
-      FetchedWheel wheel, Function<FetchedSdist, StaticallyAnalyzedProject> projectLoader) {
+      FetchedWheel wheel, Supplier<StaticallyAnalyzedProject> projectLoader) {
     WheelToVerify.Published cacheKey =
         new WheelToVerify.Published(
             wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.sdist().digest().hash()));
@@ -158,7 +152,7 @@ final class WheelToSdistQuickCheck {
         cache
             .find(cacheKey)
             .orElseGet(() -> {
-              StaticallyAnalyzedProject project = projectLoader.apply(wheel.sdist());
+              StaticallyAnalyzedProject project = projectLoader.get();
               try (WheelFileTree wheelFiles =
                   new WheelFileTree(wheel.name().fileName(), wheel.file())) {
                 wheelFiles

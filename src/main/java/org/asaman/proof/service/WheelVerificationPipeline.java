@@ -392,13 +392,11 @@ record WheelVerificationPipeline(
   private WheelVerificationResult addLastVersionWithSdist(
       WheelToVerify wheel, WheelVerificationResult result) {
     try {
-      return result.withPublication(
-          result
-              .publication()
-              .withLastVersionWithSdist(
-                  wheel instanceof WheelToVerify.Published published
-                      ? published.earlierSdist().map(Version::parse)
-                      : fetcher.findLastVersionWithSdistBefore(wheel.release())));
+      Optional<Version> version =
+          wheel instanceof WheelToVerify.Published published
+              ? published.earlierSdist().map(Version::parse)
+              : fetcher.findLastVersionWithSdistBefore(wheel.release());
+      return result.withPublication(result.publication().withLastVersionWithSdist(version));
     } catch (AsamanException e) {
       return quickCheck.createErrorResult(wheel, e.problem());
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -148,23 +148,20 @@ public final class InstallableWheelListCache {
   /// Returns a warning if expired cache entries were used because the index was unreachable. The
   /// warning gives the age of the oldest entry.
   public Optional<ProgressEvent> createStaleCacheWarning() {
-    return staleEpochDayByRelease.values().stream()
-        .min(Comparator.naturalOrder())
-        .map(epochDay ->
-            new ProgressEvent.Warning(
-                Message.of(
-                        "using cached index data from %s, which is %s old"
-                            .formatted(
-                                LocalDate.ofEpochDay(epochDay),
-                                ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day")))
-                    .withCause(
-                        "the index did not respond for %s, such as %s"
-                            .formatted(
-                                ProblemFormatter.pluralize(
-                                    staleEpochDayByRelease.size(), "package"),
-                                staleEpochDayByRelease.keySet().iterator().next()))
-                    .withHints(
-                        Hint.of("to check newer uploads, run again once the index is back"))));
+    if (staleEpochDayByRelease.isEmpty()) {
+      return Optional.empty();
+    }
+    long epochDay = Collections.min(staleEpochDayByRelease.values());
+    String age = ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day");
+    String packageCount = ProblemFormatter.pluralize(staleEpochDayByRelease.size(), "package");
+    String example = staleEpochDayByRelease.keySet().iterator().next();
+    return Optional.of(
+        new ProgressEvent.Warning(
+            Message.of(
+                    "using cached index data from %s, which is %s old"
+                        .formatted(LocalDate.ofEpochDay(epochDay), age))
+                .withCause("the index did not respond for " + packageCount + ", such as " + example)
+                .withHints(Hint.of("to check newer uploads, run again once the index is back"))));
   }
 
   private static long currentEpochDay() {
