@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.compare.filetree.FileTree;
 
 /// The state used while predicting which files a project's wheel will contain.
@@ -27,6 +28,11 @@ record BuildSimulationContext(
         .tableAt("project")
         .optionalString("name")
         .orElse(projectFiles.release.name().value());
+  }
+
+  /// Returns the metadata in the `[project]` table, with its `dynamic` fields unknown.
+  DeclaredProjectMetadata readProjectTable() {
+    return DeclaredProjectMetadata.fromPyproject(pyproject, DeclaredProjectMetadata.UNKNOWN);
   }
 
   BuildSimulationContext withFiles(FileTree files) {

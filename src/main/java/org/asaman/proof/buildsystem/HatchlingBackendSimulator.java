@@ -42,9 +42,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     if (wheelSelector.hasNegatedExcludes()) {
       new HatchlingFileSelector(context, buildSettings, "wheel", true)
           .selectFiles()
-          .forEach((path, source) ->
-              predictedContents.addFile(
-                  path, source, PredictedWheelContents.ExpectedPresence.OPTIONAL));
+          .forEach(predictedContents::addOptionalFile);
     }
     if (context.projectFiles().tree instanceof SdistFileTree
         && Stream.of("sources", "packages").noneMatch(buildSettings.tableAt("targets.sdist")::has)
@@ -76,11 +74,8 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     }
     predictedContents.versionFiles.stream()
         .filter(context.projectFiles()::hasFile)
-        .forEach(path ->
-            predictedContents.addFile(
-                wheelSelector.toArchivePath(path),
-                path,
-                PredictedWheelContents.ExpectedPresence.OPTIONAL));
+        .forEach(
+            path -> predictedContents.addOptionalFile(wheelSelector.toArchivePath(path), path));
     List.copyOf(predictedContents.versionFiles)
         .forEach(path -> predictedContents.versionFiles.add(wheelSelector.toArchivePath(path)));
     if (predictedContents.isIncomplete()) {
@@ -93,10 +88,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     TomlTableReader metadataHooks =
         readHatchSection(hatchToml, context.pyproject(), "metadata").tableAt("hooks");
     if (metadataHooks.has("custom")) {
-      context
-          .buildScripts()
-          .addEntryScript(
-              metadataHooks.tableAt("custom").optionalString("path").orElse("hatch_build.py"));
+      addCustomHook(context, metadataHooks.tableAt("custom"));
     }
     DeclaredProjectMetadata metadata =
         DeclaredProjectMetadata.fromPyproject(
@@ -192,9 +184,13 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
       return;
     }
     if (name.equals("custom")) {
-      context.buildScripts().addEntryScript(hook.optionalString("path").orElse("hatch_build.py"));
+      addCustomHook(context, hook);
     }
     predictedContents.nativeBinaries.inferFromNativeSources(context.projectFiles());
+  }
+
+  private static void addCustomHook(BuildSimulationContext context, TomlTableReader hook) {
+    context.buildScripts().addEntryScript(hook.optionalString("path").orElse("hatch_build.py"));
   }
 
   /// Reads the requirements from the files configured for the hatch-requirements-txt plugin.

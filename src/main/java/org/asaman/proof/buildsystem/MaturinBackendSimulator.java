@@ -71,11 +71,9 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     ExpectedPresence presence =
         layouts.size() == 1 ? ExpectedPresence.ALWAYS : ExpectedPresence.OPTIONAL;
     if (layouts.contains(MaturinExtensionLayout.IN_PACKAGE)) {
-      addPythonPackages(
-          projectFiles, predictedContents, pythonSourceRoot, List.of(topLevelPackage), presence);
+      addPythonPackages(context, pythonSourceRoot, List.of(topLevelPackage), presence);
     }
-    addPythonPackages(
-        projectFiles, predictedContents, pythonSourceRoot, packages, ExpectedPresence.ALWAYS);
+    addPythonPackages(context, pythonSourceRoot, packages, ExpectedPresence.ALWAYS);
     addIncludedFiles(projectFiles, predictedContents, pythonSourceRoot, settings);
     context.addFilesToWheel(
         settings.optionalString("data").orElse(moduleName + ".data"),
@@ -109,11 +107,10 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         GitignorePatterns.parse(readPatternsForFormat(settings, "exclude", "sdist"), projectFiles)
             ::matches;
     String crateDirectory = ArchiveMemberPaths.parentDirectory(manifestPath);
-    addExecutables(projectFiles, predictedContents, cargoManifest, crateDirectory);
+    addExecutables(context, cargoManifest, crateDirectory);
     context.buildScripts().addEntryScript(crateDirectory + "build.rs");
     allowGeneratedBindings(predictedContents, settings);
-    return DeclaredProjectMetadata.fromPyproject(
-        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    return context.readProjectTable();
   }
 
   @Override
@@ -134,12 +131,9 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
             crate.isTable(listKey) ? Stream.empty() : crate.strings(listKey).stream(),
             projectFiles);
     boolean usesGit = settings.optionalString("sdist-generator").equals(Optional.of("git"));
-    GitignorePatterns excludes =
-        GitignorePatterns.parse(
-            settings
-                .mapStringsAndTables("exclude", path -> path, entry -> entry.string("path"))
-                .stream(),
-            projectFiles);
+    List<String> excludePatterns =
+        settings.mapStringsAndTables("exclude", path -> path, entry -> entry.string("path"));
+    GitignorePatterns excludes = GitignorePatterns.parse(excludePatterns.stream(), projectFiles);
     boolean isIncluded =
         folder.filesInGit().stream()
             .anyMatch(path ->
@@ -168,11 +162,12 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   }
 
   private static void addPythonPackages(
-      ProjectFileReader projectFiles,
-      PredictedWheelContents predictedContents,
+      BuildSimulationContext context,
       String pythonSourceRoot,
       List<String> packages,
       ExpectedPresence presence) {
+    ProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
     Map<String, GitignorePatterns> ignoreFileCache = new HashMap<>();
     for (String path :
         packages.stream()
@@ -215,7 +210,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
               ArchiveMemberPaths.normalize(pythonSourceRoot).isEmpty() && path.contains("/")
                   ? ExpectedPresence.ALWAYS
                   : ExpectedPresence.OPTIONAL);
-          predictedContents.addFile(path, path, ExpectedPresence.OPTIONAL);
+          predictedContents.addOptionalFile(path, path);
         });
   }
 
@@ -253,43 +248,32 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   private static void addTopLevelExtension(
       BuildSimulationContext context, String pythonSourceRoot, String name) {
     context.predictedContents().nativeBinaries.extensionModules.add(name);
-    Stream.of(name + ".pyi", name)
-        .flatMap(path ->
-            context
-                .projectFiles()
-                .listFiles(ArchiveMemberPaths.join(pythonSourceRoot, path))
-                .stream())
-        .filter(path -> path.endsWith(".pyi") || path.endsWith("/py.typed"))
-        .forEach(path ->
-            context
-                .predictedContents()
-                .addFile(
-                    ProjectFileReader.relativize(pythonSourceRoot, path),
-                    path,
-                    ExpectedPresence.OPTIONAL));
+    for (String stubs : List.of(name + ".pyi", name)) {
+      for (String path :
+          context.projectFiles().listFiles(ArchiveMemberPaths.join(pythonSourceRoot, stubs))) {
+        if (path.endsWith(".pyi") || path.endsWith("/py.typed")) {
+          context
+              .predictedContents()
+              .addOptionalFile(ProjectFileReader.relativize(pythonSourceRoot, path), path);
+        }
+      }
+    }
   }
 
   private static void addExecutables(
-      ProjectFileReader projectFiles,
-      PredictedWheelContents predictedContents,
-      TomlTableReader cargoManifest,
-      String crateDirectory) {
-    cargoManifest
-        .tables("bin")
-        .forEach(binTarget ->
-            binTarget
-                .optionalString("name")
-                .ifPresent(predictedContents.nativeBinaries.executables::add));
+      BuildSimulationContext context, TomlTableReader cargoManifest, String crateDirectory) {
+    Set<String> executables = context.predictedContents().nativeBinaries.executables;
+    for (TomlTableReader binTarget : cargoManifest.tables("bin")) {
+      binTarget.optionalString("name").ifPresent(executables::add);
+    }
     cargoManifest
         .tableAt("package")
         .optionalString("name")
-        .filter(_ -> projectFiles.hasFile(crateDirectory + "src/main.rs"))
-        .ifPresent(predictedContents.nativeBinaries.executables::add);
-    projectFiles
-        .listChildren(crateDirectory + "src/bin")
-        .forEach(path ->
-            predictedContents.nativeBinaries.executables.add(
-                ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))));
+        .filter(_ -> context.projectFiles().hasFile(crateDirectory + "src/main.rs"))
+        .ifPresent(executables::add);
+    for (String path : context.projectFiles().listChildren(crateDirectory + "src/bin")) {
+      executables.add(ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path)));
+    }
   }
 
   /// Allows additional files in the wheel if the project uses cffi or uniffi. These binding

@@ -35,6 +35,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
 
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     predictedContents.markIncomplete();
     context.buildScripts().addEntryScript(BUILD_FILE_NAME);
@@ -42,37 +43,33 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     Map<String, PredictedWheelContents.PredictedFile> guessedWheelFiles =
         new TreeMap<>(predictedContents.files());
     predictedContents.removeIf((_, _) -> true);
-    context
-        .projectFiles()
-        .tree
-        .prefetch(
-            context.projectFiles().tree.paths().stream()
-                .filter(path -> ArchiveMemberPaths.fileName(path).equals(BUILD_FILE_NAME))
-                .toList());
+    projectFiles.tree.prefetch(
+        projectFiles.tree.paths().stream()
+            .filter(path -> ArchiveMemberPaths.fileName(path).equals(BUILD_FILE_NAME))
+            .toList());
     Set<String> listedSources = new HashSet<>();
     Set<String> visitedScripts = new HashSet<>();
     Deque<MesonBuildFile> pendingScripts =
         new ArrayDeque<>(List.of(new MesonBuildFile(BUILD_FILE_NAME, false)));
     while (!pendingScripts.isEmpty()) {
       MesonBuildFile script = pendingScripts.pop();
-      if (!context.projectFiles().hasFile(script.path()) || !visitedScripts.add(script.path())) {
+      if (!projectFiles.hasFile(script.path()) || !visitedScripts.add(script.path())) {
         continue;
       }
       context.buildScripts().addHelperScript(script.path());
       try {
         pendingScripts.addAll(analyzeBuildFile(context, script, guessedWheelFiles, listedSources));
       } catch (IllegalArgumentException _) {
-        predictedContents.nativeBinaries.inferFromNativeSources(context.projectFiles());
-        pendingScripts.addAll(script.listSubdirectoryBuildFiles(context));
+        predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
+        pendingScripts.addAll(script.listSubdirectoryBuildFiles(projectFiles));
       }
     }
     // A directory without its own `meson.build` is installed either completely or not at all.
     guessedWheelFiles.forEach((path, entry) -> {
       if (!listedSources.contains(entry.sourcePath())) {
         boolean directoryHasBuildFile =
-            context
-                .projectFiles()
-                .hasFile(ArchiveMemberPaths.parentDirectory(entry.sourcePath()) + BUILD_FILE_NAME);
+            projectFiles.hasFile(
+                ArchiveMemberPaths.parentDirectory(entry.sourcePath()) + BUILD_FILE_NAME);
         predictedContents.addFile(
             path,
             entry.sourcePath(),
@@ -83,8 +80,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
       }
     });
     CythonAndMypycModuleFinder.markCythonModules(context);
-    return DeclaredProjectMetadata.fromPyproject(
-        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    return context.readProjectTable();
   }
 
   @Override
@@ -100,8 +96,8 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
   /// @param isConditional true if the file is included from inside an `if` block, so a build may
   ///   skip it
   private record MesonBuildFile(String path, boolean isConditional) {
-    List<MesonBuildFile> listSubdirectoryBuildFiles(BuildSimulationContext context) {
-      return context.projectFiles().listChildren(ArchiveMemberPaths.parentDirectory(path)).stream()
+    List<MesonBuildFile> listSubdirectoryBuildFiles(ProjectFileReader projectFiles) {
+      return projectFiles.listChildren(ArchiveMemberPaths.parentDirectory(path)).stream()
           .map(directory -> new MesonBuildFile(directory + "/" + BUILD_FILE_NAME, isConditional))
           .toList();
     }
@@ -130,50 +126,49 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
       MesonBuildFile buildFile,
       Map<String, PredictedWheelContents.PredictedFile> guessedWheelFiles,
       Set<String> listedSources) {
+    ProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
     String scriptPath = buildFile.path();
-    List<PythonToken> tokens =
-        PythonTokenizer.tokenize(context.projectFiles().readText(scriptPath));
+    String scriptDirectory = ArchiveMemberPaths.parentDirectory(scriptPath);
+    List<PythonToken> tokens = PythonTokenizer.tokenize(projectFiles.readText(scriptPath));
     List<MesonBuildFile> nestedBuildFiles = new ArrayList<>();
     Map<String, List<String>> listVariables = new HashMap<>();
-    int conditionDepth = buildFile.isConditional() ? 1 : 0;
+    int initialDepth = buildFile.isConditional() ? 1 : 0;
+    int conditionDepth = initialDepth;
     for (int i = 0; i + 2 < tokens.size(); i++) {
       PythonToken token = tokens.get(i);
       conditionDepth += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
       if (token.kind() == PythonToken.Kind.NAME && tokens.get(i + 1).is("=")) {
         listVariables.put(
             token.text(),
-            resolveStrings(context, readRestOfStatement(context, tokens, i + 2), listVariables));
-      } else if (tokens.get(i + 1).is("+=")
-          && conditionDepth == (buildFile.isConditional() ? 1 : 0)) {
+            resolveStrings(
+                projectFiles, readRestOfStatement(projectFiles, tokens, i + 2), listVariables));
+      } else if (tokens.get(i + 1).is("+=") && conditionDepth == initialDepth) {
         listVariables.put(
             token.text(),
-            resolveStrings(context, readRestOfStatement(context, tokens, i), listVariables));
+            resolveStrings(
+                projectFiles, readRestOfStatement(projectFiles, tokens, i), listVariables));
       } else if (token.is("subdir") && tokens.get(i + 1).is("(")) {
         PythonToken directoryToken = tokens.get(i + 2);
-        nestedBuildFiles.addAll(
-            directoryToken.kind() == PythonToken.Kind.STRING
-                ? List.of(
-                    new MesonBuildFile(
-                        ArchiveMemberPaths.join(
-                            ArchiveMemberPaths.parentDirectory(scriptPath) + directoryToken.text(),
-                            BUILD_FILE_NAME),
-                        conditionDepth > 0))
-                : buildFile.listSubdirectoryBuildFiles(context));
+        if (directoryToken.kind() == PythonToken.Kind.STRING) {
+          String path =
+              ArchiveMemberPaths.join(scriptDirectory + directoryToken.text(), BUILD_FILE_NAME);
+          nestedBuildFiles.add(new MesonBuildFile(path, conditionDepth > 0));
+        } else {
+          nestedBuildFiles.addAll(buildFile.listSubdirectoryBuildFiles(projectFiles));
+        }
       } else if (tokens.get(i + 1).is("(") && COMPILING_FUNCTIONS.contains(token.text())) {
-        context.predictedContents().nativeBinaries.mayHaveUnknownBinaries |=
+        predictedContents.nativeBinaries.mayHaveUnknownBinaries |=
             !TestFiles.isTestOrSample(scriptPath);
         PythonToken nameToken = tokens.get(i + 2);
         if (token.is("extension_module") && nameToken.kind() == PythonToken.Kind.STRING) {
-          findSubdirArgument(readRestOfStatement(context, tokens, i + 2))
+          findSubdirArgument(readRestOfStatement(projectFiles, tokens, i + 2))
               .ifPresent(directory ->
-                  context
-                      .predictedContents()
-                      .nativeBinaries
-                      .extensionModules
-                      .add(ArchiveMemberPaths.join(directory, nameToken.text())));
+                  predictedContents.nativeBinaries.extensionModules.add(
+                      ArchiveMemberPaths.join(directory, nameToken.text())));
         }
       } else if (token.is("install_sources") && !TestFiles.isTestOrSample(scriptPath)) {
-        List<PythonToken> callTokens = readRestOfStatement(context, tokens, i + 2);
+        List<PythonToken> callTokens = readRestOfStatement(projectFiles, tokens, i + 2);
         int firstColonIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.OPERATOR, ":"));
         Optional<String> installDirectory =
             findSubdirArgument(callTokens)
@@ -181,11 +176,10 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                     _ -> callTokens.stream().noneMatch(callToken -> callToken.is("preserve_path")));
         for (String name :
             resolveStrings(
-                context,
+                projectFiles,
                 firstColonIndex < 0 ? callTokens : callTokens.subList(0, firstColonIndex),
                 listVariables)) {
-          String source =
-              ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(scriptPath), name);
+          String source = ArchiveMemberPaths.join(scriptDirectory, name);
           // If the install directory is unknown, derive the wheel path from the source path. Such a
           // path counts only if it is in `guessedWheelFiles`.
           String wheelPath =
@@ -193,19 +187,17 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                   .map(directory ->
                       ArchiveMemberPaths.join(directory, ArchiveMemberPaths.fileName(name)))
                   .orElse(source.replaceFirst("^(src|lib|python)/", ""));
-          if (context.projectFiles().hasFile(source)
+          if (projectFiles.hasFile(source)
               && (installDirectory.isPresent() || guessedWheelFiles.containsKey(wheelPath))) {
             listedSources.add(source);
-            context
-                .predictedContents()
-                .addFile(
-                    wheelPath,
-                    source,
-                    conditionDepth > (buildFile.isConditional() ? 1 : 0) || !source.endsWith(".py")
-                        ? PredictedWheelContents.ExpectedPresence.OPTIONAL
-                        : buildFile.isConditional()
-                            ? PredictedWheelContents.ExpectedPresence.WITH_FOLDER
-                            : PredictedWheelContents.ExpectedPresence.ALWAYS);
+            predictedContents.addFile(
+                wheelPath,
+                source,
+                conditionDepth > initialDepth || !source.endsWith(".py")
+                    ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                    : buildFile.isConditional()
+                        ? PredictedWheelContents.ExpectedPresence.WITH_FOLDER
+                        : PredictedWheelContents.ExpectedPresence.ALWAYS);
           }
         }
       }
@@ -214,17 +206,17 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
   }
 
   private static List<PythonToken> readRestOfStatement(
-      BuildSimulationContext context, List<PythonToken> tokens, int start) {
+      ProjectFileReader projectFiles, List<PythonToken> tokens, int start) {
     List<PythonToken> statementTokens =
         tokens.subList(start, tokens.size()).stream()
             .takeWhile(token -> token.kind() != PythonToken.Kind.NEWLINE)
             .toList();
-    context.projectFiles().consumeSteps(100L * statementTokens.size());
+    projectFiles.consumeSteps(100L * statementTokens.size());
     return statementTokens;
   }
 
   private static List<String> resolveStrings(
-      BuildSimulationContext context,
+      ProjectFileReader projectFiles,
       List<PythonToken> tokens,
       Map<String, List<String>> listVariables) {
     List<String> strings =
@@ -235,7 +227,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                     : listVariables.getOrDefault(token.text(), List.of()).stream())
             .limit(MAX_ARGUMENTS)
             .toList();
-    context.projectFiles().consumeSteps(1000L * strings.size());
+    projectFiles.consumeSteps(1000L * strings.size());
     return strings;
   }
 }

@@ -68,14 +68,12 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     // files that are selected in both priority orders.
     selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY)
         .forEach(path ->
-            predictedContents.addFile(
-                ProjectFileReader.relativize(packageRoot, path),
-                path,
-                PredictedWheelContents.ExpectedPresence.OPTIONAL));
+            predictedContents.addOptionalFile(
+                ProjectFileReader.relativize(packageRoot, path), path));
     selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed())
         .forEach(path ->
             predictedContents.addFile(ProjectFileReader.relativize(packageRoot, path), path));
-    addWheelDataFiles(projectFiles, predictedContents, buildSettings.tableAt("wheel-data"));
+    addWheelDataFiles(context, buildSettings.tableAt("wheel-data"));
     pdmSettings
         .tableAt("version")
         .optionalString("write_to")
@@ -87,8 +85,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     if (buildSettings.isTrue("run-setuptools")) {
       context.buildScripts().addEntryScript("setup.py");
     }
-    DeclaredProjectMetadata metadata =
-        DeclaredProjectMetadata.fromPyproject(context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    DeclaredProjectMetadata metadata = context.readProjectTable();
     if (context.buildScripts().entryScripts().isEmpty()
         && !buildSettings.isTrue("run-setuptools")
         && context.buildRequirementNames().stream()
@@ -113,29 +110,24 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
         : List.of();
   }
 
-  private static void addWheelDataFiles(
-      ProjectFileReader projectFiles,
-      PredictedWheelContents predictedContents,
-      TomlTableReader wheelDataSettings) {
-    for (String scheme : wheelDataSettings.keys()) {
-      wheelDataSettings
-          .mapStringsAndTables(
+  private static void addWheelDataFiles(BuildSimulationContext context, TomlTableReader settings) {
+    record DataGlob(String pattern, String relativeTo) {}
+    for (String scheme : settings.keys()) {
+      for (DataGlob glob :
+          settings.mapStringsAndTables(
               scheme,
-              path -> List.of(path, ""),
+              path -> new DataGlob(path, ""),
               entry ->
-                  List.of(entry.string("path"), entry.optionalString("relative-to").orElse("")))
-          .forEach(entry ->
-              projectFiles
-                  .globFiles(entry.getFirst(), true)
-                  .forEach(path ->
-                      predictedContents.addFile(
-                          InstalledLayout.DATA
-                              + scheme
-                              + "/"
-                              + (entry.getLast().isEmpty()
-                                  ? ArchiveMemberPaths.fileName(path)
-                                  : ProjectFileReader.relativize(entry.getLast(), path)),
-                          path)));
+                  new DataGlob(
+                      entry.string("path"), entry.optionalString("relative-to").orElse("")))) {
+        for (String path : context.projectFiles().globFiles(glob.pattern(), true)) {
+          String name =
+              glob.relativeTo().isEmpty()
+                  ? ArchiveMemberPaths.fileName(path)
+                  : ProjectFileReader.relativize(glob.relativeTo(), path);
+          context.predictedContents().addFile(InstalledLayout.DATA + scheme + "/" + name, path);
+        }
+      }
     }
   }
 
@@ -152,14 +144,12 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     Map<String, String> excludePatternByPath =
         expandGlobs(projectFiles, excludes, patternPriority.reversed());
     Map<String, String> includePatternByPath = expandGlobs(projectFiles, includes, patternPriority);
-    includePatternByPath
-        .entrySet()
-        .removeIf(includeEntry ->
-            excludePatternByPath.containsKey(includeEntry.getKey())
-                && BY_SPECIFICITY.compare(
-                        includeEntry.getValue(),
-                        excludePatternByPath.getOrDefault(includeEntry.getKey(), ""))
-                    <= 0);
+    excludePatternByPath.forEach((path, exclude) -> {
+      String include = includePatternByPath.get(path);
+      if (include != null && BY_SPECIFICITY.compare(include, exclude) <= 0) {
+        includePatternByPath.remove(path);
+      }
+    });
     excludePatternByPath.keySet().removeAll(includePatternByPath.keySet());
     return includePatternByPath.keySet().stream()
         .flatMap(path ->

@@ -24,41 +24,18 @@ final class PoetryMetadataReader {
     TomlTableReader project = pyproject.tableAt("project");
     TomlTableReader dependencies = poetrySettings.tableAt("dependencies");
     Map<String, List<String>> extrasByDependency = new HashMap<>();
-    for (String extra : poetrySettings.tableAt("extras").keys()) {
-      poetrySettings
-          .tableAt("extras")
-          .strings(extra)
-          .forEach(name ->
-              extrasByDependency
-                  .computeIfAbsent(
-                      DeclaredRequirement.parse(name).requiredPackage().name(),
-                      _ -> new ArrayList<>())
-                  .add(extra));
+    TomlTableReader extras = poetrySettings.tableAt("extras");
+    for (String extra : extras.keys()) {
+      for (String line : extras.strings(extra)) {
+        String name = DeclaredRequirement.parse(line).requiredPackage().name();
+        extrasByDependency.computeIfAbsent(name, _ -> new ArrayList<>()).add(extra);
+      }
     }
     PartiallyKnownList<DeclaredRequirement> requirements =
         PartiallyKnownList.concat(
             dependencies.keys().stream()
                 .filter(name -> !name.equalsIgnoreCase("python"))
-                .flatMap(name -> {
-                  List<String> dependencyExtras =
-                      extrasByDependency.getOrDefault(ProjectName.normalize(name), List.of());
-                  return dependencies.isString(name)
-                      ? Stream.of(
-                          addExtraMarkers(
-                              PartiallyKnownList.of(
-                                  List.of(createRequirement(name, dependencies.string(name)))),
-                              dependencyExtras,
-                              false))
-                      : (dependencies.isTable(name)
-                              ? List.of(dependencies.table(name))
-                              : dependencies.tables(name))
-                          .stream()
-                              .map(dependencyTable ->
-                                  addExtraMarkers(
-                                      parseDependencyTable(name, dependencyTable),
-                                      dependencyExtras,
-                                      dependencyTable.isTrue("optional")));
-                }));
+                .flatMap(name -> readDependency(dependencies, name, extrasByDependency)));
     TomlTableReader scripts = poetrySettings.tableAt("scripts");
     PartiallyKnownList<String> entryPoints =
         PartiallyKnownList.concat(
@@ -98,6 +75,21 @@ final class PoetryMetadataReader {
                 Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
                     ? entryPoints.asUncertain()
                     : entryPoints);
+  }
+
+  /// Reads one dependency, which is a version constraint, a table or a list of tables.
+  private static Stream<PartiallyKnownList<DeclaredRequirement>> readDependency(
+      TomlTableReader dependencies, String name, Map<String, List<String>> extrasByDependency) {
+    List<String> extras = extrasByDependency.getOrDefault(ProjectName.normalize(name), List.of());
+    if (dependencies.isString(name)) {
+      DeclaredRequirement requirement = createRequirement(name, dependencies.string(name));
+      return Stream.of(addExtraMarkers(PartiallyKnownList.of(List.of(requirement)), extras, false));
+    }
+    List<TomlTableReader> tables =
+        dependencies.isTable(name) ? List.of(dependencies.table(name)) : dependencies.tables(name);
+    return tables.stream()
+        .map(table ->
+            addExtraMarkers(parseDependencyTable(name, table), extras, table.isTrue("optional")));
   }
 
   private static PartiallyKnownList<String> readScriptEntryPoints(

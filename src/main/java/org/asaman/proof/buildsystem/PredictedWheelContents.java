@@ -70,6 +70,10 @@ public final class PredictedWheelContents {
     addFile(installedPath, sourcePath, ExpectedPresence.ALWAYS);
   }
 
+  void addOptionalFile(String installedPath, String sourcePath) {
+    addFile(installedPath, sourcePath, ExpectedPresence.OPTIONAL);
+  }
+
   /// Predicts that the build copies the file at `sourcePath` into the wheel at `installedPath`.
   /// Replaces an earlier file at that path only if the new `presence` is `ALWAYS` or is stricter
   /// than the earlier one.

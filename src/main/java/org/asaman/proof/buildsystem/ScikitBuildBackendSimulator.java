@@ -24,14 +24,10 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
           .forEach((wheelPath, sourcePath) ->
               PythonPackageAutoDiscovery.addModuleOrPackage(context, sourcePath, wheelPath, true));
     } else {
-      wheelSettings
-          .strings("packages")
-          .forEach(sourcePath ->
-              PythonPackageAutoDiscovery.addModuleOrPackage(
-                  context,
-                  sourcePath,
-                  ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(sourcePath)),
-                  true));
+      for (String sourcePath : wheelSettings.strings("packages")) {
+        String name = ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(sourcePath));
+        PythonPackageAutoDiscovery.addModuleOrPackage(context, sourcePath, name, true);
+      }
     }
     if (predictedContents.files().isEmpty()) {
       PythonPackageAutoDiscovery.addDiscoveredPackages(context);
@@ -50,25 +46,20 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
                     context.projectFiles().readText(".gitignore").lines()),
                 context.projectFiles())
             ::matches;
-    settings
-        .tables("generate")
-        .forEach(generateEntry ->
-            predictedContents.versionFiles.add(
-                ArchiveMemberPaths.normalize(generateEntry.string("path"))));
+    for (TomlTableReader entry : settings.tables("generate")) {
+      predictedContents.versionFiles.add(ArchiveMemberPaths.normalize(entry.string("path")));
+    }
+    String sourceDirectory = settings.tableAt("cmake").optionalString("source-dir").orElse("");
     context
         .buildScripts()
-        .addEntryScript(
-            ArchiveMemberPaths.join(
-                settings.tableAt("cmake").optionalString("source-dir").orElse(""),
-                "CMakeLists.txt"));
+        .addEntryScript(ArchiveMemberPaths.join(sourceDirectory, "CMakeLists.txt"));
     context.projectFiles().tree.paths().stream()
         .filter(path -> path.endsWith("/CMakeLists.txt") && !TestFiles.isTestOrSample(path))
         .forEach(context.buildScripts()::addHelperScript);
     predictedContents.nativeBinaries.mayHaveUnknownBinaries =
         !wheelSettings.has("cmake") || wheelSettings.isTrue("cmake") || settings.has("overrides");
     CythonAndMypycModuleFinder.markCythonModules(context);
-    return DeclaredProjectMetadata.fromPyproject(
-        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    return context.readProjectTable();
   }
 
   @Override

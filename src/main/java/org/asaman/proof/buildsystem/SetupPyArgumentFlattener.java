@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.DictValue;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.ListValue;
@@ -33,9 +33,10 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
       case SetupPyExpressionValue _ when value.isNoneOrAbsent() -> PartiallyKnownList.of(List.of());
       case ListValue(List<SetupPyExpressionValue> items, _) ->
           PartiallyKnownList.concat(items.stream().map(item -> flatten(item, depth + 1)));
-      case OneOf(List<SetupPyExpressionValue> alternatives) ->
-          mergeAlternatives(
-              alternatives.stream().map(alternative -> flatten(alternative, depth + 1)).toList(),
+      case OneOf _ ->
+          flatMapAlternatives(
+              value,
+              alternative -> flatten(alternative, depth + 1),
               SetupPyExpressionValue::isSameAs);
       case UnknownValue _,
           SetupPyExpressionValue.Symbol _,
@@ -45,10 +46,19 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
     };
   }
 
-  /// Merges the lists that different `if`/`else` branches of `setup.py` produce. Items that appear
-  /// in only some of the lists are marked as uncertain.
-  <T> PartiallyKnownList<T> mergeAlternatives(
-      List<PartiallyKnownList<T>> alternatives, BiPredicate<T, T> areEqual) {
+  /// Converts each value that different `if`/`else` branches of `setup.py` may produce to a list,
+  /// and merges the lists. Items that appear in only some of the lists are marked as uncertain.
+  <T> PartiallyKnownList<T> flatMapAlternatives(
+      SetupPyExpressionValue value,
+      Function<SetupPyExpressionValue, PartiallyKnownList<T>> mapper) {
+    return flatMapAlternatives(value, mapper, Object::equals);
+  }
+
+  private <T> PartiallyKnownList<T> flatMapAlternatives(
+      SetupPyExpressionValue value,
+      Function<SetupPyExpressionValue, PartiallyKnownList<T>> mapper,
+      BiPredicate<T, T> areEqual) {
+    List<PartiallyKnownList<T>> alternatives = value.alternatives().stream().map(mapper).toList();
     PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
     projectFiles.consumeSteps(
         (long) union.certainItems().size() * alternatives.getFirst().certainItems().size());
@@ -79,31 +89,26 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
   <T> PartiallyKnownList<T> flatMapEntries(
       SetupPyExpressionValue dict,
       BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
-    return mergeAlternatives(
-        dict.alternatives().stream()
-            .map(alternative ->
-                switch (alternative) {
-                  case DictValue(
-                          Map<String, SetupPyExpressionValue> entries,
-                          List<SetupPyExpressionValue> unknownEntrySources,
-                          _) ->
-                      PartiallyKnownList.concat(
-                              entries.entrySet().stream()
-                                  .map(
-                                      entry -> entryMapper.apply(entry.getKey(), entry.getValue())))
-                          .plus(
-                              unknownEntrySources.isEmpty()
-                                  ? PartiallyKnownList.of(List.of())
-                                  : entryMapper.apply("*", new UnknownValue(unknownEntrySources)));
-                  case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
-                      PartiallyKnownList.<T>of(List.of());
-                  default ->
-                      alternative.isNoneOrAbsent()
-                          ? PartiallyKnownList.<T>of(List.of())
-                          : entryMapper.apply("*", new UnknownValue(List.of(alternative)));
-                })
-            .toList(),
-        Object::equals);
+    return flatMapAlternatives(
+        dict,
+        alternative ->
+            switch (alternative) {
+              case DictValue mapping ->
+                  PartiallyKnownList.concat(
+                          mapping.entries().entrySet().stream()
+                              .map(entry -> entryMapper.apply(entry.getKey(), entry.getValue())))
+                      .plus(
+                          mapping.unknownEntrySources().isEmpty()
+                              ? PartiallyKnownList.of(List.of())
+                              : entryMapper.apply(
+                                  "*", new UnknownValue(mapping.unknownEntrySources())));
+              case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
+                  PartiallyKnownList.of(List.of());
+              default ->
+                  alternative.isNoneOrAbsent()
+                      ? PartiallyKnownList.of(List.of())
+                      : entryMapper.apply("*", new UnknownValue(List.of(alternative)));
+            });
   }
 
   /// Returns all strings nested in a `setup.py` value, including the arguments of calls that could
@@ -123,16 +128,11 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
             case ListValue(List<SetupPyExpressionValue> items, _) -> items.stream();
             case OneOf(List<SetupPyExpressionValue> alternatives) -> alternatives.stream();
             case UnknownValue(List<SetupPyExpressionValue> inputs) -> inputs.stream();
-            case DictValue(
-                    Map<String, SetupPyExpressionValue> entries,
-                    List<SetupPyExpressionValue> unknownEntrySources,
-                    _) ->
-                Stream.concat(entries.values().stream(), unknownEntrySources.stream());
-            case SetupPyExpressionValue.NativeExtension(
-                    _,
-                    SetupPyExpressionValue name,
-                    SetupPyExpressionValue sources) ->
-                Stream.of(name, sources);
+            case DictValue dict ->
+                Stream.concat(
+                    dict.entries().values().stream(), dict.unknownEntrySources().stream());
+            case SetupPyExpressionValue.NativeExtension extension ->
+                Stream.of(extension.name(), extension.sources());
             default -> Stream.empty();
           };
       children.filter(visitedValues::add).forEach(reachableValues::add);

@@ -126,13 +126,11 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       SetupPyExpressionValue receiver, SetupPyExpressionValue key, SetupPyExpressionValue value) {
     for (SetupPyExpressionValue alternative : receiver.alternatives()) {
       if (alternative instanceof DictValue mapping && key instanceof StringValue(String text)) {
+        boolean overwrites = isUnconditionalMutation(receiver, mapping.creationBranch());
         mapping
             .entries()
             .put(
-                text,
-                isUnconditionalMutation(receiver, mapping.creationBranch())
-                    ? value
-                    : SetupPyExpressionValue.either(mapping.get(text), value));
+                text, overwrites ? value : SetupPyExpressionValue.either(mapping.get(text), value));
       } else if (alternative instanceof DictValue mapping) {
         mapping.unknownEntrySources().add(new UnknownValue(List.of(key, value)));
       } else {
@@ -184,14 +182,9 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       evaluator.consumeSteps(items.size() / 4);
       items.replaceAll(SetupPyExpressionValue::orAbsent);
       items.add(new UnknownValue(List.of(possiblyInsertedValue)).orAbsent());
-    } else if (container
-        instanceof
-        DictValue(
-            Map<String, SetupPyExpressionValue> entries,
-            List<SetupPyExpressionValue> unknownEntrySources,
-            _)) {
-      evaluator.consumeSteps(entries.size() / 4);
-      unknownEntrySources.add(possiblyInsertedValue);
+    } else if (container instanceof DictValue dict) {
+      evaluator.consumeSteps(dict.entries().size() / 4);
+      dict.unknownEntrySources().add(possiblyInsertedValue);
     }
   }
 
@@ -225,37 +218,30 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     }
     evaluator.consumeSteps((long) left.alternatives().size() * right.alternatives().size());
     return left.mapAlternatives(leftValue ->
-        right.mapAlternatives(rightValue -> {
-          Optional<SetupPyExpressionValue> result =
-              leftValue
-                  .asText()
-                  .flatMap(leftText ->
-                      operator.equals("%")
-                          ? formatString(
-                              leftText,
-                              rightValue instanceof ListValue
-                                  ? iterate(rightValue)
-                                  : List.of(rightValue))
-                          : rightValue
-                              .asText()
-                              .map(rightText ->
-                                  switch (operator) {
-                                    case "+" -> createString(leftText + rightText);
-                                    case "/" ->
-                                        new PathValue(
-                                            createString(leftText + "/" + rightText)
-                                                .asText()
-                                                .orElseThrow());
-                                    case "==", "!=" ->
-                                        SetupPyExpressionValue.ofBoolean(
-                                            leftText.equals(rightText) == operator.equals("=="));
-                                    case "in", "not in" ->
-                                        SetupPyExpressionValue.ofBoolean(
-                                            rightText.contains(leftText) == operator.equals("in"));
-                                    default -> SetupPyConstantValues.UNKNOWN;
-                                  }));
-          return result.orElseGet(() -> new UnknownValue(operands));
-        }));
+        right.mapAlternatives(rightValue ->
+            leftValue
+                .asText()
+                .flatMap(leftText -> evaluateStringOperator(operator, leftText, rightValue))
+                .orElseGet(() -> new UnknownValue(operands))));
+  }
+
+  private Optional<SetupPyExpressionValue> evaluateStringOperator(
+      String operator, String left, SetupPyExpressionValue right) {
+    if (operator.equals("%")) {
+      return formatString(left, right instanceof ListValue ? iterate(right) : List.of(right));
+    }
+    return right
+        .asText()
+        .map(text ->
+            switch (operator) {
+              case "+" -> createString(left + text);
+              case "/" -> new PathValue(createString(left + "/" + text).asText().orElseThrow());
+              case "==", "!=" ->
+                  SetupPyExpressionValue.ofBoolean(left.equals(text) == operator.equals("=="));
+              case "in", "not in" ->
+                  SetupPyExpressionValue.ofBoolean(text.contains(left) == operator.equals("in"));
+              default -> SetupPyConstantValues.UNKNOWN;
+            });
   }
 
   private Optional<SetupPyExpressionValue> formatString(
@@ -347,12 +333,12 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
                 mapDictEntries(
                     mapping,
                     (text, value) ->
-                        name.equals("keys")
-                            ? new StringValue(text)
-                            : name.equals("values")
-                                ? value
-                                : createList(
-                                    List.of(new StringValue(text), value.withoutAbsent())))));
+                        switch (name) {
+                          case "keys" -> new StringValue(text);
+                          case "values" -> value;
+                          default ->
+                              createList(List.of(new StringValue(text), value.withoutAbsent()));
+                        })));
       }
       case "copy" -> {
         return Optional.of(callFunction("dict", List.of(mapping), keywordArguments));
@@ -431,15 +417,11 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
             .filter(_ -> projectFiles.hasFile(path));
       }
       case "glob", "rglob" ->
-          pattern.map(text ->
-              createList(
-                  projectFiles
-                      .glob(
-                          ArchiveMemberPaths.join(path, name.equals("rglob") ? "**/" + text : text),
-                          true)
-                      .stream()
-                      .<SetupPyExpressionValue>map(PathValue::new)
-                      .toList()));
+          pattern
+              .map(
+                  text -> ArchiveMemberPaths.join(path, name.equals("rglob") ? "**/" + text : text))
+              .map(glob -> projectFiles.glob(glob, true).stream())
+              .map(paths -> createList(paths.<SetupPyExpressionValue>map(PathValue::new).toList()));
       default -> Optional.empty();
     };
   }

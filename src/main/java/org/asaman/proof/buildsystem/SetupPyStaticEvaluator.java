@@ -74,24 +74,24 @@ final class SetupPyStaticEvaluator {
     } catch (IllegalArgumentException _) {
       evaluator.setupCalls.clear();
     }
-    evaluator.setupCalls.stream()
-        .flatMap(call -> call.entries().keySet().stream())
-        .distinct()
-        .forEach(key ->
-            mergedArguments
-                .entries()
-                .put(
-                    key,
-                    evaluator.setupCalls.stream()
-                        .map(call -> call.get(key))
-                        .reduce(SetupPyExpressionValue::either)
-                        .orElseThrow()));
-    evaluator.setupCalls.forEach(
-        call -> mergedArguments.unknownEntrySources().addAll(call.unknownEntrySources()));
+    for (DictValue call : evaluator.setupCalls) {
+      call.entries()
+          .keySet()
+          .forEach(key -> mergedArguments.entries().computeIfAbsent(key, evaluator::mergeArgument));
+      mergedArguments.unknownEntrySources().addAll(call.unknownEntrySources());
+    }
     if (evaluator.setupCalls.isEmpty()) {
       mergedArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
     }
     return mergedArguments;
+  }
+
+  /// Returns the values that the different `setup()` calls pass for one keyword argument.
+  private SetupPyExpressionValue mergeArgument(String name) {
+    return setupCalls.stream()
+        .map(call -> call.get(name))
+        .reduce(SetupPyExpressionValue::either)
+        .orElseThrow();
   }
 
   void consumeSteps(long count) {
@@ -119,13 +119,11 @@ final class SetupPyStaticEvaluator {
           }
         }
       }
-      case IMPORT ->
-          scope.put(
-              node.text(),
-              new Symbol(
-                  node.child(0)
-                      .text()
-                      .replaceFirst("^distutils\\.(core|extension)", "setuptools")));
+      case IMPORT -> {
+        String name =
+            node.child(0).text().replaceFirst("^distutils\\.(core|extension)", "setuptools");
+        scope.put(node.text(), new Symbol(name));
+      }
       case FUNCTION -> scope.put(node.text(), new SetupPyExpressionValue.FunctionValue(node));
       case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
       case IF -> {
@@ -149,17 +147,20 @@ final class SetupPyStaticEvaluator {
       }
       case JUMP -> {
         if (node.text().equals("return")) {
-          SetupPyExpressionValue value = evaluate(node.child(0));
-          returnValue =
-              returnValue.isSameAs(SetupPyConstantValues.ABSENT)
-                  ? value
-                  : SetupPyExpressionValue.either(returnValue, value);
+          addReturnValue(evaluate(node.child(0)));
         }
         return StatementOutcome.valueOf(node.text().toUpperCase(Locale.ROOT));
       }
       default -> evaluate(node);
     }
     return StatementOutcome.NEXT;
+  }
+
+  private void addReturnValue(SetupPyExpressionValue value) {
+    returnValue =
+        returnValue.isSameAs(SetupPyConstantValues.ABSENT)
+            ? value
+            : SetupPyExpressionValue.either(returnValue, value);
   }
 
   /// Evaluates all branches of a statement such as `if`/`else` when it is unknown which one would
@@ -245,19 +246,7 @@ final class SetupPyStaticEvaluator {
       case STRING -> new StringValue(node.text());
       case NUMBER -> new Symbol(node.text());
       case NAME -> lookUpVariable(node.text());
-      case F_STRING -> {
-        String text =
-            F_STRING_FIELD_PATTERN
-                .matcher(node.text())
-                .replaceAll(field ->
-                    Matcher.quoteReplacement(
-                        builtins
-                            .toStringValue(lookUpVariable(field.group(1)))
-                            .asText()
-                            .orElse("{")));
-        consumeSteps(text.length() / 100);
-        yield text.contains("{") ? SetupPyConstantValues.UNKNOWN : new StringValue(text);
-      }
+      case F_STRING -> evaluateFString(node.text());
       case LIST -> new ListValue(evaluatePositionalArguments(node.children()), currentBranch);
       case DICT -> evaluateDictEntries(node.children());
       case ATTRIBUTE -> builtins.evaluateAttribute(evaluate(node.child(0)), node.text());
@@ -291,6 +280,18 @@ final class SetupPyStaticEvaluator {
                   .map(this::evaluate)
                   .toList());
     };
+  }
+
+  private SetupPyExpressionValue evaluateFString(String template) {
+    String text =
+        F_STRING_FIELD_PATTERN
+            .matcher(template)
+            .replaceAll(field -> {
+              SetupPyExpressionValue value = builtins.toStringValue(lookUpVariable(field.group(1)));
+              return Matcher.quoteReplacement(value.asText().orElse("{"));
+            });
+    consumeSteps(text.length() / 100);
+    return text.contains("{") ? SetupPyConstantValues.UNKNOWN : new StringValue(text);
   }
 
   private SetupPyExpressionValue lookUpVariable(String name) {
@@ -447,12 +448,10 @@ final class SetupPyStaticEvaluator {
     activeFunctions.remove(definition);
     List<PythonAstNode> body = definition.walk();
     consumeSteps(body.size() / 20);
-    SetupPyExpressionValue result =
-        outcome == StatementOutcome.RETURN
-            ? returnValue
-            : returnValue.isSameAs(SetupPyConstantValues.ABSENT)
-                ? SetupPyConstantValues.NONE
-                : SetupPyExpressionValue.either(returnValue, SetupPyConstantValues.NONE);
+    if (outcome != StatementOutcome.RETURN) {
+      addReturnValue(SetupPyConstantValues.NONE);
+    }
+    SetupPyExpressionValue result = returnValue;
     scope = outerScope;
     returnValue = outerReturnValue;
     currentBranch = outerBranch;

@@ -69,19 +69,16 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .setupPyAst
         .filter(_ -> hasCustomBuildCode)
         .ifPresent(script -> addPthFiles(context, script));
-    Stream.concat(
-            context
-                .pyproject()
-                .tableAt("tool.setuptools.dynamic.version")
-                .optionalString("attr")
-                .stream(),
-            options
-                .setupCfg
-                .option("metadata", "version")
-                .filter(text -> text.startsWith("attr:"))
-                .map(text -> text.substring(5).strip())
-                .stream())
-        .forEach(context.buildScripts()::addImportedModule);
+    context
+        .pyproject()
+        .tableAt("tool.setuptools.dynamic.version")
+        .optionalString("attr")
+        .ifPresent(context.buildScripts()::addImportedModule);
+    options
+        .setupCfg
+        .option("metadata", "version")
+        .filter(text -> text.startsWith("attr:"))
+        .ifPresent(text -> context.buildScripts().addImportedModule(text.substring(5).strip()));
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), readMetadata(context.projectFiles(), options));
   }
@@ -189,6 +186,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
 
   /// Predicts the `.pth` files that custom commands in `setup.py` may add to the wheel.
   private static void addPthFiles(BuildSimulationContext context, PythonAstNode script) {
+    PredictedWheelContents predictedContents = context.predictedContents();
     // A command class can name an existing file, or define one through `_pth_name` and
     // `_pth_contents`.
     for (PythonAstNode commandClass :
@@ -200,12 +198,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
           Stream.of(node.text(), "src/" + node.text())
               .filter(context.projectFiles()::hasFile)
               .forEach(path ->
-                  context
-                      .predictedContents()
-                      .addFile(
-                          ArchiveMemberPaths.fileName(path),
-                          ArchiveMemberPaths.normalize(path),
-                          PredictedWheelContents.ExpectedPresence.OPTIONAL));
+                  predictedContents.addOptionalFile(
+                      ArchiveMemberPaths.fileName(path), ArchiveMemberPaths.normalize(path)));
         } else if (node.kind() == PythonAstNode.Kind.ASSIGN
             && node.child(0).text().startsWith("_pth_")) {
           node.walk().stream()
@@ -215,16 +209,9 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         }
       }
       if (pthConstants.containsKey("_pth_name")) {
-        context
-            .predictedContents()
-            .generatedTextByPath
-            .put(
-                pthConstants.get("_pth_name") + ".pth",
-                pthConstants
-                    .getOrDefault("_pth_contents", "")
-                    .stripIndent()
-                    .stripLeading()
-                    .replace("\n", "; "));
+        String code = pthConstants.getOrDefault("_pth_contents", "").stripIndent().stripLeading();
+        predictedContents.generatedTextByPath.put(
+            pthConstants.get("_pth_name") + ".pth", code.replace("\n", "; "));
       }
     }
   }
@@ -242,20 +229,18 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
                             ? requirement.withMarker("extra != ''")
                             : requirement.forExtra(extra)));
     PartiallyKnownList<String> entryPoints =
-        flattener.mergeAlternatives(
-            options.get("entry_points").alternatives().stream()
-                .map(value ->
-                    value instanceof SetupPyExpressionValue.StringValue(String text)
-                        ? PartiallyKnownList.of(EntryPoints.parseLeniently(text).toList())
-                        : flattener.flatMapEntries(
-                            value,
-                            (group, lines) ->
-                                flattener
-                                    .flattenToStrings(lines)
-                                    .flatMap(text ->
-                                        EntryPoints.parseLeniently("[" + group + "]\n" + text))))
-                .toList(),
-            String::equals);
+        flattener.flatMapAlternatives(
+            options.get("entry_points"),
+            value ->
+                value instanceof SetupPyExpressionValue.StringValue(String text)
+                    ? PartiallyKnownList.of(EntryPoints.parseLeniently(text).toList())
+                    : flattener.flatMapEntries(
+                        value,
+                        (group, lines) ->
+                            flattener
+                                .flattenToStrings(lines)
+                                .flatMap(text ->
+                                    EntryPoints.parseLeniently("[" + group + "]\n" + text))));
     // pbr reads entry points from the `[entry_points]` section of `setup.cfg`.
     List<String> pbrEntryPoints =
         options.setupCfg.section("entry_points").entrySet().stream()

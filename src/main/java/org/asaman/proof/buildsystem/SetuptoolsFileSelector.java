@@ -27,6 +27,7 @@ final class SetuptoolsFileSelector {
   private final PredictedWheelContents predictedContents;
   private final SetuptoolsProjectOptions options;
   private final SetupPyArgumentFlattener converter;
+  private final SetuptoolsManifestEvaluator manifest;
   private final boolean hasCustomCommands;
   private final Map<String, String> packageDirs;
 
@@ -43,6 +44,7 @@ final class SetuptoolsFileSelector {
     projectFiles = context.projectFiles();
     predictedContents = context.predictedContents();
     converter = new SetupPyArgumentFlattener(projectFiles);
+    manifest = new SetuptoolsManifestEvaluator(projectFiles);
     packageDirs = new HashMap<>(options.discoveredPackageDirs);
   }
 
@@ -57,8 +59,7 @@ final class SetuptoolsFileSelector {
         || (!packageNames.isFullyKnown() && options.setupPyAst.isPresent())) {
       predictedContents.markIncomplete();
     }
-    PartiallyKnownList<String> modules =
-        markIncompleteIfUncertain(converter.flattenToStrings(options.get("py_modules")));
+    PartiallyKnownList<String> modules = readListOption("py_modules");
     if (discoversAutomatically()) {
       SetuptoolsPackageDiscovery.DiscoveryResult discoveryResult =
           SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, packageDirs);
@@ -92,8 +93,7 @@ final class SetuptoolsFileSelector {
           path -> ArchiveMemberPaths.toModulePath(path).isEmpty() || isInNonPackageDirectory(path));
     }
     Supplier<Set<String>> sdistFiles =
-        new Lazy<>(() ->
-            new SetuptoolsManifestEvaluator(projectFiles).applyTo(projectFiles.listFiles("")));
+        new Lazy<>(() -> manifest.applyTo(projectFiles.listFiles("")));
     predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
   }
 
@@ -143,7 +143,7 @@ final class SetuptoolsFileSelector {
   }
 
   private void addLegacyNamespacePackages() {
-    markIncompleteIfUncertain(converter.flattenToStrings(options.get("namespace_packages")))
+    readListOption("namespace_packages")
         .possibleItems()
         .forEach(predictedContents.legacyNamespacePackages::add);
     // setuptools replaces the `__init__.py` of a legacy namespace package with a `-nspkg.pth` file.
@@ -162,6 +162,10 @@ final class SetuptoolsFileSelector {
         .anyMatch(directory -> !projectFiles.hasFile(directory + "__init__.py"));
   }
 
+  private PartiallyKnownList<String> readListOption(String name) {
+    return markIncompleteIfUncertain(converter.flattenToStrings(options.get(name)));
+  }
+
   private <T> PartiallyKnownList<T> markIncompleteIfUncertain(PartiallyKnownList<T> list) {
     if (!list.isFullyKnown()) {
       predictedContents.markIncomplete();
@@ -172,11 +176,10 @@ final class SetuptoolsFileSelector {
   private static <T> void forEachPossibleItem(
       PartiallyKnownList<T> list, BiConsumer<T, ExpectedPresence> action) {
     Set<T> certainItems = new HashSet<>(list.certainItems());
-    new LinkedHashSet<>(list.possibleItems())
-        .forEach(item ->
-            action.accept(
-                item,
-                certainItems.contains(item) ? ExpectedPresence.ALWAYS : ExpectedPresence.OPTIONAL));
+    for (T item : new LinkedHashSet<>(list.possibleItems())) {
+      action.accept(
+          item, certainItems.contains(item) ? ExpectedPresence.ALWAYS : ExpectedPresence.OPTIONAL);
+    }
   }
 
   private String resolvePackageDirectory(String packageName) {
@@ -303,29 +306,26 @@ final class SetuptoolsFileSelector {
     boolean isRootPackageDirDot = ".".equals(packageDirs.get(""));
     boolean hasAmbiguousPaths =
         packageDirs.values().stream().anyMatch(path -> path.startsWith("./"))
-            || new SetuptoolsManifestEvaluator(projectFiles).hasDotRelativePaths();
+            || manifest.hasDotRelativePaths();
     // A package in the project root receives data files only with `packages=[""]`. With a
     // `package_dir` entry, the root's spelling does not match the manifest paths.
     boolean rootPackageReceivesData =
         packageDirs.values().stream().map(ArchiveMemberPaths::normalize).noneMatch(String::isEmpty);
+    ExpectedPresence listedPresence =
+        hasCustomCommands ? ExpectedPresence.LISTED : ExpectedPresence.ALWAYS;
     ExpectedPresence presence =
-        areOptionsFullyKnown && !hasAmbiguousPaths
-            ? ExpectedPresence.ALWAYS
-            : ExpectedPresence.OPTIONAL;
+        areOptionsFullyKnown && !hasAmbiguousPaths ? listedPresence : ExpectedPresence.OPTIONAL;
     Stream<String> manifestFiles =
         listInitialManifestFiles().stream()
             .filter(line -> hasAmbiguousPaths || isRootPackageDirDot == line.startsWith("./"))
             .map(line -> line.replaceFirst("^\\./", ""))
             .filter(projectFiles.tree::hasFile);
+    Stream<String> selectedModules =
+        alreadySelectedFiles.stream().filter(path -> path.endsWith(".py"));
     for (String path :
         isRootPackageDirDot && !hasAmbiguousPaths
             ? manifestFiles.toList()
-            : new SetuptoolsManifestEvaluator(projectFiles)
-                .applyTo(
-                    Stream.concat(
-                            alreadySelectedFiles.stream().filter(path -> path.endsWith(".py")),
-                            manifestFiles)
-                        .toList())) {
+            : manifest.applyTo(Stream.concat(selectedModules, manifestFiles).toList())) {
       ArchiveMemberPaths.ancestorDirectories(path).stream()
           .filter(directory ->
               packageNameBySourceDir.containsKey(directory)
@@ -336,13 +336,7 @@ final class SetuptoolsFileSelector {
             if (!(path.endsWith(".py")
                     && ArchiveMemberPaths.parentDirectory(path).equals(sourceDirectory))
                 && !isExcluded(excludePatterns, sourceDirectory, packageName, path)) {
-
-              addPackageFile(
-                  packageName,
-                  path,
-                  hasCustomCommands && presence == ExpectedPresence.ALWAYS
-                      ? ExpectedPresence.LISTED
-                      : presence);
+              addPackageFile(packageName, path, presence);
             }
           });
     }
@@ -384,8 +378,7 @@ final class SetuptoolsFileSelector {
   }
 
   private void addScriptsHeadersAndDataFiles() {
-    PartiallyKnownList<String> scripts =
-        markIncompleteIfUncertain(converter.flattenToStrings(options.get("scripts")));
+    PartiallyKnownList<String> scripts = readListOption("scripts");
     forEachPossibleItem(
         scripts, (path, presence) -> addFileToDirectory(InstalledLayout.SCRIPTS, path, presence));
     if (scripts.mayHaveUnknownItems()) {
@@ -396,15 +389,11 @@ final class SetuptoolsFileSelector {
               path -> addFileToDirectory(InstalledLayout.SCRIPTS, path, ExpectedPresence.OPTIONAL));
     }
     forEachPossibleItem(
-        markIncompleteIfUncertain(converter.flattenToStrings(options.get("headers"))),
+        readListOption("headers"),
         (path, presence) -> addFileToDirectory(InstalledLayout.HEADERS, path, presence));
     PartiallyKnownList<Map.Entry<String, String>> dataFiles =
         markIncompleteIfUncertain(
-            converter.mergeAlternatives(
-                options.get("data_files").alternatives().stream()
-                    .map(this::readDataFilesOption)
-                    .toList(),
-                Object::equals));
+            converter.flatMapAlternatives(options.get("data_files"), this::readDataFilesOption));
     forEachPossibleItem(
         dataFiles,
         (file, presence) ->
@@ -429,30 +418,24 @@ final class SetuptoolsFileSelector {
 
   private PartiallyKnownList<Map.Entry<String, String>> readDataFilesOption(
       SetupPyExpressionValue value) {
-    if (!(value
-        instanceof SetupPyExpressionValue.ListValue(List<SetupPyExpressionValue> items, _))) {
-      return converter.flatMapEntries(value, this::pairWithKey);
+    return value instanceof SetupPyExpressionValue.ListValue list
+        ? PartiallyKnownList.concat(
+            list.items().stream()
+                .map(item -> converter.flatMapAlternatives(item, this::readDataFilesItem)))
+        : converter.flatMapEntries(value, this::pairWithKey);
+  }
+
+  /// Reads one item of `data_files`: a `(directory, files)` pair, or a file without a directory.
+  private PartiallyKnownList<Map.Entry<String, String>> readDataFilesItem(
+      SetupPyExpressionValue item) {
+    if (item instanceof SetupPyExpressionValue.ListValue(List<SetupPyExpressionValue> pair, _)
+        && pair.size() == 2) {
+      return pair.getFirst()
+          .asText()
+          .map(targetDirectory -> pairWithKey(targetDirectory, pair.getLast()))
+          .orElse(PartiallyKnownList.unknown());
     }
-    return PartiallyKnownList.concat(
-        items.stream()
-            .map(item ->
-                converter.mergeAlternatives(
-                    item.alternatives().stream()
-                        .map(alternative ->
-                            alternative
-                                        instanceof
-                                        SetupPyExpressionValue.ListValue(
-                                            List<SetupPyExpressionValue> pair,
-                                            _)
-                                    && pair.size() == 2
-                                ? pair.getFirst()
-                                    .asText()
-                                    .map(targetDirectory ->
-                                        pairWithKey(targetDirectory, pair.getLast()))
-                                    .orElse(PartiallyKnownList.unknown())
-                                : pairWithKey("", alternative))
-                        .toList(),
-                    Object::equals)));
+    return pairWithKey("", item);
   }
 
   private void addFileToDirectory(String targetDirectory, String path, ExpectedPresence presence) {

@@ -17,12 +17,10 @@ record SetuptoolsNativeBinaryFinder(
   void addNativeBinaries(boolean hasCustomBuildCommands) {
     ExpectedNativeBinaries nativeBinaries = context.predictedContents().nativeBinaries;
     SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(context.projectFiles());
-    context
-        .pyproject()
-        .tableAt("tool.setuptools")
-        .tables("ext-modules")
-        .forEach(
-            module -> nativeBinaries.extensionModules.add(module.string("name").replace('.', '/')));
+    for (TomlTableReader module :
+        context.pyproject().tableAt("tool.setuptools").tables("ext-modules")) {
+      nativeBinaries.extensionModules.add(module.string("name").replace('.', '/'));
+    }
     TomlTableReader rustSettings = context.pyproject().tableAt("tool.setuptools-rust");
     nativeBinaries.mayHaveUnknownBinaries =
         rustSettings.has("ext-modules")
@@ -44,11 +42,9 @@ record SetuptoolsNativeBinaryFinder(
               SetupPyExpressionValue name,
               SetupPyExpressionValue sources)) {
         PartiallyKnownList<String> names = flattener.flattenToStrings(name);
-        names
-            .possibleItems()
-            .forEach(moduleName ->
-                nativeBinaries.extensionModules.add(
-                    (packagePrefix + moduleName).replace('.', '/')));
+        for (String moduleName : names.possibleItems()) {
+          nativeBinaries.extensionModules.add((packagePrefix + moduleName).replace('.', '/'));
+        }
         nativeBinaries.mayHaveUnknownBinaries |=
             names.mayHaveUnknownItems()
                 || name.isNoneOrAbsent()

@@ -84,16 +84,15 @@ final class SetuptoolsProjectOptions {
   }
 
   private void readSetupCfg() {
-    Stream.of("name", "version")
-        .forEach(name ->
-            setupCfg
-                .option("metadata", name)
-                .ifPresent(text ->
-                    setupCfgOptions.put(
-                        name,
-                        text.matches("(?s)(attr|file):.*")
-                            ? SetupPyConstantValues.UNKNOWN
-                            : new StringValue(text))));
+    for (String name : List.of("name", "version")) {
+      setupCfg
+          .option("metadata", name)
+          .map(text ->
+              text.matches("(?s)(attr|file):.*")
+                  ? SetupPyConstantValues.UNKNOWN
+                  : new StringValue(text))
+          .ifPresent(value -> setupCfgOptions.put(name, value));
+    }
     readSetupCfgOption("python_requires", StringValue::new);
     readSetupCfgOption(
         "include_package_data",
@@ -217,14 +216,13 @@ final class SetuptoolsProjectOptions {
       String name = key.replace('-', '_');
       TomlTableReader table = settings.tableAt(key);
       Map<String, SetupPyExpressionValue> entries = new LinkedHashMap<>();
-      table
-          .keys()
-          .forEach(entryKey ->
-              entries.put(
-                  entryKey.equals("*") ? "" : entryKey,
-                  table.isString(entryKey)
-                      ? new StringValue(table.string(entryKey))
-                      : toListValue(name, table.strings(entryKey))));
+      for (String entryKey : table.keys()) {
+        entries.put(
+            entryKey.equals("*") ? "" : entryKey,
+            table.isString(entryKey)
+                ? new StringValue(table.string(entryKey))
+                : toListValue(name, table.strings(entryKey)));
+      }
       if (settings.has(key)) {
         pyprojectOptions.put(name, SetupPyExpressionValue.ofDict(entries));
       }
@@ -257,14 +255,11 @@ final class SetuptoolsProjectOptions {
         });
     TomlTableReader extras = dynamicSettings.tableAt("optional-dependencies");
     if (!extras.keys().isEmpty()) {
-      pyprojectOptions.put(
-          "extras_require",
-          SetupPyExpressionValue.ofDict(
-              extras.keys().stream()
-                  .collect(
-                      Collectors.toMap(
-                          key -> key,
-                          key -> readAndJoinFiles(extras.table(key).stringOrStrings("file"))))));
+      Map<String, SetupPyExpressionValue> entries = new HashMap<>();
+      for (String extra : extras.keys()) {
+        entries.put(extra, readAndJoinFiles(extras.table(extra).stringOrStrings("file")));
+      }
+      pyprojectOptions.put("extras_require", SetupPyExpressionValue.ofDict(entries));
     }
     if (dynamicSettings.has("version")) {
       pyprojectOptions.put("version", SetupPyConstantValues.UNKNOWN);

@@ -116,32 +116,30 @@ public record StaticallyAnalyzedProject(
             .replaceFirst("(?s)[.:].*", "");
     List<String> backendPaths = backendSettings.strings("backend-path");
     Set<String> buildRequirementNames =
-        buildSystem.strings("requires").stream()
-            .map(line -> DeclaredRequirement.parse(line).requiredPackage().name())
-            .collect(Collectors.toSet());
+        readBuildRequirementNames(pyproject).collect(Collectors.toSet());
+    PredictedWheelContents predictedContents = new PredictedWheelContents();
+    ProjectBuildScripts buildScripts = new ProjectBuildScripts(projectFiles);
     BuildSimulationContext context =
         new BuildSimulationContext(
             projectFiles,
             pyproject,
             backendModule,
             buildRequirementNames,
-            new PredictedWheelContents(),
-            new ProjectBuildScripts(projectFiles));
+            predictedContents,
+            buildScripts);
     Optional<KnownBackend> declaredBackend =
         KNOWN_BACKENDS.stream()
             .filter(candidate -> candidate.modules().contains(backendModule))
             .findFirst();
     boolean isCustomBackend = declaredBackend.isEmpty() || !backendPaths.isEmpty();
     if (isCustomBackend) {
-      context.predictedContents().markIncomplete();
+      predictedContents.markIncomplete();
       backendPaths.forEach(path ->
-          context
-              .buildScripts()
-              .addEntryScript(ArchiveMemberPaths.join(path, backendModule + ".py")));
+          buildScripts.addEntryScript(ArchiveMemberPaths.join(path, backendModule + ".py")));
       backendPaths.stream()
           .map(path -> ArchiveMemberPaths.join(path, backendModule))
           .flatMap(path -> projectFiles.listFiles(path).stream())
-          .forEach(context.buildScripts()::addEntryScript);
+          .forEach(buildScripts::addEntryScript);
     }
     // An unknown backend usually wraps a known backend, so look for a known backend in the build
     // requirements.
@@ -158,7 +156,7 @@ public record StaticallyAnalyzedProject(
                     new UnknownBuildBackendSimulator()));
     DeclaredProjectMetadata metadata = backend.simulator().simulate(context);
     if (isCustomBackend) {
-      context.predictedContents().nativeBinaries.inferFromNativeSources(projectFiles);
+      predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
       metadata =
           DeclaredProjectMetadata.fromPyproject(
               pyproject,
@@ -171,25 +169,23 @@ public record StaticallyAnalyzedProject(
         .forEach((key, value) -> {
           if (value instanceof String path
               && VERSION_FILE_KEY_PATTERN.matcher(String.join(".", key)).matches()) {
-            context.predictedContents().versionFiles.add(ArchiveMemberPaths.normalize(path));
+            predictedContents.versionFiles.add(ArchiveMemberPaths.normalize(path));
           }
         });
     readSetuptoolsScmSettings(context);
-    context
-        .predictedContents()
-        .addOptionalPackageFiles(projectFiles, context.predictedContents()::isVersionFile);
-    context.predictedContents().removeShadowingFiles();
+    predictedContents.addOptionalPackageFiles(projectFiles, predictedContents::isVersionFile);
+    predictedContents.removeShadowingFiles();
     GitAttributes gitAttributes = new GitAttributes(projectFiles);
-    context.predictedContents().sdistOmissionFilter =
-        context.predictedContents().sdistOmissionFilter.or(gitAttributes::isExportIgnored);
+    predictedContents.sdistOmissionFilter =
+        predictedContents.sdistOmissionFilter.or(gitAttributes::isExportIgnored);
     return new StaticallyAnalyzedProject(
         projectFiles.tree,
         projectFiles.release,
         pyproject,
         backend.name(),
-        context.predictedContents(),
+        predictedContents,
         metadata,
-        context.buildScripts(),
+        buildScripts,
         projectFiles.requestedPaths,
         gitAttributes);
   }
@@ -228,15 +224,10 @@ public record StaticallyAnalyzedProject(
             .filter(backend -> backend.name().equals(backendName))
             .flatMap(backend -> backend.simulator().hintsToExclude(context, folder).stream())
             .toList();
-    return Optional.of(
-            Message.of(
-                    backendName
-                        + " would pack "
-                        + folder.path()
-                        + "/ into your project's own sdist"
-                        + (folder.isInWheel(context) ? " and wheel" : ""))
-                .withHints(hints))
-        .filter(_ -> !hints.isEmpty());
+    String archives = folder.isInWheel(context) ? "sdist and wheel" : "sdist";
+    String summary =
+        backendName + " would pack " + folder.path() + "/ into your project's own " + archives;
+    return hints.isEmpty() ? Optional.empty() : Optional.of(Message.of(summary).withHints(hints));
   }
 
   /// Returns a warning if setuptools would mistake this folder for a Python package.
@@ -296,6 +287,10 @@ public record StaticallyAnalyzedProject(
 
   /// Returns the package names listed in `build-system.requires`.
   public Stream<String> buildRequirementNames() {
+    return readBuildRequirementNames(pyproject);
+  }
+
+  private static Stream<String> readBuildRequirementNames(TomlTableReader pyproject) {
     return pyproject.tableAt("build-system").strings("requires").stream()
         .map(line -> DeclaredRequirement.parse(line).requiredPackage().name());
   }

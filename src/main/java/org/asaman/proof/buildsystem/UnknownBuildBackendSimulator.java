@@ -14,8 +14,7 @@ final class UnknownBuildBackendSimulator implements BuildBackendSimulator {
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
     context.buildScripts().addEntryScript("setup.py");
     PythonPackageAutoDiscovery.addDiscoveredPackages(context);
-    return DeclaredProjectMetadata.fromPyproject(
-        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    return context.readProjectTable();
   }
 
   @Override

@@ -44,8 +44,7 @@ final class UvBackendSimulator implements BuildBackendSimulator {
         .toStringMap()
         .forEach((scheme, sourceDirectory) ->
             context.addFilesToWheel(sourceDirectory, InstalledLayout.DATA + scheme, isIncluded));
-    return DeclaredProjectMetadata.fromPyproject(
-        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    return context.readProjectTable();
   }
 
   @Override
