@@ -80,18 +80,18 @@ public final class AuditEvidenceArchiveWriter {
   /// Adds a wheel to the archive, along with its sdist if available.
   public void addWheel(SbomWheelEntry wheelWithInputs, String filename) {
     wheels.add(wheelWithInputs);
-    wheelWithInputs
-        .wheel()
-        .file()
-        .ifPresent(file -> members.put("wheels/" + filename, () -> Files.newInputStream(file)));
+    SbomPythonPackage wheel = wheelWithInputs.wheel();
+    wheel.file().ifPresent(file -> addFile("wheels/" + filename, file));
     wheelWithInputs
         .sdist()
         .ifPresent(sdist ->
             sdistFetcher
-                .fetch(
-                    wheelWithInputs.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
-                .ifPresent(
-                    file -> members.put(sourcePath(sdist), () -> Files.newInputStream(file))));
+                .fetch(wheel.name(), sdist.filename(), sdist.sha256(), sdist.url())
+                .ifPresent(file -> addFile(sourcePath(sdist), file)));
+  }
+
+  private void addFile(String name, Path file) {
+    members.put(name, () -> Files.newInputStream(file));
   }
 
   /// Returns the sdist's path in the archive. Two sources can have the same name, such as
@@ -140,9 +140,7 @@ public final class AuditEvidenceArchiveWriter {
       attestationFiles
           .filter(Files::isRegularFile)
           .forEach(file ->
-              members.put(
-                  "evidence/" + PortablePath.relativize(attestationDirectory, file),
-                  () -> Files.newInputStream(file)));
+              addFile("evidence/" + PortablePath.relativize(attestationDirectory, file), file));
       addTextFile(
           "bom.cdx.json",
           new CycloneDxSbomGenerator(

@@ -225,12 +225,12 @@ public final class CycloneDxSbomGenerator {
     Map<String, Set<ProjectName>> requiredNamesByWheel = resolveRequiredPackages();
     findersByWheel.forEach((wheel, finder) -> {
       String id = wheel.wheel().bomRef();
-      dependenciesOf
-          .apply(id)
-          .addAll(findWheelBomRefs(requiredNamesByWheel.getOrDefault(id, Set.of())::contains));
+      SortedSet<String> dependencies = dependenciesOf.apply(id);
+      dependencies.addAll(
+          findWheelBomRefs(requiredNamesByWheel.getOrDefault(id, Set.of())::contains));
       finder.components().stream()
           .filter(SbomComponent::shipped)
-          .forEach(component -> dependenciesOf.apply(id).add(toBomRef(component)));
+          .forEach(component -> dependencies.add(toBomRef(component)));
       finder
           .buildDependencyGraph()
           .forEach((dependent, usedComponents) ->
@@ -305,19 +305,11 @@ public final class CycloneDxSbomGenerator {
         .put("bom-ref", wheel.wheel().bomRef());
     wheel
         .sdist()
-        .ifPresent(sdist ->
-            node.putArray("externalReferences")
-                .addObject()
-                .put("type", "source-distribution")
-                .put("url", sdist.url().map(Object::toString).orElse(sdist.filename()))
-                .putArray("hashes")
-                .addObject()
-                .put("alg", "SHA-256")
-                .put("content", sdist.sha256()));
-    wheel
-        .wheel()
-        .repositoryCheck()
-        .ifPresent(checkResult -> writeRepositoryCheck(node, checkResult));
+        .ifPresent(sdist -> {
+          String url = sdist.url().map(Object::toString).orElse(sdist.filename());
+          addHash(addReference(node, "source-distribution", url), "SHA-256", sdist.sha256());
+        });
+    wheel.wheel().repositoryCheck().ifPresent(result -> writeRepositoryCheck(node, result));
     writePatches(node, wheel.wheel().patches());
     if (wheel.isPublished()) {
       addProperty(node, "asaman:origin", "published");
@@ -403,11 +395,7 @@ public final class CycloneDxSbomGenerator {
         .filter(_ -> checkResult.status() == GitRepositoryCheckResult.Status.VERIFIED)
         .ifPresent(source -> {
           if (source.repositoryUrl().contains("://")) {
-            component
-                .withArray("externalReferences")
-                .addObject()
-                .put("type", "vcs")
-                .put("url", source.repositoryUrl());
+            ObjectNode _ = addReference(component, "vcs", source.repositoryUrl());
           }
           component
               .withObject("pedigree")
@@ -435,10 +423,7 @@ public final class CycloneDxSbomGenerator {
       // Grype ignores the CPEs of a system package, unless it is given another type.
       addProperty(node, "syft:package:type", "binary");
     }
-    component
-        .hashes()
-        .forEach((algorithm, hex) ->
-            node.withArray("hashes").addObject().put("alg", algorithm).put("content", hex));
+    component.hashes().forEach((algorithm, hex) -> addHash(node, algorithm, hex));
     for (SbomComponent.License license : component.licenses()) {
       // The CycloneDX schema allows an SPDX expression only as a component's sole license entry.
       ObjectNode entry = node.withArray("licenses").addObject();
@@ -451,20 +436,25 @@ public final class CycloneDxSbomGenerator {
     return node;
   }
 
+  private static ObjectNode addReference(ObjectNode node, String type, String url) {
+    return node.withArray("externalReferences").addObject().put("type", type).put("url", url);
+  }
+
+  private static void addHash(ObjectNode node, String algorithm, String hex) {
+    node.withArray("hashes").addObject().put("alg", algorithm).put("content", hex);
+  }
+
   private static void addProperty(ObjectNode node, String name, String value) {
     node.withArray("properties").addObject().put("name", name).put("value", value);
   }
 
   private static SbomComponent toComponent(CondaPackage condaPackage) {
-    return SbomComponent.of(
-            condaPackage.name(),
-            condaPackage.version().orElse(""),
-            condaPackage
-                .version()
-                .map(version ->
-                    SbomComponent.purl("conda", condaPackage.name(), version)
-                        + "?channel=conda-forge")
-                .orElse(""))
+    String name = condaPackage.name();
+    Optional<String> purl =
+        condaPackage
+            .version()
+            .map(version -> SbomComponent.purl("conda", name, version) + "?channel=conda-forge");
+    return SbomComponent.of(name, condaPackage.version().orElse(""), purl.orElse(""))
         .withHash("SHA-256", condaPackage.content().hash());
   }
 

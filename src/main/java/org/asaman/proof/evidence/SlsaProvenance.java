@@ -103,40 +103,28 @@ public record SlsaProvenance(
   /// Creates the unsigned provenance statement for a wheel that `asaman build` produced.
   static InTotoStatement createBuildStatement(BuildRecord record, AttestationAuthor author) {
     BuildRecord.Inputs inputs = record.inputs();
-    ArrayNode dependencies = JsonMapper.shared().createArrayNode();
-    inputs
-        .buildRequirements()
-        .forEach(buildDependency -> addBuildDependency(dependencies, buildDependency));
+    DependencyList dependencies = new DependencyList();
+    inputs.buildRequirements().forEach(dependencies::addWheel);
     inputs
         .pinnedToolchain()
-        .ifPresent(toolchain ->
-            addToolchain(
-                dependencies, PinnedToolchain.parse(toolchain.spec(), toolchain.packages())));
+        .map(toolchain -> PinnedToolchain.parse(toolchain.spec(), toolchain.packages()))
+        .ifPresent(dependencies::addToolchain);
     AppliedPatch.listedIn(inputs.buildSystem().settings(), PackageBuildConfig.NONE)
-        .forEach(patch -> addDependency(dependencies, "patch " + patch.name(), "", patch.sha256()));
-    inputs.crates().forEach(crate -> addCrate(dependencies, crate));
+        .forEach(patch -> dependencies.add("patch " + patch.name(), "", patch.sha256()));
+    inputs.crates().forEach(dependencies::addCrate);
     inputs
         .repair()
         .ifPresent(repair -> {
-          repair
-              .tools()
-              .forEach(buildDependency -> addBuildDependency(dependencies, buildDependency));
-          repair.grafted().forEach(library -> addBundledLibrary(dependencies, library));
+          repair.tools().forEach(dependencies::addWheel);
+          repair.grafted().forEach(dependencies::addBundledLibrary);
         });
-    inputs
-        .root()
-        .ifPresent(root ->
-            addDependency(
-                dependencies, "root file system", "", root.digest().replaceFirst("/.*", "")));
+    inputs.root().ifPresent(root -> dependencies.addRootFileSystem(root.digest()));
     if (!inputs.toolchain().isEmpty()) {
       String toolchainLines = String.join("\n", inputs.toolchain());
-      addDependency(
-          dependencies, "compilers and libraries", "", Digest.ofUtf8(toolchainLines).hash());
+      dependencies.add("compilers and libraries", "", Digest.ofUtf8(toolchainLines).hash());
     }
-    addDependency(
-        dependencies, "Python " + inputs.python().version(), "", record.run().interpreter());
-    addDependency(
-        dependencies, ACTION_DEPENDENCY_NAME, "", record.run().action().replaceFirst("/.*", ""));
+    dependencies.add("Python " + inputs.python().version(), "", record.run().interpreter());
+    dependencies.add(ACTION_DEPENDENCY_NAME, "", record.run().action().replaceFirst("/.*", ""));
     RebuildRecipe.PublishedFile sdist =
         new RebuildRecipe.PublishedFile(
             inputs.sdist().filename(), inputs.sdist().sha256(), Optional.empty());
@@ -161,23 +149,16 @@ public record SlsaProvenance(
       RebuiltWheelInfo rebuiltWheel,
       PublishedWheelComparison comparison,
       AttestationAuthor author) {
-    ArrayNode dependencies = JsonMapper.shared().createArrayNode();
-    recipe
-        .tools()
-        .forEach(buildDependency ->
-            addDependency(
-                dependencies,
-                buildDependency.filename(),
-                SbomComponent.purl("pypi", buildDependency.name(), buildDependency.version()),
-                buildDependency.sha256()));
-    recipe.toolchain().ifPresent(toolchain -> addToolchain(dependencies, toolchain));
-    rebuiltWheel.libraries().forEach(library -> addBundledLibrary(dependencies, library));
-    rebuiltWheel.crates().forEach(crate -> addCrate(dependencies, crate));
-    recipe
-        .root()
-        .ifPresent(root ->
-            addDependency(dependencies, "root file system", "", root.replaceFirst("/.*", "")));
-    addDependency(dependencies, ACTION_DEPENDENCY_NAME, "", rebuiltWheel.action());
+    DependencyList dependencies = new DependencyList();
+    for (RebuildRecipe.BuildDependencyWheel tool : recipe.tools()) {
+      String purl = SbomComponent.purl("pypi", tool.name(), tool.version());
+      dependencies.add(tool.filename(), purl, tool.sha256());
+    }
+    recipe.toolchain().ifPresent(dependencies::addToolchain);
+    rebuiltWheel.libraries().forEach(dependencies::addBundledLibrary);
+    rebuiltWheel.crates().forEach(dependencies::addCrate);
+    recipe.root().ifPresent(dependencies::addRootFileSystem);
+    dependencies.add(ACTION_DEPENDENCY_NAME, "", rebuiltWheel.action());
     ObjectNode predicate =
         createPredicate(
             BuildType.REBUILD,
@@ -192,30 +173,22 @@ public record SlsaProvenance(
         .put("name", comparison.fileName())
         .putObject("digest")
         .put("sha256", comparison.sha256());
-    byproduct
-        .putObject("annotations")
+    ObjectNode annotations = byproduct.putObject("annotations");
+    annotations
         .put("result", comparison.result().toString())
         .put("what", comparison.summary())
         .put("rules", comparison.rulesVersion());
     if (comparison.hasDifferentInstructions()) {
-      byproduct
-          .withObjectProperty("annotations")
-          .put(VerificationResultCause.OTHER_INSTRUCTIONS.toString(), true);
+      annotations.put(VerificationResultCause.OTHER_INSTRUCTIONS.toString(), true);
     }
-    comparison
-        .minorDifferences()
-        .forEach(note -> byproduct.withArray("/annotations/notes").add(note));
+    comparison.minorDifferences().forEach(text -> annotations.withArrayProperty("notes").add(text));
     comparison
         .lenientResult()
-        .ifPresent(result ->
-            byproduct
-                .withObjectProperty("annotations")
-                .put(RESULT_IGNORING_NOTES_KEY, result.toString()));
+        .ifPresent(result -> annotations.put(RESULT_IGNORING_NOTES_KEY, result.toString()));
     comparison
         .repositoryCheck()
-        .ifPresent(checkResult ->
-            GitComparisonResultSerializer.toProperties(checkResult)
-                .forEach(byproduct.withObject("/annotations/repository")::put));
+        .map(GitComparisonResultSerializer::toProperties)
+        .ifPresent(properties -> properties.forEach(annotations.putObject("repository")::put));
     // The statement's subject is the rebuilt wheel, never the published wheel. So a tool that
     // checks only the subject and the signature cannot mistake a failed comparison for approval.
     return new InTotoStatement(
@@ -229,7 +202,7 @@ public record SlsaProvenance(
       String purl,
       RebuildRecipe.PublishedFile sdist,
       JsonNode buildParameters,
-      ArrayNode dependencies,
+      DependencyList dependencies,
       AttestationAuthor author) {
     ObjectNode predicate = JsonMapper.shared().createObjectNode();
     ObjectNode definition =
@@ -241,28 +214,11 @@ public record SlsaProvenance(
     definition
         .putArray("resolvedDependencies")
         .add(sdistDescriptor.deepCopy())
-        .addAll(dependencies);
+        .addAll(dependencies.json);
     ObjectNode runDetails = predicate.putObject("runDetails");
     author.writeIdentity(runDetails.putObject("builder"));
     runDetails.putObject("metadata").put("finishedOn", author.time().toString());
     return predicate;
-  }
-
-  private static void addBuildDependency(
-      ArrayNode dependencies, BuildRecord.Requirement buildDependency) {
-    addDependency(
-        dependencies,
-        buildDependency.filename(),
-        SbomComponent.purl("pypi", buildDependency.name(), buildDependency.version()),
-        buildDependency.sha256());
-  }
-
-  private static void addBundledLibrary(ArrayNode dependencies, BuildRecord.Graft library) {
-    addDependency(
-        dependencies,
-        library.path(),
-        library.owner().map(SlsaProvenance::toPackageUrl).orElse(""),
-        library.sha256());
   }
 
   static String toPackageUrl(BuildRecord.Owner owner) {
@@ -274,32 +230,46 @@ public record SlsaProvenance(
             owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
   }
 
-  /// Appends a Rust crate to the JSON array of dependencies. The crate is given in the form `NAME
-  /// VERSION sha256:HASH`.
-  private static void addCrate(ArrayNode dependencies, String crate) {
-    String[] fields = crate.split(" ");
-    addDependency(
-        dependencies,
-        fields[0] + "-" + fields[1] + ".crate",
-        SbomComponent.purl("cargo", fields[0], fields[1]),
-        fields[2].replaceFirst("^sha256:", ""));
-  }
+  /// Builds the `resolvedDependencies` array of a provenance statement.
+  private static final class DependencyList {
+    final ArrayNode json = JsonMapper.shared().createArrayNode();
 
-  private static void addToolchain(ArrayNode dependencies, PinnedToolchain toolchain) {
-    toolchain
-        .packages()
-        .forEach(condaPackage ->
-            addDependency(
-                dependencies, condaPackage.fileName(), "", condaPackage.content().hash()));
-  }
-
-  private static void addDependency(
-      ArrayNode dependencies, String name, String uri, String sha256) {
-    ObjectNode dependency = dependencies.addObject().put("name", name);
-    if (!uri.isEmpty()) {
-      dependency.put("uri", uri);
+    void add(String name, String uri, String sha256) {
+      ObjectNode dependency = json.addObject().put("name", name);
+      if (!uri.isEmpty()) {
+        dependency.put("uri", uri);
+      }
+      dependency.putObject("digest").put("sha256", sha256);
     }
-    dependency.putObject("digest").put("sha256", sha256);
+
+    void addWheel(BuildRecord.Requirement wheel) {
+      add(
+          wheel.filename(),
+          SbomComponent.purl("pypi", wheel.name(), wheel.version()),
+          wheel.sha256());
+    }
+
+    void addBundledLibrary(BuildRecord.Graft library) {
+      String purl = library.owner().map(SlsaProvenance::toPackageUrl).orElse("");
+      add(library.path(), purl, library.sha256());
+    }
+
+    /// Adds a Rust crate, given in the form `NAME VERSION sha256:HASH`.
+    void addCrate(String crate) {
+      String[] fields = crate.split(" ");
+      add(
+          fields[0] + "-" + fields[1] + ".crate",
+          SbomComponent.purl("cargo", fields[0], fields[1]),
+          fields[2].replaceFirst("^sha256:", ""));
+    }
+
+    void addToolchain(PinnedToolchain toolchain) {
+      toolchain.packages().forEach(tool -> add(tool.fileName(), "", tool.content().hash()));
+    }
+
+    void addRootFileSystem(String digest) {
+      add("root file system", "", digest.replaceFirst("/.*", ""));
+    }
   }
 
   /// Verifies the signature of an attestation and parses its provenance.
