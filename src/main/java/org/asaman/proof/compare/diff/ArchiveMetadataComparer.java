@@ -1,11 +1,11 @@
 package org.asaman.proof.compare.diff;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.ArchiveDifference;
 
 /// Compares the metadata of two archives, such as member order, timestamps and permissions.
@@ -24,6 +24,10 @@ record ArchiveMetadataComparer(
   private record ValuePair(String label, String left, String right) {
     boolean isDifferent() {
       return !left.equals(right);
+    }
+
+    String describe() {
+      return label + ": " + left + " became " + right;
     }
   }
 
@@ -115,14 +119,9 @@ record ArchiveMetadataComparer(
     if (differingPairs.isEmpty()) {
       return;
     }
-    List<String> lines = new ArrayList<>();
-    for (ValuePair pair :
-        differingPairs.subList(0, Math.min(MAX_LISTED_MEMBERS, differingPairs.size()))) {
-      lines.add(pair.label() + ": " + pair.left() + " became " + pair.right());
-    }
-    if (differingPairs.size() > MAX_LISTED_MEMBERS) {
-      lines.add("and " + (differingPairs.size() - MAX_LISTED_MEMBERS) + " more");
-    }
+    List<String> lines =
+        ProblemFormatter.abbreviateLines(
+            differingPairs.stream().map(ValuePair::describe).toList(), MAX_LISTED_MEMBERS);
     String leftValue = differingPairs.getFirst().left();
     String rightValue = differingPairs.getFirst().right();
     collector.add(

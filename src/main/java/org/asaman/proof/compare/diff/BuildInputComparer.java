@@ -36,54 +36,38 @@ public final class BuildInputComparer {
     recordedInputs.toolchain().forEach(this::addToolchainLine);
     recordedInputs
         .pinnedToolchain()
-        .ifPresent(pinnedToolchain -> {
-          addInput(BuildDifferenceCause.TOOLCHAIN, "pinned", pinnedToolchain.spec());
-          pinnedToolchain
-              .packages()
-              .forEach(
-                  packageLine -> addPackageLine(BuildDifferenceCause.TOOLCHAIN, "", packageLine));
+        .ifPresent(pinned -> {
+          addInput(BuildDifferenceCause.TOOLCHAIN, "pinned", pinned.spec());
+          addPackageLines(BuildDifferenceCause.TOOLCHAIN, "", pinned.packages());
         });
     recordedInputs
         .root()
         .ifPresent(root -> {
           addInput(BuildDifferenceCause.TOOLCHAIN, "root", root.digest());
-          root.packages()
-              .forEach(packageLine ->
-                  addPackageLine(BuildDifferenceCause.SYSTEM_PACKAGE, "", packageLine));
+          addPackageLines(BuildDifferenceCause.SYSTEM_PACKAGE, "", root.packages());
         });
     for (BuildRecord.Requirement requirement : recordedInputs.buildRequirements()) {
       String description =
           requirement.version() + " " + requirement.filename() + " " + requirement.sha256();
       addInput(BuildDifferenceCause.BUILD_REQUIREMENT, requirement.name(), description);
     }
-    recordedInputs
-        .crates()
-        .forEach(crate -> addPackageLine(BuildDifferenceCause.BUILD_REQUIREMENT, "crate ", crate));
-    addInput(BuildDifferenceCause.SOURCE, "sdist", recordedInputs.sdist().sha256());
+    addPackageLines(BuildDifferenceCause.BUILD_REQUIREMENT, "crate ", recordedInputs.crates());
+    addSourceInput("sdist", recordedInputs.sdist().sha256());
     BuildRecord.BuildSystem buildSystem = recordedInputs.buildSystem();
-    addInput(BuildDifferenceCause.SOURCE, "build-backend", buildSystem.buildBackend());
-    addInput(
-        BuildDifferenceCause.SOURCE, "backend-path", String.join(", ", buildSystem.backendPath()));
-    addInput(BuildDifferenceCause.SOURCE, "requires", String.join(", ", buildSystem.requires()));
-    addInput(
-        BuildDifferenceCause.SOURCE,
-        "dynamic-requires",
-        String.join(", ", buildSystem.dynamicRequires()));
+    addSourceInput("build-backend", buildSystem.buildBackend());
+    addSourceInput("backend-path", String.join(", ", buildSystem.backendPath()));
+    addSourceInput("requires", String.join(", ", buildSystem.requires()));
+    addSourceInput("dynamic-requires", String.join(", ", buildSystem.dynamicRequires()));
     buildSystem
         .configSettings()
-        .forEach((name, values) ->
-            addInput(
-                BuildDifferenceCause.SOURCE, "config-settings " + name, String.join(", ", values)));
-    addInput(BuildDifferenceCause.SOURCE, "settings", String.join("; ", buildSystem.settings()));
-    addInput(BuildDifferenceCause.SOURCE, "network", recordedInputs.network() ? "allowed" : "");
-    addInput(
-        BuildDifferenceCause.SOURCE,
-        "source-date-epoch",
-        Long.toString(recordedInputs.sourceDateEpoch()));
+        .forEach(
+            (name, values) -> addSourceInput("config-settings " + name, String.join(", ", values)));
+    addSourceInput("settings", String.join("; ", buildSystem.settings()));
+    addSourceInput("network", recordedInputs.network() ? "allowed" : "");
+    addSourceInput("source-date-epoch", Long.toString(recordedInputs.sourceDateEpoch()));
     recordedInputs
         .environment()
-        .forEach(
-            (name, value) -> addInput(BuildDifferenceCause.SOURCE, "environment " + name, value));
+        .forEach((name, value) -> addSourceInput("environment " + name, value));
     recordedInputs.repair().ifPresent(this::addRepairInputs);
   }
 
@@ -93,15 +77,17 @@ public final class BuildInputComparer {
     String[] nameAndValue = line.split(": ", 2);
     String value = nameAndValue.length > 1 ? nameAndValue[1].strip() : "";
     if (nameAndValue[0].equals("packages")) {
-      addPackageLine(BuildDifferenceCause.SYSTEM_PACKAGE, "", value);
+      addPackageLines(BuildDifferenceCause.SYSTEM_PACKAGE, "", List.of(value));
     } else {
       addInput(BuildDifferenceCause.TOOLCHAIN, nameAndValue[0], value);
     }
   }
 
-  private void addPackageLine(BuildDifferenceCause category, String prefix, String line) {
-    String[] nameAndValue = line.split(" ", 2);
-    addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
+  private void addPackageLines(BuildDifferenceCause category, String prefix, List<String> lines) {
+    for (String line : lines) {
+      String[] nameAndValue = line.split(" ", 2);
+      addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
+    }
   }
 
   /// Adds the details of an `auditwheel repair` run to [#inputs]: program versions, options and
@@ -116,8 +102,12 @@ public final class BuildInputComparer {
       String version = bundledLibrary.owner().map(owner -> owner.version() + " ").orElse("");
       addInput(BuildDifferenceCause.SYSTEM_PACKAGE, name, version + bundledLibrary.sha256());
     }
-    addInput(BuildDifferenceCause.SOURCE, "repair asked", repair.asked().orElse(""));
-    addInput(BuildDifferenceCause.SOURCE, "repair strip", Boolean.toString(repair.strip()));
+    addSourceInput("repair asked", repair.asked().orElse(""));
+    addSourceInput("repair strip", Boolean.toString(repair.strip()));
+  }
+
+  private void addSourceInput(String name, String value) {
+    addInput(BuildDifferenceCause.SOURCE, name, value);
   }
 
   private void addInput(BuildDifferenceCause category, String name, String value) {

@@ -1,6 +1,5 @@
 package org.asaman.proof.compare.diff;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,7 @@ final class DiffableZipArchive extends DiffableArchive {
   private final ZipArchive archive;
   private final Map<String, ZipMember> entries = new HashMap<>();
 
-  DiffableZipArchive(Path file, ArchiveLimits limits) throws IOException {
+  DiffableZipArchive(Path file, ArchiveLimits limits) {
     super(file, "zip");
     archive = ZipArchive.open(file, limits);
     try {
@@ -37,13 +36,13 @@ final class DiffableZipArchive extends DiffableArchive {
         entries.put(entry.name(), entry);
         members.put(entry.name(), readAttributes(entry));
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (RuntimeException e) {
       archive.close();
       throw e;
     }
   }
 
-  private ArchiveMemberAttributes readAttributes(ZipMember entry) throws IOException {
+  private ArchiveMemberAttributes readAttributes(ZipMember entry) {
     return new ArchiveMemberAttributes(
         entry.isDirectory()
             ? ArchiveMemberAttributes.MemberType.FOLDER
@@ -53,7 +52,8 @@ final class DiffableZipArchive extends DiffableArchive {
         hashStream(archive.read(entry)),
         entry.isExecutable(),
         entry.isSymlink()
-            ? new String(readEntry(entry, MAX_LINK_TARGET_BYTES), StandardCharsets.UTF_8)
+            ? new String(
+                archive.readFirstBytes(entry, MAX_LINK_TARGET_BYTES), StandardCharsets.UTF_8)
             : "",
         TIME_FORMAT.format(entry.modifiedTime()),
         String.format(Locale.ROOT, "%06o", entry.unixMode()),
@@ -65,12 +65,6 @@ final class DiffableZipArchive extends DiffableArchive {
   private Digest hashStream(InputStream content) {
     return ExceptionTranslator.read(
         file, () -> content, in -> Digest.copyAndHash(in, OutputStream.nullOutputStream()));
-  }
-
-  private byte[] readEntry(ZipMember entry, int maxBytes) throws IOException {
-    try (InputStream in = archive.read(entry)) {
-      return in.readNBytes(maxBytes);
-    }
   }
 
   private static String describeFlags(ZipMember entry) {
@@ -87,8 +81,8 @@ final class DiffableZipArchive extends DiffableArchive {
   }
 
   @Override
-  byte[] readMemberBytes(String path) throws IOException {
-    return readEntry(Objects.requireNonNull(entries.get(path)), MAX_MEMBER_BYTES);
+  byte[] readMemberBytes(String path) {
+    return archive.readFirstBytes(Objects.requireNonNull(entries.get(path)), MAX_MEMBER_BYTES);
   }
 
   @Override

@@ -9,9 +9,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IOSupplier;
 import org.asaman.formats.archive.StrictGzipInputStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.result.ArchiveDifference;
 
 /// Compares the contents of two files. Tries a format-specific comparison (archive, metadata, JSON
@@ -20,12 +22,6 @@ import org.asaman.proof.result.ArchiveDifference;
 /// @param comparesFunctions whether to also compare ELF files function by function
 record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
   private static final int MAX_NESTING_DEPTH = 4;
-
-  /// One way to compare two files, such as parsing both as JSON. Throws `IOException` if either
-  /// file cannot be parsed.
-  private interface ComparisonStrategy {
-    List<ArchiveDifference> findDifferences() throws IOException;
-  }
 
   /// Reports how two versions of a file differ. `left` and `right` must not be equal.
   ///
@@ -51,14 +47,12 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
         displayPath, ArchiveDifference.Kind.BINARY, "byte " + mismatchOffset, leftHex, rightHex);
   }
 
-  private boolean tryStrategy(ComparisonStrategy strategy) {
-    try {
-      List<ArchiveDifference> differences = strategy.findDifferences();
-      differences.forEach(collector::add);
-      return !differences.isEmpty();
-    } catch (IOException _) {
-      return false;
-    }
+  /// Tries one way to compare two files, such as parsing both as JSON, and returns true if it
+  /// reported a difference. `strategy` throws `IOException` if either file cannot be parsed.
+  private boolean tryStrategy(IOSupplier<List<ArchiveDifference>> strategy) {
+    List<ArchiveDifference> differences = ExceptionTranslator.tryRead(strategy).orElse(List.of());
+    differences.forEach(collector::add);
+    return !differences.isEmpty();
   }
 
   private List<ArchiveDifference> compareKnownFormat(
@@ -124,10 +118,7 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
       try {
         DiffableArchive archive =
             DiffableArchive.open(Files.write(file, content), collector.nestedLimits());
-        archive
-            .members
-            .values()
-            .forEach(member -> collector.addUnpackedBytes(member.digest().size()));
+        archive.members.forEach((_, member) -> collector.addUnpackedBytes(member.digest().size()));
         return archive;
       } finally {
         Files.delete(file);

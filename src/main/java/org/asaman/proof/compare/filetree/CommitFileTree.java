@@ -160,9 +160,7 @@ public final class CommitFileTree implements FileTree {
 
   /// Converts a path in this tree into a path relative to the repository root.
   public String toRepositoryPath(String path) {
-    return hasFile(path)
-        ? Objects.requireNonNull(entriesByPath.get(path)).path()
-        : rootDirectory + path;
+    return hasFile(path) ? entry(path).path() : rootDirectory + path;
   }
 
   /// Returns the Git entry of the file at `path`, which must exist.
@@ -293,17 +291,15 @@ public final class CommitFileTree implements FileTree {
   /// Returns the target of the symlink at `path`, or empty if there is no symlink or its target is
   /// absolute.
   public Optional<String> findSymlinkTarget(String path) {
-    return gitTree
-        .findEntry(rootDirectory + path)
-        .filter(entry -> entry.mode() == Mode.LINK)
-        .flatMap(this::readSymlinkTarget);
+    return findEntry(path, Mode.LINK).flatMap(this::readSymlinkTarget);
   }
 
   public boolean isSubmodule(String path) {
-    return gitTree
-        .findEntry(rootDirectory + path)
-        .filter(entry -> entry.mode() == Mode.SUBMODULE)
-        .isPresent();
+    return findEntry(path, Mode.SUBMODULE).isPresent();
+  }
+
+  private Optional<Entry> findEntry(String path, Mode mode) {
+    return gitTree.findEntry(rootDirectory + path).filter(entry -> entry.mode() == mode);
   }
 
   /// Returns the submodule that contains `path` if Git could not fetch that submodule, and empty

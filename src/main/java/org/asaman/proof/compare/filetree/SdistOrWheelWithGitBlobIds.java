@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,25 +56,17 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
   }
 
   private BlobIdIndex buildIndex(String sampleObjectId) {
-    Map<FileContentFingerprint, String> idsByFingerprint = new HashMap<>();
+    BlobIdIndex index = new BlobIdIndex(new TreeMap<>(), new HashMap<>());
     for (String path : files.paths()) {
       try (InputStream in =
           files instanceof SdistFileTree sdist ? sdist.openExtracted(path) : files.open(path)) {
-        idsByFingerprint.put(
-            files.fingerprint(path),
-            GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in));
+        String blobId = GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in);
+        index.idsByPath().put(path, blobId);
+        index.pathsById().putIfAbsent(blobId, path);
       } catch (IOException e) {
         throw AsamanException.unreadable(fileName, e);
       }
     }
-    BlobIdIndex index = new BlobIdIndex(new TreeMap<>(), new HashMap<>());
-    files
-        .paths()
-        .forEach(path ->
-            index
-                .idsByPath()
-                .put(path, Objects.requireNonNull(idsByFingerprint.get(files.fingerprint(path)))));
-    index.idsByPath().forEach((path, blobId) -> index.pathsById().putIfAbsent(blobId, path));
     return index;
   }
 

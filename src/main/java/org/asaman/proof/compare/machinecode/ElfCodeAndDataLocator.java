@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
+import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 
 /// Guesses where each function and data section of the rebuilt ELF file lies in the published file.
@@ -35,8 +36,8 @@ final class ElfCodeAndDataLocator {
       List<RebuiltX86FunctionLayout> functions,
       List<ElfSectionsAndSymbols.SymbolEntry> publishedSymbols) {
     this.addressMap = addressMap;
-    publishedImage = addressMap.publishedLibrary.image();
-    rebuiltImage = addressMap.rebuiltLibrary.image();
+    publishedImage = addressMap.publishedImage;
+    rebuiltImage = addressMap.rebuiltImage;
     addressMap.publishedLibrary.unwindEntries().stream()
         .filter(unwindEntry ->
             publishedImage.isMapped(unwindEntry.start(), unwindEntry.size(), ElfMemoryImage.EXECUTE)
@@ -175,13 +176,9 @@ final class ElfCodeAndDataLocator {
       shiftCountsByBlock.clear();
       for (Block block : locatedBlocks) {
         long shift = addressMap.addressShifts.getOrDefault(block, 0L);
-        addressMap
-            .rebuiltLibrary
-            .relocations()
-            .entriesByAddress
-            .subMap(block.start(), block.end())
-            .keySet()
-            .forEach(address -> addShiftFromPointers(address, address + shift));
+        for (Relocation relocation : addressMap.rebuiltRelocationsIn(block)) {
+          addShiftFromPointers(relocation.address(), relocation.address() + shift);
+        }
       }
     }
     // No reference leads to the remaining data sections. Assume that each moved by the same

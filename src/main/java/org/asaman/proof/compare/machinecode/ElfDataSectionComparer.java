@@ -18,8 +18,8 @@ final class ElfDataSectionComparer {
 
   ElfDataSectionComparer(PublishedToRebuiltAddressMap addressMap) {
     this.addressMap = addressMap;
-    publishedImage = addressMap.publishedLibrary.image();
-    rebuiltImage = addressMap.rebuiltLibrary.image();
+    publishedImage = addressMap.publishedImage;
+    rebuiltImage = addressMap.rebuiltImage;
   }
 
   void checkSection(Block block) {
@@ -43,13 +43,7 @@ final class ElfDataSectionComparer {
         DATA,
         block.name());
     var checkedBytes = new BitSet();
-    for (Relocation relocation :
-        addressMap
-            .rebuiltLibrary
-            .relocations()
-            .entriesByAddress
-            .subMap(block.start(), block.end())
-            .values()) {
+    for (Relocation relocation : addressMap.rebuiltRelocationsIn(block)) {
       requireDataMatch(
           relocation.address() + 8 <= block.end()
               && addressMap.relocationMatches(relocation, relocation.address() + shift),

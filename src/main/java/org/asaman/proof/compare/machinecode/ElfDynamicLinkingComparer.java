@@ -83,7 +83,7 @@ record ElfDynamicLinkingComparer(
     checkSearchPaths(publishedSection, rebuiltSection);
     // When auditwheel bundles libraries, patchelf leaves stale data behind: the old address of the
     // dynamic section, the old library names and the old search path.
-    ElfMemoryImage image = addressMap.publishedLibrary.image();
+    ElfMemoryImage image = addressMap.publishedImage;
     if (publishedSection.has(ElfDynamicSection.Tag.PLTGOT)) {
       long address = image.readUnsigned(publishedSection.get(ElfDynamicSection.Tag.PLTGOT), 8);
       require(

@@ -41,8 +41,8 @@ public final class ElfEquivalenceProver {
       PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
     this.addressMap = addressMap;
     this.bundledLibraries = bundledLibraries;
-    publishedImage = addressMap.publishedLibrary.image();
-    rebuiltImage = addressMap.rebuiltLibrary.image();
+    publishedImage = addressMap.publishedImage;
+    rebuiltImage = addressMap.rebuiltImage;
   }
 
   /// Compares a published ELF file with its rebuild. A malformed file is reported in the result and

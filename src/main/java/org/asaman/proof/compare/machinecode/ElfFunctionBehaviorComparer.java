@@ -47,15 +47,12 @@ final class ElfFunctionBehaviorComparer {
   private ElfFunctionBehaviorComparer(PublishedToRebuiltAddressMap addressMap) {
     this.addressMap = addressMap;
     registerAnalyzer = new X86RegisterUsageAnalyzer(addressMap);
-    addressMap
-        .rebuiltLibrary
-        .unwindEntries()
-        .forEach(unwindEntry -> rebuiltUnwindEntriesByStart.put(unwindEntry.start(), unwindEntry));
-    addressMap
-        .publishedLibrary
-        .unwindEntries()
-        .forEach(
-            unwindEntry -> publishedUnwindEntriesByStart.put(unwindEntry.start(), unwindEntry));
+    for (UnwindEntry entry : addressMap.rebuiltLibrary.unwindEntries()) {
+      rebuiltUnwindEntriesByStart.put(entry.start(), entry);
+    }
+    for (UnwindEntry entry : addressMap.publishedLibrary.unwindEntries()) {
+      publishedUnwindEntriesByStart.put(entry.start(), entry);
+    }
     Map<Block, RebuiltX86FunctionLayout> layoutsByBlock =
         addressMap.functions.stream()
             .collect(Collectors.toMap(RebuiltX86FunctionLayout::block, layout -> layout));
@@ -124,12 +121,7 @@ final class ElfFunctionBehaviorComparer {
     return addressMap.functions.stream()
             .noneMatch(layout -> RUST_SYMBOL_PATTERN.matcher(layout.block().name()).matches())
         && addressMap.functions.stream()
-            .flatMap(layout ->
-                RebuiltX86FunctionLayout.decodeInstructions(
-                    addressMap.rebuiltLibrary.image(),
-                    layout.block().start(),
-                    layout.block().size())
-                    .stream())
+            .flatMap(layout -> addressMap.decodeRebuilt(layout.block()).stream())
             .noneMatch(instruction ->
                 instruction.isSaveRestoreInstruction()
                     || instruction.getMnemonic() == Mnemonic.INSERTQ)
@@ -177,13 +169,13 @@ final class ElfFunctionBehaviorComparer {
     Block entryBlock = parts.getFirst().block();
     X86FunctionEquivalenceProver.prove(
         new DisassembledX86Function(
-            addressMap.rebuiltLibrary.image(),
+            addressMap.rebuiltImage,
             namesByRebuiltEntry,
             jumpTables,
             reference ->
                 requireValidTarget(targets.get((long) reference.operandAddress()), entryBlock)),
         new DisassembledX86Function(
-            addressMap.publishedLibrary.image(),
+            addressMap.publishedImage,
             namesByPublishedEntry,
             readPublishedJumpTables(jumpTables),
             reference ->
@@ -207,10 +199,8 @@ final class ElfFunctionBehaviorComparer {
         && publishedEntry.size() <= 2 * rebuiltEntry.size() + SIZE_SLACK_BYTES
         && publishedEntry.rules().length() <= 2 * rebuiltEntry.rules().length() + SIZE_SLACK_BYTES
         && publishedEntry.commonInfo().rules().equals(rebuiltEntry.commonInfo().rules())
-        && addressMap
-            .publishedLibrary
-            .image()
-            .isMapped(publishedEntry.start(), publishedEntry.size(), ElfMemoryImage.EXECUTE);
+        && addressMap.publishedImage.isMapped(
+            publishedEntry.start(), publishedEntry.size(), ElfMemoryImage.EXECUTE);
   }
 
   /// Returns the function or data in the rebuilt ELF file that corresponds to `publishedAddress`,
@@ -260,7 +250,7 @@ final class ElfFunctionBehaviorComparer {
 
   private X86Function.ExternalTarget toExternalTarget(Reference reference) {
     Block block = addressMap.findTargetBlock(reference.operandAddress(), reference.target());
-    ElfMemoryImage image = addressMap.rebuiltLibrary.image();
+    ElfMemoryImage image = addressMap.rebuiltImage;
     boolean isConstant =
         addressMap.rebuiltBlocks.isInGot(reference.target())
             || (image.isMapped(reference.target(), 16, ElfMemoryImage.READ)
@@ -299,8 +289,7 @@ final class ElfFunctionBehaviorComparer {
       publishedTables.put(
           address,
           LongStream.range(0, entries.size())
-              .mapToObj(
-                  i -> start + addressMap.publishedLibrary.image().readSigned(start + 4 * i, 4))
+              .mapToObj(i -> start + addressMap.publishedImage.readSigned(start + 4 * i, 4))
               .toList());
     });
     return publishedTables;

@@ -13,7 +13,7 @@ record ElfFunctionLayoutComparer(PublishedToRebuiltAddressMap addressMap) {
   private static final int WIDE_ALIGNMENT_BYTES = 32;
 
   void check() {
-    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltImage;
     boolean hasWideAlignment =
         addressMap.rebuiltBlocks.sections.headers().stream()
             .anyMatch(
@@ -28,13 +28,8 @@ record ElfFunctionLayoutComparer(PublishedToRebuiltAddressMap addressMap) {
       require(
           block.start() + shift >= previousEnd + previousShift
               && shift % block.alignment() == 0
-              && addressMap
-                  .publishedLibrary
-                  .image()
-                  .isMapped(
-                      block.start() + shift,
-                      addressMap.publishedSize(block),
-                      ElfMemoryImage.EXECUTE),
+              && addressMap.publishedImage.isMapped(
+                  block.start() + shift, addressMap.publishedSize(block), ElfMemoryImage.EXECUTE),
           LINKING,
           location);
       boolean isRealigned =
@@ -91,8 +86,8 @@ record ElfFunctionLayoutComparer(PublishedToRebuiltAddressMap addressMap) {
   ///
   /// @param shift the function's published address minus its rebuilt address
   private boolean fallsThroughToSameCode(RebuiltX86FunctionLayout function, long shift) {
-    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
-    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltImage;
+    ElfMemoryImage publishedImage = addressMap.publishedImage;
     long rebuiltNextAddress = ElfPaddingValidator.skipNops(rebuiltImage, function.block().end());
     long publishedNextAddress =
         ElfPaddingValidator.skipNops(publishedImage, function.block().end() + shift);

@@ -22,8 +22,8 @@ final class ElfProgramHeaderComparer {
   /// Checks that the published file's program headers directly follow its ELF header, and that its
   /// ELF notes match those of the rebuilt file.
   static void checkHeaderTableAndNotes(PublishedToRebuiltAddressMap addressMap) {
-    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
-    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    ElfMemoryImage publishedImage = addressMap.publishedImage;
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltImage;
     long tableOffset = publishedImage.readAtOffset(32, 8);
     long size = 56L * publishedImage.segments.size();
     require(
@@ -38,8 +38,8 @@ final class ElfProgramHeaderComparer {
   }
 
   static void checkSegments(PublishedToRebuiltAddressMap addressMap) {
-    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
-    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    ElfMemoryImage publishedImage = addressMap.publishedImage;
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltImage;
     for (int type :
         List.of(
             PT_INTERP,

@@ -79,9 +79,7 @@ final class FunctionPointerArithmeticDetector {
   /// @return true if the function jumps to a computed address, reads code as data or manipulates a
   ///   return address
   private boolean scanForPointerArithmetic(Block function) {
-    List<Instruction> instructions =
-        RebuiltX86FunctionLayout.decodeInstructions(
-            addressMap.rebuiltLibrary.image(), function.start(), function.size());
+    List<Instruction> instructions = addressMap.decodeRebuilt(function);
     for (Instruction instruction : instructions) {
       long operandAddress =
           instruction.isIPRelativeMemoryOperand() ? instruction.ipRelativeMemoryAddress() : 0;
@@ -183,7 +181,7 @@ final class FunctionPointerArithmeticDetector {
       }
       Instruction instruction =
           RebuiltX86FunctionLayout.createDecoder(
-                  addressMap.rebuiltLibrary.image(),
+                  addressMap.rebuiltImage,
                   pointer.instructionAddress,
                   block.end() - pointer.instructionAddress)
               .decode();

@@ -4,6 +4,7 @@ import com.github.icedland.iced.x86.Instruction;
 import com.github.icedland.iced.x86.Mnemonic;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class PublishedToRebuiltAddressMap {
   final ElfSharedLibrary publishedLibrary;
   final ElfSharedLibrary rebuiltLibrary;
+  final ElfMemoryImage publishedImage;
+  final ElfMemoryImage rebuiltImage;
   final ElfFunctionsAndDataSections rebuiltBlocks;
   final List<RebuiltX86FunctionLayout> functions;
   private final BitSet addressesInsideNopRuns = new BitSet();
@@ -55,21 +58,21 @@ final class PublishedToRebuiltAddressMap {
   PublishedToRebuiltAddressMap(ElfSharedLibrary publishedLibrary, ElfSharedLibrary rebuiltLibrary) {
     this.publishedLibrary = publishedLibrary;
     this.rebuiltLibrary = rebuiltLibrary;
+    publishedImage = publishedLibrary.image();
+    rebuiltImage = rebuiltLibrary.image();
     rebuiltBlocks = new ElfFunctionsAndDataSections(rebuiltLibrary);
     functions =
         rebuiltBlocks.functions.values().stream()
-            .map(block ->
-                RebuiltX86FunctionLayout.decode(rebuiltLibrary.image(), rebuiltBlocks, block))
+            .map(block -> RebuiltX86FunctionLayout.decode(rebuiltImage, rebuiltBlocks, block))
             .toList();
-    functions.forEach(function ->
-        function
-            .nopRuns()
-            .forEach(nopRun ->
-                addressesInsideNopRuns.set((int) nopRun.start() + 1, (int) nopRun.end())));
-    functions.forEach(function ->
-        function.references().stream()
-            .filter(reference -> !reference.isBranch())
-            .forEach(reference -> referencedAddresses.add(reference.target())));
+    for (RebuiltX86FunctionLayout function : functions) {
+      function
+          .nopRuns()
+          .forEach(run -> addressesInsideNopRuns.set((int) run.start() + 1, (int) run.end()));
+      function.references().stream()
+          .filter(reference -> !reference.isBranch())
+          .forEach(reference -> referencedAddresses.add(reference.target()));
+    }
     for (RebuiltX86FunctionLayout function : functions) {
       for (Reference reference : function.references()) {
         List<Long> jumpTargets =
@@ -92,9 +95,7 @@ final class PublishedToRebuiltAddressMap {
     Map<Integer, Long> tableAddressByRegister = new HashMap<>();
     Map<Integer, Integer> baseByEntryRegister = new HashMap<>();
     Map<Integer, Long> tableByTargetRegister = new HashMap<>();
-    for (Instruction instruction :
-        RebuiltX86FunctionLayout.decodeInstructions(
-            rebuiltLibrary.image(), function.start(), function.size())) {
+    for (Instruction instruction : decodeRebuilt(function)) {
       int register = instruction.getOp0Register();
       Long tableAddress = tableByTargetRegister.remove(register);
       Integer baseRegister = baseByEntryRegister.remove(register);
@@ -137,10 +138,10 @@ final class PublishedToRebuiltAddressMap {
         (entryAddress == start || !referencedAddresses.contains(entryAddress))
             && rebuiltBlocks.holdsRelativeOffset(entryAddress);
         entryAddress += 4) {
-      targets.add(start + rebuiltLibrary.image().readSigned(entryAddress, 4));
+      targets.add(start + rebuiltImage.readSigned(entryAddress, 4));
     }
     return targets.stream()
-            .allMatch(target -> rebuiltLibrary.image().isMapped(target, 1, ElfMemoryImage.EXECUTE))
+            .allMatch(target -> rebuiltImage.isMapped(target, 1, ElfMemoryImage.EXECUTE))
         ? targets
         : List.of();
   }
@@ -160,6 +161,19 @@ final class PublishedToRebuiltAddressMap {
             .forEach(i -> verifiedJumpTableEntries.add(start + 4 * i)));
   }
 
+  List<Instruction> decodeRebuilt(Block function) {
+    return RebuiltX86FunctionLayout.decodeInstructions(
+        rebuiltImage, function.start(), function.size());
+  }
+
+  Collection<Relocation> rebuiltRelocationsIn(Block block) {
+    return rebuiltLibrary
+        .relocations()
+        .entriesByAddress
+        .subMap(block.start(), block.end())
+        .values();
+  }
+
   /// Returns the size in bytes of the function in the published file.
   long publishedSize(Block function) {
     return rewrittenFunctionSizes.getOrDefault(function, function.size());
@@ -172,12 +186,9 @@ final class PublishedToRebuiltAddressMap {
   long readPublishedTarget(Reference rebuiltOperand, long shift) {
     return rebuiltOperand.target()
         + shift
-        + publishedLibrary
-            .image()
-            .readSigned(rebuiltOperand.operandAddress() + shift, rebuiltOperand.widthBytes())
-        - rebuiltLibrary
-            .image()
-            .readSigned(rebuiltOperand.operandAddress(), rebuiltOperand.widthBytes());
+        + publishedImage.readSigned(
+            rebuiltOperand.operandAddress() + shift, rebuiltOperand.widthBytes())
+        - rebuiltImage.readSigned(rebuiltOperand.operandAddress(), rebuiltOperand.widthBytes());
   }
 
   /// Returns the function or data section that a pointer in the rebuilt file refers to. Returns
@@ -245,7 +256,7 @@ final class PublishedToRebuiltAddressMap {
     // match.
     return rebuiltAddress == function.end()
         ? ElfPaddingValidator.hasEquivalentPadding(
-            rebuiltLibrary.image(), rebuiltAddress, publishedLibrary.image(), publishedAddress)
+            rebuiltImage, rebuiltAddress, publishedImage, publishedAddress)
         : remainingNopsMatch(rebuiltAddress, publishedAddress);
   }
 
@@ -257,18 +268,17 @@ final class PublishedToRebuiltAddressMap {
     long remainingBytes =
         addressesInsideNopRuns.nextClearBit((int) rebuiltAddress) - rebuiltAddress;
     return remainingBytes == 0
-        || rebuiltLibrary
-            .image()
+        || rebuiltImage
             .readHex(rebuiltAddress, remainingBytes)
-            .equals(publishedLibrary.image().readHex(publishedAddress, remainingBytes));
+            .equals(publishedImage.readHex(publishedAddress, remainingBytes));
   }
 
   private boolean gotSlotsMatch(long rebuiltAddress, long publishedAddress) {
     Relocation relocation = rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress);
     if (relocation == null
         || !relocationMatches(relocation, publishedAddress)
-        || rebuiltLibrary.image().staysWritable(rebuiltAddress)
-            != publishedLibrary.image().staysWritable(publishedAddress)) {
+        || rebuiltImage.staysWritable(rebuiltAddress)
+            != publishedImage.staysWritable(publishedAddress)) {
       return false;
     }
     publishedLibrary.relocations().markGotSlotChecked(publishedAddress);
@@ -281,8 +291,8 @@ final class PublishedToRebuiltAddressMap {
       return offsetRelocation != null
           ? relocationMatches(offsetRelocation, publishedAddress + 8)
           : !publishedLibrary.relocations().overlaps(publishedAddress + 8, 8)
-              && rebuiltLibrary.image().readUnsigned(rebuiltAddress + 8, 8)
-                  == publishedLibrary.image().readUnsigned(publishedAddress + 8, 8);
+              && rebuiltImage.readUnsigned(rebuiltAddress + 8, 8)
+                  == publishedImage.readUnsigned(publishedAddress + 8, 8);
     }
     return true;
   }

@@ -88,7 +88,7 @@ final class X86RegisterUsageAnalyzer {
 
   X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
     this.addressMap = addressMap;
-    image = addressMap.rebuiltLibrary.image();
+    image = addressMap.rebuiltImage;
     addressMap.rebuiltLibrary.symbols().stream()
         .filter(ElfDynamicSymbolReader.DynamicSymbol::isDefined)
         .forEach(symbol -> exportAddresses.put(symbol.versionedName(), symbol.value()));
@@ -254,8 +254,7 @@ final class X86RegisterUsageAnalyzer {
       // Treat running past a function's end as a jump to an unknown target. In compiled code that
       // path is unreachable, but hand-written assembly may really take it.
       hasUnknownJumpTarget |= fallThroughFunctions.contains(block);
-      for (Instruction instruction :
-          RebuiltX86FunctionLayout.decodeInstructions(image, block.start(), block.size())) {
+      for (Instruction instruction : addressMap.decodeRebuilt(block)) {
         writeMask |= computeAccessedRegisterMask(instruction, false);
         hasUnknownJumpTarget |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
         long branchTarget = instruction.getNearBranchTarget();

@@ -144,7 +144,7 @@ final class X86BasicBlockInterpreter {
   ///
   /// @param target the ID of the symbolic expression for the jump's destination
   private void logTailCall(int target, X86CallingConventions.CalleeEffects callee) {
-    // Besides the arguments, record the return value registers that the callee may leave unchanged,
+    // Besides the arguments, log the return value registers that the callee may leave unchanged,
     // because their values reach the original caller.
     instructionInterpreter.sideEffects.add(readVectorArgumentCount(callee));
     logFunctionExit(

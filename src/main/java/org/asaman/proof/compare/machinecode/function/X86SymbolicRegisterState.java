@@ -172,30 +172,21 @@ final class X86SymbolicRegisterState {
         && setter.mnemonic == Mnemonic.CMP) {
       int left = slots[LEFT_OPERAND_SLOT];
       int right = slots[RIGHT_OPERAND_SLOT];
+      int setterTerm = slots[FLAG_SETTER_SLOT];
       switch (positiveCode) {
         case ConditionCode.E -> {
           return new Condition(
               terms.internOperation(
-                  "equal", slots[FLAG_SETTER_SLOT], Math.min(left, right), Math.max(left, right)),
+                  "equal", setterTerm, Math.min(left, right), Math.max(left, right)),
               isNegated);
         }
         case ConditionCode.L, ConditionCode.B -> {
-          return new Condition(
-              terms.internOperation(
-                  positiveCode == ConditionCode.L ? "less" : "below",
-                  slots[FLAG_SETTER_SLOT],
-                  left,
-                  right),
-              isNegated);
+          String name = positiveCode == ConditionCode.L ? "less" : "below";
+          return new Condition(terms.internOperation(name, setterTerm, left, right), isNegated);
         }
         case ConditionCode.LE, ConditionCode.BE -> {
-          return new Condition(
-              terms.internOperation(
-                  positiveCode == ConditionCode.LE ? "less" : "below",
-                  slots[FLAG_SETTER_SLOT],
-                  right,
-                  left),
-              !isNegated);
+          String name = positiveCode == ConditionCode.LE ? "less" : "below";
+          return new Condition(terms.internOperation(name, setterTerm, right, left), !isNegated);
         }
         default -> {}
       }
