@@ -60,22 +60,18 @@ public record EggInfoMetadata(
   /// Returns a copy of the metadata in which values computed at build time, such as dynamic
   /// dependencies, are filled in from `PKG-INFO` and `.egg-info`.
   public DeclaredProjectMetadata fillDynamicFields(DeclaredProjectMetadata declaredMetadata) {
+    PartiallyKnownList<DeclaredRequirement> dynamicExtras =
+        PartiallyKnownList.of(requirements)
+            .filter(requirement -> declaredMetadata.hasDynamicExtras() && requirement.isOptional())
+            .map(requirement -> requirement.withMarker("extra != ''"));
+    String requiresPython = String.join(",", pkgInfo.values("Requires-Python"));
     return new DeclaredProjectMetadata(
         declaredMetadata.name(),
         declaredMetadata.version(),
         declaredMetadata
             .requiresPython()
-            .or(() ->
-                DeclaredRequirement.tryParseSpecifiers(
-                    String.join(",", pkgInfo.values("Requires-Python")))),
-        appendIfIncomplete(declaredMetadata.requirements(), requirements)
-            .plus(
-                PartiallyKnownList.of(
-                    requirements.stream()
-                        .filter(requirement ->
-                            declaredMetadata.hasDynamicExtras() && requirement.isOptional())
-                        .map(requirement -> requirement.withMarker("extra != ''"))
-                        .toList())),
+            .or(() -> DeclaredRequirement.tryParseSpecifiers(requiresPython)),
+        appendIfIncomplete(declaredMetadata.requirements(), requirements).plus(dynamicExtras),
         appendIfIncomplete(declaredMetadata.entryPoints(), entryPoints));
   }
 

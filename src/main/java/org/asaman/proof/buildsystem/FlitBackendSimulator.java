@@ -2,8 +2,6 @@ package org.asaman.proof.buildsystem;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
@@ -53,36 +51,28 @@ final class FlitBackendSimulator implements BuildBackendSimulator {
         path -> sdistExcludes.stream().anyMatch(glob -> glob.matchesPathOrAncestor(path));
 
     return DeclaredProjectMetadata.fromPyproject(
-        context.pyproject(),
-        new DeclaredProjectMetadata(
-            legacyMetadata
-                .optionalString("dist-name")
-                .or(() -> legacyMetadata.optionalString("module")),
-            Optional.empty(),
-            legacyMetadata
-                .optionalString("requires-python")
-                .flatMap(DeclaredRequirement::tryParseSpecifiers),
-            PartiallyKnownList.of(
-                Stream.of(
-                        legacyMetadata.strings("requires").stream().map(DeclaredRequirement::parse),
-                        legacyMetadata.strings("dev-requires").stream()
-                            .map(line -> DeclaredRequirement.parse(line).forExtra("dev")),
-                        DeclaredRequirement.parseExtrasTable(
-                            legacyMetadata.tableAt("requires-extra")))
-                    .flatMap(Function.identity())
-                    .toList()),
-            PartiallyKnownList.of(
-                Stream.of(
-                        EntryPoints.toLines(
-                            "console_scripts", flitSettings.tableAt("scripts").toStringMap()),
-                        EntryPoints.toLines(flitSettings.tableAt("entrypoints")),
-                        EntryPoints.parseLeniently(
-                            projectFiles.readText(
-                                legacyMetadata
-                                    .optionalString("entry-points-file")
-                                    .orElse("entry_points.txt"))))
-                    .flatMap(Function.identity())
-                    .toList())));
+        context.pyproject(), readLegacyMetadata(flitSettings, projectFiles));
+  }
+
+  /// Reads the metadata from `[tool.flit.metadata]`, which flit used before `[project]`.
+  private static DeclaredProjectMetadata readLegacyMetadata(
+      TomlTableReader flitSettings, ProjectFileReader projectFiles) {
+    TomlTableReader metadata = flitSettings.tableAt("metadata");
+    return new DeclaredProjectMetadata(
+        metadata.optionalString("dist-name").or(() -> metadata.optionalString("module")),
+        Optional.empty(),
+        metadata.optionalString("requires-python").flatMap(DeclaredRequirement::tryParseSpecifiers),
+        PartiallyKnownList.ofAll(
+            metadata.strings("requires").stream().map(DeclaredRequirement::parse),
+            metadata.strings("dev-requires").stream()
+                .map(line -> DeclaredRequirement.parse(line).forExtra("dev")),
+            DeclaredRequirement.parseExtrasTable(metadata.tableAt("requires-extra"))),
+        PartiallyKnownList.ofAll(
+            EntryPoints.toLines("console_scripts", flitSettings.tableAt("scripts").toStringMap()),
+            EntryPoints.toLines(flitSettings.tableAt("entrypoints")),
+            EntryPoints.parseLeniently(
+                projectFiles.readText(
+                    metadata.optionalString("entry-points-file").orElse("entry_points.txt")))));
   }
 
   @Override

@@ -198,14 +198,10 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
       BuildSimulationContext context, TomlTableReader hookSettings) {
     Function<String, Stream<DeclaredRequirement>> requirementsReader =
         file -> DeclaredRequirement.parseRequirementsFile(context.projectFiles().readText(file));
-    return PartiallyKnownList.of(
-        Stream.concat(
-                Stream.concat(
-                        hookSettings.strings("files").stream(),
-                        hookSettings.stringOrStrings("filename").stream())
-                    .flatMap(requirementsReader),
-                DeclaredRequirement.parseExtrasTable(
-                    hookSettings.tableAt("optional-dependencies"), requirementsReader))
-            .toList());
+    return PartiallyKnownList.ofAll(
+        hookSettings.strings("files").stream().flatMap(requirementsReader),
+        hookSettings.stringOrStrings("filename").stream().flatMap(requirementsReader),
+        DeclaredRequirement.parseExtrasTable(
+            hookSettings.tableAt("optional-dependencies"), requirementsReader));
   }
 }

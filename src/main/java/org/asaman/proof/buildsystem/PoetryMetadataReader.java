@@ -40,41 +40,28 @@ final class PoetryMetadataReader {
     PartiallyKnownList<String> entryPoints =
         PartiallyKnownList.concat(
                 scripts.keys().stream().map(name -> readScriptEntryPoints(scripts, name)))
-            .plus(
-                PartiallyKnownList.of(
-                    EntryPoints.toLines(poetrySettings.tableAt("plugins")).toList()));
+            .plus(PartiallyKnownList.ofAll(EntryPoints.toLines(poetrySettings.tableAt("plugins"))));
+    PartiallyKnownList<DeclaredRequirement> legacyRequirements =
+        project.has("dependencies") ? PartiallyKnownList.of(List.of()) : requirements;
     DeclaredProjectMetadata legacyMetadata =
         new DeclaredProjectMetadata(
             poetrySettings.optionalString("name"),
             poetrySettings.optionalString("version"),
             Optional.empty(),
-            requirements,
+            legacyRequirements,
             entryPoints);
+    if (!pyproject.has("project")) {
+      return legacyMetadata;
+    }
     // Merge both tables. Poetry falls back to `[tool.poetry]` even for fields not marked `dynamic`,
     // and Poetry 1.x ignores `[project]`.
-    return !pyproject.has("project")
-        ? legacyMetadata
-        : DeclaredProjectMetadata.fromPyproject(
-                pyproject,
-                project.has("dependencies")
-                    ? new DeclaredProjectMetadata(
-                        legacyMetadata.name(),
-                        legacyMetadata.version(),
-                        legacyMetadata.requiresPython(),
-                        PartiallyKnownList.of(List.of()),
-                        entryPoints)
-                    : legacyMetadata)
-            .withAdditional(
-                project.has("dependencies")
-                    ? PartiallyKnownList.of(List.of())
-                    : requirements.flatMap(requirement ->
-                        Stream.of(requirement)
-                            .filter(_ ->
-                                !requirement.isOptional()
-                                    || !project.has("optional-dependencies"))),
-                Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
-                    ? entryPoints.asUncertain()
-                    : entryPoints);
+    return DeclaredProjectMetadata.fromPyproject(pyproject, legacyMetadata)
+        .withAdditional(
+            legacyRequirements.filter(
+                requirement -> !requirement.isOptional() || !project.has("optional-dependencies")),
+            Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
+                ? entryPoints.asUncertain()
+                : entryPoints);
   }
 
   /// Reads one dependency, which is a version constraint, a table or a list of tables.

@@ -91,24 +91,21 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
       BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
     return flatMapAlternatives(
         dict,
-        alternative ->
-            switch (alternative) {
-              case DictValue mapping ->
-                  PartiallyKnownList.concat(
-                          mapping.entries().entrySet().stream()
-                              .map(entry -> entryMapper.apply(entry.getKey(), entry.getValue())))
-                      .plus(
-                          mapping.unknownEntrySources().isEmpty()
-                              ? PartiallyKnownList.of(List.of())
-                              : entryMapper.apply(
-                                  "*", new UnknownValue(mapping.unknownEntrySources())));
-              case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
-                  PartiallyKnownList.of(List.of());
-              default ->
-                  alternative.isNoneOrAbsent()
-                      ? PartiallyKnownList.of(List.of())
-                      : entryMapper.apply("*", new UnknownValue(List.of(alternative)));
-            });
+        alternative -> {
+          if (alternative.isNoneOrAbsent()
+              || (alternative instanceof ListValue list && list.items().isEmpty())) {
+            return PartiallyKnownList.of(List.of());
+          }
+          if (!(alternative instanceof DictValue mapping)) {
+            return entryMapper.apply("*", new UnknownValue(List.of(alternative)));
+          }
+          List<PartiallyKnownList<T>> parts = new ArrayList<>();
+          mapping.entries().forEach((key, value) -> parts.add(entryMapper.apply(key, value)));
+          if (!mapping.unknownEntrySources().isEmpty()) {
+            parts.add(entryMapper.apply("*", new UnknownValue(mapping.unknownEntrySources())));
+          }
+          return PartiallyKnownList.concat(parts.stream());
+        });
   }
 
   /// Returns all strings nested in a `setup.py` value, including the arguments of calls that could

@@ -466,14 +466,12 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
           case "join" -> joinPathParts(arguments).map(StringValue::new);
           case "Path" -> joinPathParts(arguments).map(PathValue::new);
           case "open" -> path.map(PathValue::new);
-          case "glob", "iglob" ->
-              path.map(text ->
-                  createStringList(
-                      projectFiles.glob(
-                          keywordArguments.get("recursive").isSameAs(SetupPyConstantValues.TRUE)
-                              ? text
-                              : text.replace("**", "*"),
-                          false)));
+          case "glob", "iglob" -> {
+            boolean isRecursive =
+                keywordArguments.get("recursive").isSameAs(SetupPyConstantValues.TRUE);
+            yield path.map(text -> isRecursive ? text : text.replace("**", "*"))
+                .map(glob -> createStringList(projectFiles.glob(glob, false)));
+          }
           case "find_packages", "find_namespace_packages" ->
               findPackages(
                   simpleName.contains("namespace"),

@@ -255,20 +255,20 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
                 .option("egg_info", "tag_build")
                 .filter(tag -> !tag.isEmpty())
                 .isPresent();
+    SetupPyExpressionValue installRequires = options.get("install_requires");
+    if (options.hasOption("pbr")) {
+      SetupPyExpressionValue file = new SetupPyExpressionValue.StringValue("requirements.txt");
+      installRequires =
+          SetupPyExpressionValue.ofList(
+              Stream.of(
+                  installRequires.orAbsent(),
+                  new SetupPyExpressionValue.UnknownValue(List.of(file))));
+    }
     return new DeclaredProjectMetadata(
         options.get("name").asText(),
         options.get("version").asText().filter(_ -> !hasDynamicVersion),
         options.get("python_requires").asText().flatMap(DeclaredRequirement::tryParseSpecifiers),
-        readRequirements(
-                projectFiles,
-                options.hasOption("pbr")
-                    ? SetupPyExpressionValue.ofList(
-                        Stream.of(
-                            options.get("install_requires").orAbsent(),
-                            new SetupPyExpressionValue.UnknownValue(
-                                List.of(
-                                    new SetupPyExpressionValue.StringValue("requirements.txt")))))
-                    : options.get("install_requires"))
+        readRequirements(projectFiles, installRequires)
             .plus(extraRequirements.withoutUnknownItems()),
         entryPoints.plus(PartiallyKnownList.of(pbrEntryPoints).asUncertain()),
         extraRequirements.mayHaveUnknownItems());
@@ -295,6 +295,6 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
                 .flatMap(text ->
                     DeclaredRequirement.parseRequirementsFile(
                         text.matches(".*\\.(txt|in|pip)") ? projectFiles.readText(text) : text)))
-        .flatMap(requirement -> Stream.of(requirement).filter(DeclaredRequirement::isValid));
+        .filter(DeclaredRequirement::isValid);
   }
 }

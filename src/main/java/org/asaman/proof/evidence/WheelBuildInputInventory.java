@@ -5,11 +5,11 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -57,20 +57,17 @@ public record WheelBuildInputInventory(
     boolean isPure = WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
     List<SbomComponent> embeddedComponents =
         new WheelNativeDependencyScanner(wheelWithInputs).components();
+    List<String> packageUrls = new ArrayList<>();
+    for (SbomPythonPackage tool : wheelWithInputs.buildDependencies()) {
+      packageUrls.add(SbomComponent.purl("pypi", tool.name(), tool.version()));
+    }
     // If the project runs auditwheel on its wheels, auditwheel is a build dependency too.
-    List<String> packageUrls =
-        Stream.of(
-                wheelWithInputs.buildDependencies().stream()
-                    .map(dependency ->
-                        SbomComponent.purl("pypi", dependency.name(), dependency.version())),
-                AuditwheelDownloader.PINS.stream()
-                    .filter(_ -> usesAuditwheel && !isPure)
-                    .map(dependency ->
-                        SbomComponent.purl(
-                            "pypi", dependency.name().value(), dependency.version().toString())),
-                embeddedComponents.stream().map(SbomComponent::purl))
-            .flatMap(purls -> purls)
-            .toList();
+    if (usesAuditwheel && !isPure) {
+      AuditwheelDownloader.PINS.forEach(pin ->
+          packageUrls.add(
+              SbomComponent.purl("pypi", pin.name().value(), pin.version().toString())));
+    }
+    embeddedComponents.forEach(component -> packageUrls.add(component.purl()));
     // Without the wheel file, there is no way to tell which libraries a native build bundled or
     // linked statically.
     boolean mayHaveUnknownLibraries = !isPure && wheel.file().isEmpty();

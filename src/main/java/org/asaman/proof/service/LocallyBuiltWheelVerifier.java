@@ -19,6 +19,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.plan.buildrecord.BuildRecordComparison;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -142,20 +143,15 @@ record LocallyBuiltWheelVerifier(
     WheelWithBuildRecord wheel = request.wheel();
     boolean isPinned = expectedInputs.isPinned();
     BuildRecord.Inputs inputs = wheel.record().inputs();
+    List<BuildRecordComparison.Mismatch> mismatches =
+        new ArrayList<>(expectedInputs.findMismatches(inputs));
+    mismatches.addAll(expectedInputs.findOverriddenSettings(inputs));
     return expectedInputs
-        .toProblem(
-            wheel.wheel(),
-            Stream.concat(
-                    expectedInputs.findMismatches(inputs).stream(),
-                    expectedInputs.findOverriddenSettings(inputs).stream())
-                .toList())
+        .toProblem(wheel.wheel(), mismatches)
         .map(problem -> {
-          Message message =
-              problem
-                  .message()
-                  .withDetails(
-                      ProblemFormatter.abbreviateLines(
-                          problem.differences(), MAX_DIFFERENCES_SHOWN));
+          List<String> details =
+              ProblemFormatter.abbreviateLines(problem.differences(), MAX_DIFFERENCES_SHOWN);
+          Message message = problem.message().withDetails(details);
           if (!isPinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), message);
           }
@@ -172,11 +168,12 @@ record LocallyBuiltWheelVerifier(
         .or(() ->
             expectedInputs
                 .findStaleSettings()
-                .map(problem ->
-                    WheelToSdistComparisonResult.ofFailure(
-                        WheelMatchLevel.UNKNOWN,
-                        describe(problem),
-                        VerificationResultCause.OTHER_INPUTS)));
+                .map(LocallyBuiltWheelVerifier::toStaleSettingsFailure));
+  }
+
+  private static WheelToSdistComparisonResult toStaleSettingsFailure(Problem problem) {
+    return WheelToSdistComparisonResult.ofFailure(
+        WheelMatchLevel.UNKNOWN, describe(problem), VerificationResultCause.OTHER_INPUTS);
   }
 
   /// Returns true if the wheel belongs to a project that uses `asaman sync`.

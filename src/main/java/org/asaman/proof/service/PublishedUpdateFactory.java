@@ -1,9 +1,10 @@
 package org.asaman.proof.service;
 
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
@@ -77,35 +78,28 @@ record PublishedUpdateFactory(
   /// @param otherPlatformWheel the update's wheel, if this machine cannot install it
   private PackageHistory.Replaced toReplaced(
       DependencyToVerify old, Optional<WheelToVerify.Published> otherPlatformWheel) {
-    List<Hash> wheels =
-        old.hashes().isEmpty()
-            ? List.of()
-            : Stream.concat(
-                    ExceptionTranslator.tryGet(() -> finder.select(old)).stream()
-                        .flatMap(selection -> selection.wheels().stream())
-                        .filter(wheel ->
-                            otherPlatformWheel.isPresent() || !finder.isForOtherPlatform(wheel))
-                        .map(wheel -> Hash.sha256(wheel.sha256())),
-                    finder.indexClient().listFilesFromAllIndexes(old.release().name()).stream()
-                        .filter(file -> file.belongsTo(old.release()))
-                        .filter(file ->
-                            WheelName.tryParse(file.filename())
-                                .filter(name ->
-                                    otherPlatformWheel.stream()
-                                        .anyMatch(update -> shareTag(name, update.name())))
-                                .isPresent())
-                        .flatMap(file -> file.hashes().stream()))
-                .filter(old.hashes()::contains)
-                .distinct()
-                .toList();
-    return PackageHistory.Replaced.ofLock(old.release(), old.hashes(), wheels);
+    Set<Hash> wheels = new LinkedHashSet<>();
+    if (!old.hashes().isEmpty()) {
+      ExceptionTranslator.tryGet(() -> finder.select(old)).stream()
+          .flatMap(selection -> selection.wheels().stream())
+          .filter(wheel -> otherPlatformWheel.isPresent() || !finder.isForOtherPlatform(wheel))
+          .forEach(wheel -> wheels.add(Hash.sha256(wheel.sha256())));
+      finder.indexClient().listFilesFromAllIndexes(old.release().name()).stream()
+          .filter(file -> file.belongsTo(old.release()))
+          .filter(file -> otherPlatformWheel.filter(update -> shareTag(file, update)).isPresent())
+          .forEach(file -> wheels.addAll(file.hashes()));
+      wheels.retainAll(old.hashes());
+    }
+    return PackageHistory.Replaced.ofLock(old.release(), old.hashes(), List.copyOf(wheels));
   }
 
   private PublishedDistributionFetcher fetcher() {
     return new PublishedDistributionFetcher(finder.store(), finder.indexClient());
   }
 
-  private static boolean shareTag(WheelName first, WheelName second) {
-    return !Collections.disjoint(first.tags(), second.tags());
+  private static boolean shareTag(DistributionFile file, WheelToVerify.Published wheel) {
+    return WheelName.tryParse(file.filename())
+        .filter(name -> !Collections.disjoint(name.tags(), wheel.name().tags()))
+        .isPresent();
   }
 }

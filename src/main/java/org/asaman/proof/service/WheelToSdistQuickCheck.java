@@ -151,23 +151,22 @@ final class WheelToSdistQuickCheck {
     QuickVerificationResult outcome =
         cache
             .find(cacheKey)
-            .orElseGet(() -> {
-              StaticallyAnalyzedProject project = projectLoader.get();
-              try (WheelFileTree wheelFiles =
-                  new WheelFileTree(wheel.name().fileName(), wheel.file())) {
-                wheelFiles
-                    .readBytes(
-                        wheelFiles.findDistInfoDirectory(wheel.name().release()) + "METADATA")
-                    .ifPresent(metadata ->
-                        UnlistedDependencyFinder.cacheRequiresDist(
-                            store, wheel.sha256(), PackageMetadataHeaders.parse(metadata)));
-                return cache.put(
-                    cacheKey, WheelToSdistComparer.compare(wheel.name(), wheelFiles, project));
-              }
-            });
+            .orElseGet(() -> cache.put(cacheKey, compareFiles(wheel, projectLoader.get())));
     return failUnlessHashMatchesIndex(
         createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome),
         wheel.publishedSha256());
+  }
+
+  private QuickVerificationResult compareFiles(
+      FetchedWheel wheel, StaticallyAnalyzedProject project) {
+    try (WheelFileTree wheelFiles = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
+      wheelFiles
+          .readBytes(wheelFiles.findDistInfoDirectory(wheel.name().release()) + "METADATA")
+          .map(PackageMetadataHeaders::parse)
+          .ifPresent(headers ->
+              UnlistedDependencyFinder.cacheRequiresDist(store, wheel.sha256(), headers));
+      return WheelToSdistComparer.compare(wheel.name(), wheelFiles, project);
+    }
   }
 
   private static WheelVerificationResult createResult(

@@ -353,27 +353,21 @@ record WheelVerificationPipeline(
     // Unlike a difference that a trusted builder reports, a difference in the local cache only
     // causes a warning, because other machines would not see it.
     Optional<WheelVerificationResult> cachedResult = rebuildProvider.findCachedLocalResult(wheel);
-    cachedResult
-        .filter(localResult ->
-            localResult.matchLevel() == WheelMatchLevel.DIFFERS
-                && failsPolicy(localResult)
-                && !failsPolicy(resultWithoutLocalCache))
-        .ifPresent(localResult ->
-            warningListener.warn(
-                Message.of(
-                        localResult.displayName()
-                            + " differs from a rebuild in this machine's cache")
-                    .withCause(localResult.summary())
-                    .withHints(
-                        Hint.command(
-                            "for details, run",
-                            "asaman",
-                            "verify",
-                            "--rebuild",
-                            wheel.release()))));
-    return cachedResult
-        .filter(localResult -> turnsFailureIntoPass(localResult, resultWithoutLocalCache))
-        .orElse(resultWithoutLocalCache);
+    if (cachedResult.isEmpty()) {
+      return resultWithoutLocalCache;
+    }
+    WheelVerificationResult cached = cachedResult.get();
+    if (cached.matchLevel() == WheelMatchLevel.DIFFERS
+        && failsPolicy(cached)
+        && !failsPolicy(resultWithoutLocalCache)) {
+      warningListener.warn(
+          Message.of(cached.displayName() + " differs from a rebuild in this machine's cache")
+              .withCause(cached.summary())
+              .withHints(
+                  Hint.command(
+                      "for details, run", "asaman", "verify", "--rebuild", wheel.release())));
+    }
+    return turnsFailureIntoPass(cached, resultWithoutLocalCache) ? cached : resultWithoutLocalCache;
   }
 
   private boolean turnsFailureIntoPass(

@@ -2,7 +2,6 @@ package org.asaman.proof.buildsystem.metadata;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
@@ -50,27 +49,19 @@ public record DeclaredProjectMetadata(
     List<String> dynamicFields = project.strings("dynamic");
 
     PartiallyKnownList<DeclaredRequirement> requirements =
-        PartiallyKnownList.of(
-            Stream.concat(
-                    project.strings("dependencies").stream().map(DeclaredRequirement::parse),
-                    DeclaredRequirement.parseExtrasTable(project.tableAt("optional-dependencies")))
-                .toList());
+        PartiallyKnownList.ofAll(
+            project.strings("dependencies").stream().map(DeclaredRequirement::parse),
+            DeclaredRequirement.parseExtrasTable(project.tableAt("optional-dependencies")));
     PartiallyKnownList<String> entryPoints =
-        PartiallyKnownList.of(
-            Stream.of(
-                    EntryPoints.toLines(
-                        "console_scripts", project.tableAt("scripts").toStringMap()),
-                    EntryPoints.toLines(
-                        "gui_scripts", project.tableAt("gui-scripts").toStringMap()),
-                    EntryPoints.toLines(project.tableAt("entry-points")))
-                .flatMap(Function.identity())
-                .toList());
+        PartiallyKnownList.ofAll(
+            EntryPoints.toLines("console_scripts", project.tableAt("scripts").toStringMap()),
+            EntryPoints.toLines("gui_scripts", project.tableAt("gui-scripts").toStringMap()),
+            EntryPoints.toLines(project.tableAt("entry-points")));
     boolean areDependenciesDynamic = dynamicFields.contains("dependencies");
     boolean areExtrasDynamic = dynamicFields.contains("optional-dependencies");
     PartiallyKnownList<DeclaredRequirement> additionalRequirements =
-        backendMetadata.requirements.flatMap(requirement ->
-            Stream.of(requirement)
-                .filter(_ -> requirement.isOptional() ? areExtrasDynamic : areDependenciesDynamic));
+        backendMetadata.requirements.filter(
+            requirement -> requirement.isOptional() ? areExtrasDynamic : areDependenciesDynamic);
     return new DeclaredProjectMetadata(
         project.optionalString("name").or(backendMetadata::name),
         dynamicFields.contains("version")

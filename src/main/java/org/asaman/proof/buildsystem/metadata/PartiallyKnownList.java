@@ -1,9 +1,11 @@
 package org.asaman.proof.buildsystem.metadata;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A list, such as a project's requirements, whose exact contents may be unknown without running
@@ -16,6 +18,16 @@ public record PartiallyKnownList<T>(
     List<T> certainItems, List<T> possibleItems, boolean mayHaveUnknownItems) {
   public static <T> PartiallyKnownList<T> of(Collection<T> items) {
     return new PartiallyKnownList<>(List.copyOf(items), List.copyOf(items), false);
+  }
+
+  /// Returns a fully known list with the items of all `parts`.
+  @SafeVarargs
+  public static <T> PartiallyKnownList<T> ofAll(Stream<T>... parts) {
+    List<T> items = new ArrayList<>();
+    for (Stream<T> part : parts) {
+      part.forEachOrdered(items::add);
+    }
+    return of(items);
   }
 
   public static <T> PartiallyKnownList<T> unknown() {
@@ -51,6 +63,10 @@ public record PartiallyKnownList<T>(
         certainItems.stream().flatMap(mapper).toList(),
         possibleItems.stream().flatMap(mapper).toList(),
         mayHaveUnknownItems);
+  }
+
+  public PartiallyKnownList<T> filter(Predicate<T> condition) {
+    return flatMap(item -> Stream.of(item).filter(condition));
   }
 
   public <R> PartiallyKnownList<R> map(Function<T, R> mapper) {

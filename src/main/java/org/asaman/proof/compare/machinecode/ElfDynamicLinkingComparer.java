@@ -204,14 +204,10 @@ record ElfDynamicLinkingComparer(
 
   void checkSymbols() {
     NavigableMap<String, DynamicSymbol> unmatchedSymbols = new TreeMap<>();
-    addressMap
-        .rebuiltLibrary
-        .symbols()
-        .forEach(symbol ->
-            require(
-                unmatchedSymbols.put(symbol.versionedName(), symbol) == null,
-                UNSUPPORTED,
-                symbol.versionedName()));
+    for (DynamicSymbol symbol : addressMap.rebuiltLibrary.symbols()) {
+      String name = symbol.versionedName();
+      require(unmatchedSymbols.put(name, symbol) == null, UNSUPPORTED, name);
+    }
     for (DynamicSymbol publishedSymbol : addressMap.publishedLibrary.symbols()) {
       // Reject GNU indirect functions (IFUNC). Their resolvers run while relocations are applied,
       // and the order of relocations is not compared.

@@ -32,8 +32,7 @@ public record MultiProjectVerificationPolicy(
   public VerificationPolicy createSharedPolicy() {
     List<AcceptedFinding> commonFindings = new ArrayList<>(projects.getFirst().acceptedFindings());
     projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));
-    return new VerificationPolicy(
-        policy.requiredLevel(), policy.config().withAcceptedFindings(commonFindings));
+    return policy.withAcceptedFindings(commonFindings);
   }
 
   /// Returns a copy that never removes entries from `asaman-accepted.toml`. Use this if a run
@@ -101,7 +100,6 @@ public record MultiProjectVerificationPolicy(
   }
 
   private VerificationPolicy createPolicyFor(ProjectAcceptedFindings project) {
-    return new VerificationPolicy(
-        policy.requiredLevel(), policy.config().withAcceptedFindings(project.acceptedFindings()));
+    return policy.withAcceptedFindings(project.acceptedFindings());
   }
 }

@@ -44,9 +44,7 @@ final class UpdatePolicy {
                 entry.seenIn(),
                 entry.reason()))
         .forEach(entries::add);
-    this.policy =
-        new VerificationPolicy(
-            policy.requiredLevel(), policy.config().withAcceptedFindings(entries));
+    this.policy = policy.withAcceptedFindings(entries);
     this.wheel = wheel;
     this.release = release;
     this.update = update;

@@ -61,6 +61,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         config);
   }
 
+  VerificationPolicy withAcceptedFindings(List<AcceptedFinding> acceptedFindings) {
+    return new VerificationPolicy(requiredLevel, config.withAcceptedFindings(acceptedFindings));
+  }
+
   public VerificationStrictness strictness() {
     return config.isEnabled(BooleanVerificationSetting.STRICT)
         ? VerificationStrictness.STRICT
