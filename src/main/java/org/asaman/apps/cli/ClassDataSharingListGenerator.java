@@ -45,7 +45,7 @@ public final class ClassDataSharingListGenerator {
   /// Writes the class list to the file `args[0]`. The remaining arguments are the jars or class
   /// directories to scan.
   public static void main(String[] args) throws IOException {
-    // Select classes by name pattern. Recording which classes a real run loads would need a network
+    // Select classes by name pattern. Observing which classes a real run loads would need a network
     // and a sandbox, and would not be reproducible.
     SortedSet<String> lines = new TreeSet<>();
     for (String module : List.of("java.base", "java.management", "jdk.management")) {

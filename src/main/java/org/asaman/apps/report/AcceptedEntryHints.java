@@ -10,12 +10,12 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.Hint;
 
-/// Offers the entries of `asaman-accepted.toml` that accept the stopped updates, so that a reviewer
-/// needs only a browser.
+/// Creates hints with the text to paste into `asaman-accepted.toml` to accept the stopped updates.
+/// A reviewer can then accept an update in the browser, without running asaman.
 final class AcceptedEntryHints {
   private AcceptedEntryHints() {}
 
-  /// Returns one hint for each project's file.
+  /// Returns one hint for each `asaman-accepted.toml` that needs new entries.
   static List<Hint> forReport(VerificationReport report) {
     Map<Path, List<AcceptedFinding>> entriesByFile = new LinkedHashMap<>();
     for (UpdateRow row : report.updates()) {

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 
 /// Builds the URL of a code host's page that compares two commits.
 final class CommitComparisonUrl {
-  /// Matches a repository URL that has no character with a special meaning in a Markdown link.
+  /// Matches an HTTPS repository URL that is safe to put into a Markdown link. Group 1 is the URL
+  /// without `.git`, and group 2 is the host.
   private static final Pattern REPOSITORY_PATTERN =
       Pattern.compile("(https://([\\w.-]+)(?::\\d+)?(?:/[\\w~-][\\w.~-]*?){1,20})(?:\\.git)?/?");
 
@@ -24,7 +25,7 @@ final class CommitComparisonUrl {
         repository.group(1)
             + switch (host) {
               case "bitbucket.org" -> "/branches/compare/" + newCommit + "%0D" + oldCommit;
-              // SourceHut has no such page, so link to the history.
+              // SourceHut cannot compare two commits, so link to the log of the new commit.
               case "git.sr.ht" -> "/log/" + newCommit;
               default ->
                   (host.startsWith("gitlab.") || host.equals("salsa.debian.org") ? "/-" : "")

@@ -63,7 +63,7 @@ public final class JsonReportFormatter {
     return serialize(createDiffDocument(programVersion, comparison, inputDifferences));
   }
 
-  /// Like [#formatDiffReport], but with every changed line, which the web page shows.
+  /// Like [#formatDiffReport], but also includes the changed lines of every file, for `--html`.
   public static String formatDiffReportWithLines(
       String programVersion,
       ArchiveComparisonResult comparison,
@@ -74,9 +74,9 @@ public final class JsonReportFormatter {
     return serialize(document);
   }
 
-  /// Returns the JSON report of `asaman diff` if a side is `NAME==VERSION`.
+  /// Returns the JSON report of `asaman diff` when at least one argument is `NAME==VERSION`.
   ///
-  /// @param notes what the reader must know about the choice of the two files
+  /// @param notes the `note:` messages that explain which two files were compared
   public static String formatReleaseDiffReport(
       String programVersion,
       String leftName,

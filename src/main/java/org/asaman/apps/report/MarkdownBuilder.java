@@ -18,7 +18,7 @@ final class MarkdownBuilder {
 
   private static final Pattern BACKTICKS = Pattern.compile("`+");
 
-  /// Matches a quoted command or a word, and the punctuation after it.
+  /// Matches a command in backticks (group 1) or a word (group 2), and any punctuation after it.
   private static final Pattern TOKEN_PATTERN =
       Pattern.compile("(?:`([^`]++)`|(\\S+?))([,.:;]?)(?= |$)");
 
@@ -38,7 +38,7 @@ final class MarkdownBuilder {
     output.append(markdown).append("\n\n");
   }
 
-  /// Appends a hint as a sentence, followed by its command or its lines to paste.
+  /// Appends a hint as a sentence, followed by the command or code block that the hint suggests.
   void appendHint(Hint hint) {
     String sentence =
         "Hint: "
@@ -60,7 +60,8 @@ final class MarkdownBuilder {
     }
   }
 
-  /// Formats everything but a plain word as code, because a hint may quote untrusted text.
+  /// Formats one token of a hint as inline code, unless it is an ordinary word of letters. A hint
+  /// may quote untrusted text, which must not be rendered as Markdown.
   private static String formatToken(MatchResult token) {
     String word = token.group(2);
     return word != null && PLAIN_WORD_PATTERN.matcher(word).matches()

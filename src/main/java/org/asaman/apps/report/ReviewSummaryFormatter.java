@@ -6,9 +6,10 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.policy.VerificationRunResult;
 
-/// Says what `asaman review` has left out, and which files it has read.
+/// Formats the lines in which `asaman review` lists the lock files that it skipped and the archives
+/// that it read.
 record ReviewSummaryFormatter(VerificationRunResult run) {
-  /// Returns the files that were not reviewed, and the changed settings.
+  /// Returns a line for each lock file that was not reviewed, and for each loosened setting.
   List<String> formatLines() {
     return Stream.concat(
             run.coverage().unreviewedFiles().stream()
@@ -19,7 +20,7 @@ record ReviewSummaryFormatter(VerificationRunResult run) {
         .toList();
   }
 
-  /// Returns the lines for `-v`.
+  /// Returns a `read FILE` line for each wheel or sdist that the review read. Shown only with `-v`.
   List<String> listReadFiles() {
     return run.results().stream()
         .filter(result -> result.isScreened() || result.hasCause(VerificationResultCause.NO_WHEEL))

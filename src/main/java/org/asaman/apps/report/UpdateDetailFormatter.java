@@ -16,12 +16,14 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
 import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
 
-/// Formats the lines below an update's row: why it stops, and its remarks.
+/// Formats the indented lines below one row of the table of package updates: why the update was
+/// stopped, and what is new in the release.
 ///
-/// @param width the column at which sentences wrap. A line of code never does
-/// @param maxLines the limit for all lines below one row
+/// @param width the column at which sentences wrap. Quoted source code is never wrapped
+/// @param maxLines the maximum number of lines below the row
 record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width, int maxLines) {
-  /// The default limit. Together with its row, a stopped update then takes at most eight lines.
+  /// The value of `maxLines` without `-v`. A stopped update then takes at most eight lines,
+  /// including its table row.
   static final int SHORT_LINES = 7;
 
   private static final String INDENT = "  ";
@@ -31,7 +33,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   private static final int MAX_LOG_LINES = 5;
   private static final int MAX_REMARK_LINES = 3;
 
-  /// The lines that describe some files, or the whole release if `findings` is empty.
+  /// The output lines that describe `findings`. If `findings` is empty, the lines describe a
+  /// problem of the whole release.
   private record Block(List<String> lines, List<VerificationFinding> findings) {}
 
   List<String> format() {
@@ -43,7 +46,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
         .toList();
   }
 
-  /// Packs the remarks into lines without splitting any, and counts those that do not fit.
+  /// Formats the update's remarks as at most `lineLimit` lines such as `new: A; B; and 2 more`. A
+  /// remark is never split across lines.
   private List<String> formatRemarks(int lineLimit) {
     List<String> items = row.listRemarks().stream().map(DisplayTextSanitizer::escape).toList();
     List<String> lines = new ArrayList<>();
@@ -66,7 +70,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     return lines;
   }
 
-  /// Shortens a line by cutting its middle, because the end of a path says the most.
+  /// Shortens a line by removing its middle. The end is preserved, because it often holds a file
+  /// name.
   private static String shorten(String line, int maxChars) {
     int tailChars = Math.max(0, maxChars / 3);
     return line.length() <= maxChars || tailChars == 0
@@ -75,8 +80,9 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
             + line.substring(line.length() - tailChars);
   }
 
-  /// Formats the most serious findings that fit, and counts the remaining files. Only the first
-  /// file's lines may be truncated.
+  /// Explains in at most `lineLimit` lines why the update was stopped, most serious finding first.
+  /// The first file's lines may be truncated. Any later file that does not fit completely is only
+  /// included in a final `and 3 more files`.
   List<String> formatStops(int lineLimit) {
     List<Block> blocks =
         WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)
@@ -115,7 +121,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     return lines;
   }
 
-  /// Returns the archives with stopped files if the release has several, and the repository.
+  /// Returns the lines that say where the findings are: the affected wheel or sdist, if the release
+  /// has several, and the URL of the git repository.
   private List<String> listContext() {
     List<String> archives =
         row.files().stream()

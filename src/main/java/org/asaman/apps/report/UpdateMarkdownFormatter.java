@@ -117,7 +117,8 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
     return row.compareUrl().map(url -> "[compare](" + url + ")").orElse("");
   }
 
-  /// A pipe ends a cell even inside a code span, and renderers disagree on its escape.
+  /// Formats text as inline code for a table cell. A `|` is replaced by its Unicode escape, because
+  /// it would end the cell even inside code, and Markdown renderers disagree on how to escape it.
   private static String formatCell(String untrustedText) {
     return untrustedText.isEmpty() ? "" : formatCodeSpan(untrustedText).replace("|", "\\u007c");
   }

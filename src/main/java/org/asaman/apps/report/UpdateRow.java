@@ -31,10 +31,12 @@ import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// One update in a report. `asaman review`, `asaman sync` and `asaman verify` show the same rows.
+/// One row in the table of package updates that `asaman review`, `asaman sync` and `asaman verify`
+/// print.
 ///
-/// @param wheels the results of the release's files; empty for a requirement that pins no release
-/// @param stops the failures to show below the row
+/// @param wheels the results for the new release's files; empty if the requirement has no exact
+///   version or is not from an index
+/// @param stops the failures that stopped the update, which are printed below the row
 public record UpdateRow(
     WheelVerificationResult firstResult,
     UpdateOutcome outcome,
@@ -43,9 +45,9 @@ public record UpdateRow(
   private static final int SHORT_COMMIT_CHARS = 7;
   private static final int MAX_TAG_CHARS = 20;
 
-  /// Returns a row for each update, worst first.
+  /// Returns a row for each package update: first the stopped ones, then unchecked, then passed.
   ///
-  /// @param uncheckable the new requirements that pin no release of an index
+  /// @param uncheckable the new requirements that have no exact version or are not from an index
   static List<UpdateRow> listAll(
       VerificationRunResult run,
       List<WheelsWithSameFindings> failures,
@@ -87,8 +89,8 @@ public record UpdateRow(
                 .toList()));
   }
 
-  /// Whether this failure is shown with an update's row. Failures of a rebuild or of `--repository`
-  /// are printed outside the table.
+  /// Returns true if `failure` is printed in the table of updates, below its package's row.
+  /// Failures of a rebuild or of `--repository` are printed after the table instead.
   static boolean isInRow(WheelsWithSameFindings failure) {
     WheelVerificationResult result = failure.firstResult();
     return result
@@ -129,7 +131,7 @@ public record UpdateRow(
         .orElse(UpdateDescription.ofUnread(/* isNewPackage= */ false));
   }
 
-  /// Returns the version that the project had before.
+  /// Returns the package's version before the update, or empty if the package is new.
   Optional<Version> previous() {
     return firstResult
         .update()
@@ -196,12 +198,13 @@ public record UpdateRow(
             || files().stream().anyMatch(file -> file.reason() == UpdateReason.ACCEPTED));
   }
 
-  /// Returns the verdict on each file, worst first.
+  /// Returns the result for each file inside the new release's archives, most serious first.
   List<UpdatedFile> files() {
     return wheels.isEmpty() ? List.of() : wheels.getFirst().updatedFiles();
   }
 
-  /// Returns the ID of the first reason why the update, or one of its files, is unchecked.
+  /// Returns why the update could not be fully checked, as an ID for the JSON report. A problem
+  /// with the git repository takes precedence over the reason of the first unchecked file.
   Optional<String> findUncheckedReason() {
     return firstResult
         .update()
@@ -257,7 +260,8 @@ public record UpdateRow(
         .toList();
   }
 
-  /// Returns the reasons of the user's decisions that apply to the update.
+  /// Returns the `reason` texts that the user gave when accepting or allowing this update's
+  /// findings.
   List<String> listAcceptanceReasons() {
     return wheels.stream()
         .flatMap(wheel -> wheel.repositoryDecision().stream())
@@ -270,7 +274,8 @@ public record UpdateRow(
         .toList();
   }
 
-  /// Returns a finding that shows how its file differs from the previous release, if that has it.
+  /// Returns a finding with the diff between the old and the new release of `finding`'s file.
+  /// Returns empty if there is no such diff, or if `finding` is about new behavior of the code.
   Optional<VerificationFinding> compareWithPrevious(VerificationFinding finding) {
     return Optional.ofNullable(description().diffs().get(finding.path()))
         .filter(_ -> finding.newBehavior().isEmpty())
@@ -278,7 +283,8 @@ public record UpdateRow(
             new VerificationFinding(FindingType.CHANGED_FILE, finding.path(), true, true, diff));
   }
 
-  /// Returns the labels for the two sides of [#compareWithPrevious].
+  /// Returns the labels for the diff from [#compareWithPrevious]: the new and the old version
+  /// number, or `new` and `old` if the version is unchanged.
   DiffSideLabels versionLabels() {
     return isSameRelease()
         ? new DiffSideLabels("new", "old")
@@ -291,7 +297,7 @@ public record UpdateRow(
                 .orElse("old"));
   }
 
-  /// Returns the command that shows every changed line.
+  /// Returns a hint with the `asaman diff` command that compares the old and the new version.
   ///
   /// @param options the options that make that command read the same lock file and indexes
   Optional<Hint> diffHint(List<String> options) {
@@ -310,7 +316,8 @@ public record UpdateRow(
                     .toList()));
   }
 
-  /// Returns the code host's page that compares the two commits.
+  /// Returns the URL at which a code host such as GitHub compares the old and the new release's
+  /// commit.
   Optional<String> compareUrl() {
     return source()
         .flatMap(source ->
@@ -323,10 +330,10 @@ public record UpdateRow(
                             old -> CommitComparisonUrl.of(source.repositoryUrl(), old, commit))));
   }
 
-  /// Returns the entries of `asaman-accepted.toml` that let the update pass.
+  /// Returns the entries to add to `asaman-accepted.toml` so that this update passes.
   List<AcceptedFinding> suggestEntries(String reason) {
     if (stops.isEmpty()) {
-      // The name may be a whole requirement, such as `demo>=1`.
+      // Return before parsing `name()`, which may be a whole requirement such as `demo>=1`.
       return List.of();
     }
     return VerificationPolicyViolation.acceptAll(

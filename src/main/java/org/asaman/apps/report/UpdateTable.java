@@ -9,18 +9,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 
-/// Lays out the rows of updates as text, with one line for each.
+/// Lays out the table of package updates as aligned text, with one line for each update.
 record UpdateTable(List<Integer> columnWidths, int maxWidth) {
   private static final String GAP = "  ";
   private static final int VERSIONS_COLUMN = 2;
   private static final int SIZE_COLUMN = 3;
   private static final int REASON_COLUMN = 4;
 
-  /// Chooses the column widths that align the most rows.
+  /// Chooses the column widths with which the most rows are aligned and fit within `maxWidth`.
   ///
   /// @param rows the [cells][UpdateRow#cells] of each row
   static UpdateTable fit(List<List<String>> rows, int maxWidth) {
-    // Try widths that fit 100% of the cells, then 95% and so on, and keep the best.
+    // One long cell should not widen its column for all rows. So try columns that are wide enough
+    // for 100% of their cells, then for 95% and so on.
     return DoubleStream.of(1, 0.95, 0.9, 0.8, 0.7, 0.5)
         .mapToObj(share -> new UpdateTable(computeWidths(rows, share), maxWidth))
         .max(Comparator.comparingLong(table -> rows.stream().filter(table::isAligned).count()))
@@ -44,8 +45,8 @@ record UpdateTable(List<Integer> columnWidths, int maxWidth) {
         .toList();
   }
 
-  /// Formats a row. If it is too wide, drops in turn its second reason, its padding, its size and
-  /// its old version, and finally truncates it.
+  /// Formats a row within `maxWidth`. A row that is too wide is shortened in steps: less padding,
+  /// only the first reason, no line counts, no old version. As a last resort, it is truncated.
   String format(List<String> cells) {
     List<String> brief = edit(cells, REASON_COLUMN, ", .*", "");
     List<String> withoutSize = edit(brief, SIZE_COLUMN, ".+", "");
@@ -76,7 +77,8 @@ record UpdateTable(List<Integer> columnWidths, int maxWidth) {
     return new UpdateTable(widths, maxWidth).pad(cells);
   }
 
-  /// Starts each cell at its column. A cell that is too long takes the padding of the next ones.
+  /// Joins the cells, with spaces that align each one with its column. After a cell that is too
+  /// long, the next cells get less padding until the row is aligned again.
   private String pad(List<String> cells) {
     StringBuilder line = new StringBuilder(cells.getFirst());
     int start = 0;

@@ -8,13 +8,15 @@ import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 
-/// Formats the verdicts on an update's files. Each method expects them sorted worst first.
+/// Formats the results for the files inside an updated release. Each method expects the files to be
+/// sorted with the most serious result first.
 final class UpdatedFilesFormatter {
   private static final int MAX_GAPS = 2;
 
   private UpdatedFilesFormatter() {}
 
-  /// Returns the main reasons why an update is unchecked, for its row.
+  /// Returns up to two short reasons why some files could not be checked, such as `machine code` or
+  /// `2 generated files`.
   static List<String> listGaps(List<UpdatedFile> files) {
     return WheelsWithSameFindings.groupBy(
             files.stream().filter(file -> file.outcome() == UpdateOutcome.UNCHECKED),
@@ -40,7 +42,8 @@ final class UpdatedFilesFormatter {
     };
   }
 
-  /// Returns the lines for `-v`. They count the files by reason, and name those that did not pass.
+  /// Returns the lines for `-v`: the number of files for each reason, followed by the names of the
+  /// files that did not pass.
   static List<String> formatLines(List<UpdatedFile> files) {
     List<String> lines = new ArrayList<>();
     WheelsWithSameFindings.groupBy(files.stream(), file -> List.of(file.reason(), file.rule()))
@@ -54,7 +57,8 @@ final class UpdatedFilesFormatter {
                       first.rule().map(" "::concat).orElse(""),
                       ProblemFormatter.pluralize(group.size(), "file"),
                       "(" + explain(first.reason()) + ")"));
-          // Without a commit, every file has the same reason.
+          // If there is no trusted commit to compare with, all files are unchecked. Listing their
+          // names would add nothing.
           if (first.outcome() != UpdateOutcome.PASSED
               && first.reason() != UpdateReason.NO_COMMIT
               && first.reason() != UpdateReason.UNCONFIRMED_REPOSITORY) {

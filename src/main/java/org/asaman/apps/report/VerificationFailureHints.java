@@ -58,8 +58,8 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
   }
 
   /// Suggests a command that rebuilds a wheel which failed the quick comparison with its sdist.
-  /// Returns no hints if a rebuild cannot help, or if a run without `--quick` could not build it
-  /// here.
+  /// Returns no hints if a rebuild cannot help. Unless the user passed `--quick`, the wheel must
+  /// also be buildable on this machine.
   static List<Hint> suggestRebuild(WheelsWithSameFindings group, VerificationReport report) {
     if (!rebuildMayHelp(group)) {
       return List.of();
@@ -168,8 +168,9 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
     return hints;
   }
 
-  /// Whether the repository has gone, or lacks the release. New maintainers may release from their
-  /// own repository, and leave the old URL in the metadata.
+  /// Returns true if the project may have moved: the repository from its metadata does not exist,
+  /// or has no commit that matches the release. This happens when new maintainers release from a
+  /// fork and forget to update the URL.
   private static boolean mayHaveMoved(WheelsWithSameFindings group) {
     GitRepositoryCheckResult result = group.repositoryResult().orElse(null);
     if (result == null || result.source().isEmpty()) {

@@ -176,7 +176,9 @@ public final class VerificationJsonFormatter {
     }
   }
 
-  /// @param line the number of the line in `preview`, for something that an update newly does
+  /// The JSON form of a finding, with an excerpt of its file.
+  ///
+  /// @param line the source line number, if the finding is about new behavior in an updated package
   record NoteJson(
       String member,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> line,
@@ -210,7 +212,7 @@ public final class VerificationJsonFormatter {
 
   /// The JSON form of an [UpdateRow].
   ///
-  /// @param wheels the names of the wheels that were read
+  /// @param wheels the file names of the new release's wheels that asaman inspected
   record UpdateRowJson(
       String name,
       String version,

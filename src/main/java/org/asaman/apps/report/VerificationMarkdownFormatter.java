@@ -60,7 +60,8 @@ public final class VerificationMarkdownFormatter {
     return formatter.output.toString();
   }
 
-  /// Never says "passed" if an update is unchecked.
+  /// Returns the result for the report's heading, such as `1 of 3 updates stopped`. The result is
+  /// never `passed` if an update could not be checked.
   private static String formatVerdict(VerificationReport report) {
     List<UpdateRow> rows = report.updates();
     if (!report.passes()) {
@@ -107,8 +108,8 @@ public final class VerificationMarkdownFormatter {
         .formatRepositoryAndCommit()
         .ifPresent(source -> output.appendParagraph(formatCodeSpan(source)));
     group
-        .formatBuildHookNote()
-        .ifPresent(buildHookNote -> output.appendParagraph(formatCodeSpan(buildHookNote)));
+        .formatBuildHookRemark()
+        .ifPresent(buildHookRemark -> output.appendParagraph(formatCodeSpan(buildHookRemark)));
     List<VerificationFinding> findings = group.findings();
     if (group.needsFailureMessage()) {
       output.appendParagraph(formatCodeSpan(group.summaryWithoutHints()));
@@ -150,7 +151,9 @@ public final class VerificationMarkdownFormatter {
     report.hintsFor(group).forEach(output::appendHint);
   }
 
-  /// @param isReview true to leave out the rules, whose advice is about `asaman verify`
+  /// Appends the suggested fixes, and the manual's explanation of each type of finding.
+  ///
+  /// @param isReview true to omit the explanations, whose advice applies only to `asaman verify`
   private void appendHints(VerificationFailureHints hints, boolean isReview) {
     hints.fixes().forEach(output::appendHint);
     for (String id : isReview ? Set.<String>of() : hints.ruleIds()) {

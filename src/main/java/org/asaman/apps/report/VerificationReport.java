@@ -109,15 +109,15 @@ public record VerificationReport(
         updates);
   }
 
-  /// Returns the command that shows the changes of the worst update.
+  /// Returns a hint with the `asaman diff` command for the most serious update that has a diff.
   public Optional<Hint> diffHint() {
     return updates.stream()
         .flatMap(row -> row.diffHint(command.diffOptions()).stream())
         .findFirst();
   }
 
-  /// Finds the update for which [#diffHint] suggests `asaman diff`, and returns the result of its
-  /// first file.
+  /// Returns a result of the update for which [#diffHint] suggests `asaman diff`, so that the
+  /// caller can find the project that contains this update.
   public Optional<WheelVerificationResult> findUpdateToDiff() {
     return updates.stream()
         .filter(row -> row.diffHint(List.of()).isPresent())
@@ -125,8 +125,8 @@ public record VerificationReport(
         .map(UpdateRow::firstResult);
   }
 
-  /// Whether the report has room for a hint. A passing review prints at most five lines besides its
-  /// rows, and the hint is the first to be dropped.
+  /// Whether to print the `asaman diff` hint. A review that passes should print at most five lines
+  /// besides its table, so it omits the hint if it also has a summary or a warning.
   boolean hasRoomForHint() {
     return !isReview()
         || !passes()
@@ -159,8 +159,8 @@ public record VerificationReport(
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
-  /// Returns the failures that no update's row shows, combining the wheels of a release into one
-  /// entry if they have the same result.
+  /// Returns the failures to print outside the table of updates. Wheels of one release that have
+  /// the same result are merged into one entry.
   List<WheelsWithSameFindings> mergeFailuresByRelease() {
     // Omit the releases without an sdist if a single summary line already lists them.
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();

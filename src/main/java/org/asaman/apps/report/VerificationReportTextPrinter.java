@@ -18,8 +18,8 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
 ///
-/// @param showsEntries whether to print the entries that accept the stopped updates in
-///   `asaman-accepted.toml`
+/// @param showsEntries whether to print the text to paste into `asaman-accepted.toml` to accept the
+///   stopped updates
 public record VerificationReportTextPrinter(
     TextReportSink output, boolean quiet, boolean verbose, boolean showsEntries) {
   private static final String INDENT = "  ";
@@ -31,7 +31,7 @@ public record VerificationReportTextPrinter(
   private static final int MAX_LISTED_COMMITS = 5;
   private static final int MAX_VERBOSE_ROW_LINES = 60;
 
-  /// The width of a review, and of the rows of updates in any report.
+  /// The maximum line width of the table of updates, and of all output of `asaman review`.
   public static final int MAX_ROW_WIDTH = 80;
 
   public VerificationReportTextPrinter(TextReportSink output, boolean quiet, boolean verbose) {
@@ -107,7 +107,8 @@ public record VerificationReportTextPrinter(
     }
   }
 
-  /// Prints the rows, and only those hints that do not suggest `asaman verify`.
+  /// Prints the table of updates for `asaman sync`. Unlike [#print], omits the hints that suggest
+  /// running `asaman verify`.
   public void printUpdatesOfSync(VerificationReport report) {
     printUpdates(report);
     printHintsOfStops(report);
@@ -193,7 +194,7 @@ public record VerificationReportTextPrinter(
       printProse(INDENT + "in " + group.formatFileNames());
     }
     printFindings(group);
-    group.formatBuildHookNote().ifPresent(note -> printProse(INDENT + note));
+    group.formatBuildHookRemark().ifPresent(remark -> printProse(INDENT + remark));
     group.formatRepositoryAndCommit().ifPresent(source -> printProse(INDENT + source));
   }
 

@@ -176,7 +176,8 @@ record VerificationSummaryFormatter(
     }
   }
 
-  /// Reports the wheels whose file list could not be checked, because a build script decides it.
+  /// Adds a summary line for the wheels that could not be checked for missing or extra files. A
+  /// build script chooses their files, so only a rebuild shows which files to expect.
   private void addUncheckedFileSelection() {
     List<WheelVerificationResult> wheels =
         allResults()
@@ -331,7 +332,7 @@ record VerificationSummaryFormatter(
     long bestResultCount = counts.countWithResult(bestLabel);
     long copiedTimestampCount =
         allResults().filter(wheel -> wheel.wheelComparison().timestampsCopied()).count();
-    String timestampNote =
+    String timestampRemark =
         copiedTimestampCount == 0 ? "" : " (" + copiedTimestampCount + " except for timestamps)";
     String ofTotalText = " of " + pluralize(counts.wheels(), "wheel");
     String otherCounts =
@@ -353,7 +354,7 @@ record VerificationSummaryFormatter(
               ? ""
               : bestResultCount
                   + (bestResultCount == 1 ? " matches" : " match")
-                  + timestampNote
+                  + timestampRemark
                   + ", ";
       return "%s%s %s verification: %s%s"
           .formatted(
@@ -366,7 +367,7 @@ record VerificationSummaryFormatter(
     String timestampSuffix =
         copiedTimestampCount > 0 && copiedTimestampCount == bestResultCount
             ? ", except for timestamps"
-            : timestampNote;
+            : timestampRemark;
     return bestResultCount
         + ofTotalText
         + (isSingleWheel ? " matches its" : " match their")

@@ -14,10 +14,11 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// The command that produced a report. Hints suggest variations of this command.
 ///
-/// @param arguments the targets, and the options that choose what is checked, by their long names
+/// @param arguments the targets, followed by the options that affect what is checked, in long form
 /// @param environment the virtual environment among the targets, if there is exactly one
 /// @param isSynced true if the project uses `asaman sync`
-/// @param acceptedFindingsFile returns the `asaman-accepted.toml` that decides on a result
+/// @param acceptedFindingsFile returns the `asaman-accepted.toml` of the project that a wheel
+///   belongs to
 /// @param diffOptions the options with which `asaman diff` finds the same lock file and indexes
 public record VerifyCommandLine(
     Subcommand subcommand,
@@ -26,7 +27,7 @@ public record VerifyCommandLine(
     boolean isSynced,
     Function<WheelVerificationResult, Path> acceptedFindingsFile,
     List<String> diffOptions) {
-  /// The commands that hints can repeat.
+  /// The asaman subcommands that produce a verification report.
   public enum Subcommand {
     VERIFY,
     REVIEW;
@@ -41,7 +42,8 @@ public record VerifyCommandLine(
   public static final VerifyCommandLine PLAIN =
       forProject(Path.of(AcceptedFindingsFile.FILE_NAME), List.of());
 
-  /// Returns a plain `asaman verify` in the project that has this `asaman-accepted.toml`.
+  /// Returns the command `asaman verify` without arguments, for the project whose
+  /// `asaman-accepted.toml` is `acceptedFindingsFile`.
   public static VerifyCommandLine forProject(Path acceptedFindingsFile, List<String> diffOptions) {
     return new VerifyCommandLine(
         Subcommand.VERIFY,
@@ -90,8 +92,8 @@ public record VerifyCommandLine(
       return Optional.of(Hint.command(text, "asaman", "sync", "--locked"));
     }
     return environment.map(directory -> {
-      // uv links installed files to its cache, so an edit may have changed the cached copy too.
-      // That is why the command has `--no-cache`.
+      // Pass `--no-cache`: uv hard-links installed files to its cache, so whoever edited an
+      // installed file may have changed the cached copy too.
       List<String> command =
           new ArrayList<>(
               List.of(

@@ -306,9 +306,9 @@ public record WheelsWithSameFindings(
         && !isUnconfirmed();
   }
 
-  /// Returns a note for `verify --quick` reports that a build hook may have generated the wheel's
-  /// unexpected files. Returns empty if the note does not apply.
-  Optional<String> formatBuildHookNote() {
+  /// Returns a remark for `verify --quick` reports that a build hook may have generated the wheel's
+  /// unexpected files. Returns empty if the remark does not apply.
+  Optional<String> formatBuildHookRemark() {
     return decision.remainingResult() instanceof QuickVerificationResult quickCheck
             && !findings.isEmpty()
         ? quickCheck

@@ -267,10 +267,10 @@ final class ServerPackageCatalog {
   /// Moves a file forward in the verification queue because a client is downloading it.
   void prioritizeDownloadedFile(ProjectListing listing, DistributionFile file, int priority) {
     ProjectName name = listing.project().name();
-    // A locally built wheel was never published, so use the database row of its sdist.
+    // A locally built wheel was never published, so use the database entry of its sdist.
     boolean isLocallyBuilt =
         file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL);
-    Optional<WheelVerificationRow> existingRow =
+    Optional<WheelVerificationRow> existingEntry =
         isLocallyBuilt
             ? listing.wheelsBySha256().values().stream()
                 .filter(wheel ->
@@ -278,12 +278,12 @@ final class ServerPackageCatalog {
                         && file.version(name).equals(Optional.of(Version.parse(wheel.version()))))
                 .findFirst()
             : file.sha256().map(listing.wheelsBySha256()::get);
-    existingRow
+    existingEntry
         .filter(wheel -> !wheel.isRequested())
         .ifPresent(wheel ->
             database.enqueue(
                 wheel.sha256(), wheel.project(), wheel.version(), wheel.filename(), priority));
-    if (existingRow.isEmpty()
+    if (existingEntry.isEmpty()
         && !isLocallyBuilt
         && file.isWheel()
         && database.countPending() < 2 * AUTO_ENQUEUE_LIMIT) {

@@ -99,11 +99,11 @@ record UnverifiedWheelAndSdistFinder(
   /// empty string if the sdist passed or the check is disabled. A wheel that this server built is
   /// only as trustworthy as the sdists of its version.
   private String describeSdistFailure(
-      Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
+      Optional<Version> version, Collection<WheelVerificationRow> projectFiles) {
     if (!policy.requiresRepository()) {
       return "";
     }
-    return projectRows.stream()
+    return projectFiles.stream()
         .filter(
             file -> file.isSdist() && file.fileId().release().map(Release::version).equals(version))
         .map(file ->

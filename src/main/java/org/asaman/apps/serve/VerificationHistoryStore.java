@@ -12,7 +12,7 @@ record VerificationHistoryStore(
   private static final String WHERE_OUTDATED_SQL =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 
-  /// A past verification result of a wheel, recorded by an older version of asaman.
+  /// A past verification result of a wheel, stored by an older version of asaman.
   record ArchivedResult(
       int rulesVersion,
       WheelMatchLevel result,
@@ -20,7 +20,7 @@ record VerificationHistoryStore(
       Instant changedAt,
       String reportJson) {}
 
-  /// Archives the passing results that were recorded under older, less strict verification rules,
+  /// Archives the passing results that were reached under older, less strict verification rules,
   /// and queues those wheels to be verified again.
   void archiveOutdatedResults(int currentRulesVersion) {
     Map<String, Integer> parameters = Map.of("rules", currentRulesVersion);

@@ -64,7 +64,7 @@ final class VerificationWorkerPool implements AutoCloseable {
     try {
       while (!isClosed) {
         Thread.sleep(WheelVerificationDatabase.HEARTBEAT_TIMEOUT.dividedBy(4));
-        tryDatabaseUpdate(() -> workerIds.forEach(database::recordHeartbeat));
+        tryDatabaseUpdate(() -> workerIds.forEach(database::saveHeartbeat));
       }
     } catch (InterruptedException _) {
       // The server is shutting down.

@@ -218,8 +218,8 @@ where state = 'done' and report not like '%"not-proven"%'
         resultMapper::mapRow);
   }
 
-  /// Records that a worker is still alive, so that no other worker claims its wheel.
-  public void recordHeartbeat(String workerId) {
+  /// Marks that a worker is still alive, so that no other worker claims its wheel.
+  public void saveHeartbeat(String workerId) {
     writer.update(
         "update wheel set alive = :now where worker = :worker",
         Map.of("now", nowEpochSeconds(), "worker", workerId));

@@ -28,9 +28,10 @@ public final class LockedBuilds {
     return describe(planned, hash, Set.of());
   }
 
-  /// Describes a wheel whose patches may be incomplete.
+  /// Like [#describe(PlannedWheel, Hash)], for a wheel whose patches may not have taken effect.
   ///
-  /// @param unconfirmedFixes the advisories that the SBOM must not report as fixed
+  /// @param unconfirmedFixes the IDs of the security advisories that the SBOM must not report as
+  ///   fixed
   public static SbomWheelEntry describe(
       PlannedWheel planned, Hash hash, Set<String> unconfirmedFixes) {
     Release release = planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease);

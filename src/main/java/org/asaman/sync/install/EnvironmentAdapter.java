@@ -83,8 +83,8 @@ interface EnvironmentAdapter {
   /// Runs the manager to create the environment with this interpreter.
   ChildProcess.ProcessResult create(PackageManagerRunner runner, String python);
 
-  /// Returns the folder in which [#create] would put an environment, or empty for the project's
-  /// `.venv`.
+  /// Returns the directory under which [#create] would put a new virtual environment. Returns empty
+  /// if the environment would be the project's `.venv`.
   default Optional<Path> parentOfNewEnvironment(PackageManagerRunner runner) {
     return Optional.empty();
   }

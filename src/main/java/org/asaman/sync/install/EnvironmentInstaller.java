@@ -50,7 +50,8 @@ record EnvironmentInstaller(
       List.of(
           "UV_FIND_LINKS", "UV_INDEX", "UV_DEFAULT_INDEX", "UV_INDEX_URL", "UV_EXTRA_INDEX_URL");
 
-  /// The settings of uv whose change makes an installed project outdated.
+  /// The uv settings that affect how a project is built. uv rebuilds an installed project if one of
+  /// them changes.
   private static final Set<String> UV_BUILD_SETTINGS =
       Set.of(
           "config-settings",
@@ -67,7 +68,7 @@ record EnvironmentInstaller(
         "");
   }
 
-  /// Installs wheels by name and hash instead of by path. An install by path records that path as
+  /// Installs wheels by name and hash instead of by path. An install by path stores that path as
   /// the origin, and the user's package manager would then reinstall the published wheel.
   void install(List<WheelFile> wheels, WheelHasher hasher) {
     Path findLinks = host.store().createTempFolder("install");
@@ -205,7 +206,8 @@ record EnvironmentInstaller(
       if (indexes.configuration().get().noIndex()) {
         arguments.add("--no-index");
       }
-      // uv always rebuilds a folder that is on its command line, but not one from a file.
+      // Pass the directories as a requirements file on standard input. uv would always rebuild a
+      // directory that is passed as an argument, even if nothing has changed.
       String requirements =
           batch.stream()
               .map(folder ->
@@ -271,8 +273,8 @@ record EnvironmentInstaller(
         "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n");
   }
 
-  /// Writes a `uv.toml` that has only the user's [#UV_BUILD_SETTINGS], and so none of their
-  /// indexes.
+  /// Writes a temporary `uv.toml` with the user's values for [#UV_BUILD_SETTINGS]. All other
+  /// settings, in particular the indexes, are left out.
   private Path writeBuildSettings(List<TomlTableReader> settings) {
     return write(
         host.store().createTempFolder("settings").toAbsolutePath().resolve("uv.toml"),
@@ -299,8 +301,8 @@ record EnvironmentInstaller(
         : Optional.empty();
   }
 
-  /// Returns the settings that uv reads when it installs the user's own projects. They apply
-  /// whichever package manager the project uses.
+  /// Reads the user's uv settings. They matter for Poetry, PDM and pip projects too, because asaman
+  /// installs the user's own projects with uv.
   UvSettings readUvSettings() {
     Path input = environment.request().input();
     UvConfigFiles files =
@@ -309,7 +311,8 @@ record EnvironmentInstaller(
     return new UvSettings(input, host.environment(), files.readAll(files.readInheritedSettings()));
   }
 
-  /// Whether the user's uv settings list asaman's wheel folder under `find-links`.
+  /// Returns true if the user's uv settings or environment variables point to asaman's wheel
+  /// directory, as `find-links` or as an index.
   private boolean searchesOutputFolder(List<TomlTableReader> settings) {
     SyncRequest request = environment.request();
     List<String> locations = new ArrayList<>();

@@ -59,8 +59,8 @@ record EnvironmentPython(PythonInterpreter python, boolean replacesEnvironment) 
         finder.planner().resources().probePython(PathCanonicalizer.of(environment.python()));
     String minor = current.name().minor();
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
-    // If the project requests a range of Pythons, prefer the existing environment's version, and
-    // then the versions that have wheels.
+    // If the project allows a range of Python versions, prefer the version of the existing virtual
+    // environment, and then the other versions that the wheels were built for.
     List<String> preferred =
         Stream.concat(Stream.of(minor).filter(minors::contains), minors.stream()).toList();
     List<String> requested =
@@ -93,8 +93,8 @@ record EnvironmentPython(PythonInterpreter python, boolean replacesEnvironment) 
             "to build for this Python too, run",
             "--python",
             Stream.concat(minors.stream(), Stream.of(minor)).toList());
-    // If the project requests the environment's Python, then the wheels are out of date, and the
-    // environment must stay.
+    // The project asks for the Python version that the environment already has. So do not replace
+    // the environment: it is the wheels that must be built for this version.
     if (requested.contains(minor)) {
       throw AsamanException.badFile(environment.folder(), mismatch.withHints(addPython))
           .asIncompatibleMachine();

@@ -216,7 +216,7 @@ final class ExtraneousPackages {
     return needed.stream().map(Dependency::name).collect(Collectors.toSet());
   }
 
-  /// Returns the extras that the user requested, which installed metadata does not record.
+  /// Returns the extras that the user requested, which installed metadata does not list.
   private static Set<String> extras(ProjectName name, List<RequirementLine> requested) {
     return requested.stream()
         .flatMap(line ->

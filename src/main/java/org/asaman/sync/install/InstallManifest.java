@@ -25,8 +25,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Records what asaman installed, in a file inside the environment so that it outlives the cache.
-/// asaman uses the manifest to decide what to remove or install again, and never for verification.
+/// Lists the packages and files that asaman installed. The list is stored inside the virtual
+/// environment, so that it survives when the cache is cleared. asaman uses it to decide what to
+/// remove or reinstall, and never for verification.
 final class InstallManifest {
   /// The hash and size that `RECORD` lists for an empty file.
   private static final String EMPTY_FILE_FIELDS =
@@ -46,7 +47,8 @@ final class InstallManifest {
   /// The packages for which the user was already warned that uv could reinstall them.
   private final Set<String> hinted = new TreeSet<>();
 
-  /// Maps the folder of each of the user's own projects to the files that its build wrote there.
+  /// Maps the directory of each local project to the files that building it wrote into that
+  /// directory, such as `_version.py`.
   private final Map<String, Set<String>> generated = new TreeMap<>();
 
   /// Reads the manifest. A missing or corrupt file counts as empty.
@@ -79,7 +81,8 @@ final class InstallManifest {
   private static String identity(VirtualEnvironment environment, Release release) {
     Path distInfo = environment.distInfoDirectory(release);
     String record = ProjectDependencyFiles.readText(distInfo.resolve("RECORD"));
-    // `uv sync` 0.14 removes `REQUESTED` from an indirect dependency, without reinstalling it.
+    // `uv sync` 0.14 removes the `REQUESTED` line from an indirect dependency's `RECORD` without
+    // reinstalling the package. Put the line back before hashing, so that the hash stays the same.
     String ownLine = distInfo.getFileName() + "/RECORD,,\n";
     String requested = distInfo.getFileName() + "/REQUESTED,";
     if (!record.contains(requested)) {
@@ -113,7 +116,8 @@ final class InstallManifest {
     return files;
   }
 
-  /// Returns the files that the build of one of the user's own projects wrote into its folder.
+  /// Returns the files that building the local `project` wrote into its directory, such as
+  /// `_version.py`.
   List<Path> generatedFiles(Path project) {
     return generated.getOrDefault(projectKey(project), Set.of()).stream()
         .flatMap(path -> PortablePath.parse(path).stream())
@@ -121,7 +125,7 @@ final class InstallManifest {
         .toList();
   }
 
-  /// Replaces the [#generatedFiles] of a project. [#finish] saves them.
+  /// Sets the [#generatedFiles] of a project. They are written to disk when [#finish] is called.
   void setGeneratedFiles(Path project, List<Path> paths) {
     generated.put(
         projectKey(project),
@@ -135,7 +139,7 @@ final class InstallManifest {
     return PortablePath.relativize(PathCanonicalizer.of(file.resolveSibling("")), project);
   }
 
-  /// Records the releases and files that are about to change, so an interrupted run can resume.
+  /// Saves the releases and files that are about to change, so an interrupted run can resume.
   void begin(List<Release> releases, List<String> members) {
     releases.forEach(
         release -> packages.computeIfAbsent(input, _ -> new TreeSet<>()).add(release.toString()));
@@ -143,7 +147,7 @@ final class InstallManifest {
     save();
   }
 
-  /// Records the finished installs, and drops the packages that are no longer installed.
+  /// Saves the finished installs, and drops the packages that are no longer installed.
   void finish(VirtualEnvironment environment, Predicate<Release> isClaimed) {
     Map<String, Release> installed =
         environment.releases().stream()
@@ -164,7 +168,7 @@ final class InstallManifest {
     save();
   }
 
-  /// Records that the user was warned about these packages. Returns whether any of them is new.
+  /// Saves that the user was warned about these packages. Returns whether any of them is new.
   boolean markHintShown(Collection<String> names) {
     boolean changed = hinted.addAll(names);
     save();

@@ -71,7 +71,7 @@ public final class InstallStep {
   /// The releases that this run has installed or reinstalled.
   private final Set<Release> added = new TreeSet<>();
 
-  /// The releases that were in the old environment, if this run has recreated the environment.
+  /// If this run deleted and recreated the virtual environment, the releases that it had before.
   private final List<Release> deleted = new ArrayList<>();
 
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
@@ -231,7 +231,8 @@ public final class InstallStep {
     }
   }
 
-  /// Returns the user's own projects that must be installed, whatever uv's cache keys say.
+  /// Returns the local projects that must be installed or reinstalled, even if uv would consider
+  /// them up to date.
   private List<LocalProjectFolder> findProjectsToInstall(
       List<LocalProjectInputs> projects, VenvDifferences drift) {
     return projects.stream()
@@ -245,7 +246,8 @@ public final class InstallStep {
         .toList();
   }
 
-  /// Returns the user's other projects, which uv rebuilds only if their cache keys have changed.
+  /// Returns the local projects that uv installed earlier, except those in `toInstall`. uv itself
+  /// decides from their `cache-keys` whether they need a rebuild.
   private List<LocalProjectFolder> findProjectsForUvToCheck(
       LocalPackages local, List<LocalProjectFolder> toInstall) {
     return local.folders().stream()
@@ -326,8 +328,8 @@ public final class InstallStep {
     }
   }
 
-  /// Installs the user's own projects. Returns whether that has changed the environment, which is
-  /// then read again.
+  /// Installs the user's local projects. If that changes the virtual environment, refreshes the
+  /// field `environment` and returns true.
   private boolean installLocal(
       List<LocalProjectFolder> folders, EnvironmentInstaller.Rebuild rebuild) {
     if (folders.isEmpty()) {
@@ -359,7 +361,8 @@ public final class InstallStep {
     return true;
   }
 
-  /// Maps each `.dist-info` folder to a time that changes if a local project is installed there.
+  /// Maps each `.dist-info` directory to the time at which its local project was installed.
+  /// Comparing two such maps shows which projects uv has reinstalled.
   private Map<Path, Instant> readInstallTimes() {
     Path folder = environment.sitePackages();
     return ExceptionTranslator.read(folder, () -> DirectoryLister.list(folder)).stream()
@@ -367,8 +370,8 @@ public final class InstallStep {
         .collect(Collectors.toMap(entry -> entry, LocalProjectInputs::installTime));
   }
 
-  /// Lists the installed files. It records the environment's timestamps first, so that the next
-  /// sync notices a file that appears during or after the listing.
+  /// Lists the files in the virtual environment. Saves the environment's timestamps first, so that
+  /// the next sync notices a file that is added during or after the listing.
   private VirtualEnvironment readEnvironment() {
     // The installed files are hard links into uv's cache, so deleting that changes their ctime.
     planner.resources().store().awaitAsyncDeletions();

@@ -26,7 +26,8 @@ import org.asaman.sync.read.UvSettings;
 /// The environment to install into and the packages to install, resolved before any build starts.
 ///
 /// @param lines the requirements left after `--no-dev` and `--package` are applied
-/// @param replacesEnvironment whether the existing environment's Python is gone or is not `python`
+/// @param replacesEnvironment whether the existing environment must be recreated, because its
+///   interpreter no longer exists or differs from `python`
 public record InstallTarget(
     ProjectEnvironment environment,
     PythonInterpreter python,
@@ -114,9 +115,10 @@ public record InstallTarget(
     return new InstallTarget(environment, python, choice.replacesEnvironment(), part, lines, local);
   }
 
-  /// Throws if the groups and extras to install conflict.
+  /// Throws if the lock file declares two of the selected dependency groups or extras as
+  /// conflicting.
   public void requireNoConflict(SyncPlan plan) {
-    // Only a dry run can lack wheels here, because a real sync has built them all.
+    // Wheels can be missing here only with `--dry-run`, because a real sync has already built them.
     List<Hint> firstSteps =
         plan.hasAllWheels()
             ? List.of()
@@ -141,7 +143,7 @@ public record InstallTarget(
         plan.request().installer());
   }
 
-  /// Predicts which environment the install uses, and creates nothing.
+  /// Returns which virtual environment a sync would create or update, for `--dry-run`.
   public EnvironmentPreview preview() {
     if (replacesEnvironment) {
       return new EnvironmentPreview.Replace(environment.folder());

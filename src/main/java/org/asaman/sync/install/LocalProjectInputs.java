@@ -16,12 +16,14 @@ import org.asaman.proof.input.venv.InstalledUserProject;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.read.ProjectGit;
 
-/// What the installation of one of the user's own projects depends on. A change to any of it makes
-/// the next sync a full run.
+/// Tracks the files, environment variables and git state that the build of a local project depends
+/// on. If any of them changes, the next sync runs in full instead of replaying its cached output.
 ///
-/// uv decides whether a project needs a rebuild. [#needsReinstall] covers only what uv cannot see.
+/// Normally uv decides whether the project needs a rebuild. [#needsReinstall] detects the changes
+/// that uv would miss.
 final class LocalProjectInputs {
-  /// The most generated files of one project that each later sync looks for.
+  /// The maximum number of generated files to track for one project. Every later sync checks that
+  /// each tracked file still exists.
   private static final int MAX_GENERATED_FILES = 200;
 
   private final LocalProjectFolder folder;
@@ -53,7 +55,8 @@ final class LocalProjectInputs {
     return folder;
   }
 
-  /// Whether uv installed the release, and so has recorded the state of its cache keys.
+  /// Returns true if uv installed the release. Only then is there a `uv_cache.json`, from which uv
+  /// can detect that the project has changed.
   static boolean isInstalledByUv(VirtualEnvironment environment, Release release) {
     return Files.exists(environment.distInfoDirectory(release).resolve("uv_cache.json"));
   }
@@ -73,12 +76,14 @@ final class LocalProjectInputs {
                 || keys.times().values().stream().anyMatch(installed::isBefore)));
   }
 
-  /// Returns when a project was installed. `RECORD` cannot tell, because uv 0.14 edits it later.
+  /// Returns when a local project was installed, from the timestamp of its `direct_url.json`. The
+  /// timestamp of `RECORD` is unsuitable, because uv 0.14 edits that file after the installation.
   static Instant installTime(Path distInfo) {
     return UvCacheKeys.changeTime(distInfo.resolve("direct_url.json"));
   }
 
-  /// Records the inputs for the next sync. Call this after the project is installed.
+  /// Tracks the project's files, so that the next sync detects changes to them. Call this after the
+  /// project is installed.
   ///
   /// @param wasBuilt whether this sync has installed the project
   void finish(boolean wasBuilt) {
@@ -94,7 +99,8 @@ final class LocalProjectInputs {
   /// Lists the files that a build has written into the project, such as `_version.py` or an
   /// extension module. An editable install imports them from there.
   ///
-  /// Another tool may have run the build, so the importable files that git ignores count too.
+  /// The result also includes all importable files that git ignores, because a build by another
+  /// tool may have written them.
   private List<Path> findGeneratedFiles(boolean wasBuilt) {
     List<Path> files =
         InstalledUserProject.listFilesAndDirectories(folder.path())
@@ -103,7 +109,8 @@ final class LocalProjectInputs {
             .toList();
     List<Path> importable = files.stream().filter(LocalProjectInputs::isImportable).toList();
     ProjectGit git = new ProjectGit(folder.path(), Map.copyOf(variables));
-    // Do not track these reads, so that a sync with nothing to do need not look for git.
+    // Do not track the files that this git query reads. Otherwise, even a sync with nothing to do
+    // would have to check for the git executable.
     Set<Path> ignored = FileAccessTracker.runUntracked(() -> git.ignored(importable)).keySet();
     Set<Path> known = Set.copyOf(manifest.generatedFiles(folder.path()));
     return files.stream()
@@ -116,7 +123,7 @@ final class LocalProjectInputs {
         .toList();
   }
 
-  /// Whether the file is a module, or lies in a package.
+  /// Returns true if the file is a Python module, or is in a directory that has an `__init__.py`.
   private static boolean isImportable(Path file) {
     return ArchiveMemberPaths.toModulePath(String.valueOf(file.getFileName())).isPresent()
         || Files.exists(file.resolveSibling("__init__.py"));

@@ -48,7 +48,8 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
   private static final Pattern EDITABLE_FILE =
       Pattern.compile("(?i)pyvenv\\.cfg|(bin|Scripts)/(de)?activate(\\.\\w+|_this\\.py)?");
 
-  /// A file counts as edited if it is newer than the environment by more than this duration.
+  /// A file such as `bin/activate` is assumed to have been edited by the user if it was modified
+  /// more than this long after the virtual environment was created.
   private static final Duration CREATION_TIME = Duration.ofSeconds(2);
 
   /// Returns why asaman must not delete the environment, or empty if it may.
@@ -94,12 +95,12 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
   }
 
   private List<String> listForeignFiles(VirtualEnvironment venv) {
-    Set<String> recorded =
+    Set<String> installed =
         venv.releases().stream()
             .flatMap(release -> venv.listRecordedFiles(release).stream())
             .collect(Collectors.toSet());
-    // Find out when the environment was created. A symbolic link to Python has that time, but a
-    // copy of Python may keep the modification time of its original.
+    // Take the environment's creation time from the `python` symlink. If `python` is a copy, it may
+    // have the original's modification time, so use `pyvenv.cfg` instead.
     Path datedFile =
         Files.isSymbolicLink(environment.python())
             ? environment.python()
@@ -110,7 +111,7 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
             EDITABLE_FILE.matcher(path).matches()
                 ? modificationTime(venv.root().resolve(path)).isAfter(created)
                 : !GENERATED_FILE.matcher(path).matches()
-                    && !recorded.contains(venv.relativizeToSitePackages(path)))
+                    && !installed.contains(venv.relativizeToSitePackages(path)))
         .toList();
   }
 

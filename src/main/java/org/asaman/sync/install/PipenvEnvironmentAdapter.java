@@ -24,7 +24,8 @@ final class PipenvEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Optional<Path> parentOfNewEnvironment(PackageManagerRunner runner) {
-    // Pipenv has no command that prints its settings.
+    // Read the environment variables and the Pipfile directly, because Pipenv has no command that
+    // prints its settings.
     PackageManagerConfigReader settings =
         new PackageManagerConfigReader(runner.project(), runner.host().environment(), Map.of());
     boolean isInProject =

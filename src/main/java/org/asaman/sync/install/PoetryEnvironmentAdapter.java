@@ -47,7 +47,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   @Override
   public List<Path> locationFiles(PackageManagerConfigReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
-    files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
+    files.add(venv.resolveSibling("envs.toml")); // Poetry stores its active environment here.
     Stream.of(
             settings.environmentVariable("POETRY_CONFIG_DIR").map(Path::of),
             settings.userConfigFolder("pypoetry"))

@@ -26,18 +26,19 @@ import org.asaman.proof.input.venv.VirtualEnvironment;
 /// The inputs that uv checks to decide whether to rebuild a local project: the `cache-keys` of its
 /// `pyproject.toml`, or uv's defaults.
 ///
-/// This class may find more inputs than uv does. A surplus input only causes a full sync, in which
-/// uv decides.
+/// This class may find more inputs than uv does. That is harmless: a change to an extra input only
+/// makes asaman run uv, which then skips the rebuild.
 final class UvCacheKeys {
   private static final List<?> DEFAULT_KEYS =
       List.of("pyproject.toml", "setup.py", "setup.cfg", Map.of("dir", "src"));
 
-  /// The most files and folders that the globs of one project may visit.
+  /// The maximum number of files and directories to visit while expanding one project's globs.
   private static final int MAX_VISITED_PATHS = 50_000;
 
   private static final Pattern GLOB_CHARACTER = Pattern.compile("[*?\\[{]");
 
-  /// Matches a glob whose last segment means the same to uv and to Java, and captures that segment.
+  /// Matches a glob whose last path segment, such as `*.{c,h}`, is interpreted alike by uv and by
+  /// Java's `PathMatcher`. Group 1 is that segment.
   private static final Pattern PORTABLE_NAME_GLOB =
       Pattern.compile("(?:[^{]*/)?([\\w.*?-]*+(?:\\{[\\w.*?,-]*+}[\\w.*?-]*+)?)");
 
@@ -49,8 +50,8 @@ final class UvCacheKeys {
   private boolean isComplete = true;
   private int visitedPaths;
 
-  /// Finds the files and folders that the project's keys name, and tracks them as inputs of the
-  /// current command.
+  /// Finds the files and directories that match the project's `cache-keys`, and registers them with
+  /// [FileAccessTracker] as inputs of this command.
   UvCacheKeys(Path project) {
     this.project = project;
     Object setting =
@@ -64,23 +65,26 @@ final class UvCacheKeys {
     }
   }
 
-  /// Returns when each file last changed, and when each `dir` was created.
+  /// Returns the last change time of each `file` key's files, and the creation time of each `dir`
+  /// key's directory.
   Map<Path, Instant> times() {
     return times;
   }
 
-  /// Returns false if uv may notice a change that the tracked inputs do not show, as with a kind of
-  /// key that asaman does not know.
+  /// Returns false if some of uv's inputs could not be tracked, for example because `cache-keys`
+  /// has a type of entry that asaman does not support.
   boolean isComplete() {
     return isComplete;
   }
 
-  /// Whether there is a `git` or `env` key, whose changes [#times] does not show.
+  /// Returns true if `cache-keys` has a `git` or `env` entry. [#times] does not reflect changes to
+  /// those.
   boolean usesGitOrVariables() {
     return usesGit || usesTags || !variables.isEmpty();
   }
 
-  /// Tracks the inputs of the `git` and `env` keys, by reading them.
+  /// Reads the git commit, tags and environment variables that `cache-keys` refers to. Reading them
+  /// is enough to register them as inputs of this command.
   void trackGitAndVariables(Map<String, String> environment) {
     if (usesGit) {
       Optional<String> _ = GitHeadReader.findCommit(project);
@@ -127,8 +131,8 @@ final class UvCacheKeys {
     }
   }
 
-  /// Adds the files below the glob's fixed prefix whose names fit its last segment. The depth does
-  /// not count, because uv matches `*.c` in subfolders too.
+  /// Adds the files that may match a glob. For `src/*.c`, that is every `*.c` file at any depth
+  /// below `src`, because uv matches such a glob in subdirectories too.
   private void addGlob(String glob) {
     String prefix = GLOB_CHARACTER.split(glob, 2)[0];
     Optional<Path> base =
@@ -185,8 +189,8 @@ final class UvCacheKeys {
     }
   }
 
-  /// Returns a file's ctime, which also moves forward if the file gets an older modification time.
-  /// Windows has no ctime, so there this is the modification time.
+  /// Returns a file's ctime. Unlike the modification time, it advances even if the file is replaced
+  /// by an older copy. On Windows, which has no ctime, returns the modification time.
   static Instant changeTime(Path file) {
     long ctime = ExceptionTranslator.tryRead(() -> UnixFileStat.of(file).ctime()).orElse(0L);
     return ctime != 0

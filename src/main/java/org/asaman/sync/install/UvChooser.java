@@ -14,8 +14,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Chooses the uv that installs the user's own projects. That uv reads the user's settings, which
-/// may have a `required-version`, or a key that the bundled uv does not know.
+/// Chooses the uv executable that installs the user's local projects. asaman's bundled uv may
+/// reject the user's uv settings, because of a `required-version` or an unsupported key.
 ///
 /// @param settings uv's settings files, in order of precedence
 record UvChooser(
@@ -27,10 +27,11 @@ record UvChooser(
   private static final Hint SETTING_HINT =
       Hint.of("correct the setting, or put a uv that knows it on PATH");
 
-  /// Returns the bundled uv if it accepts the settings, or else the first uv on `PATH` that does.
-  /// If every uv skips a setting, this warns as `uv sync` would, and prefers the user's own uv.
+  /// Returns the bundled uv if it accepts all of the user's settings, or else the first uv on
+  /// `PATH` that does. If none does, warns and returns a uv that merely ignores the unsupported
+  /// settings, preferring one on `PATH`.
   ///
-  /// @param skipHint says how to sync without installing the projects
+  /// @param skipHint a hint on how to sync without the local projects, shown if every uv fails
   Path choose(Hint skipHint) {
     if (settings.stream().allMatch(file -> file.keys().isEmpty())) {
       return host.uv();
@@ -69,7 +70,8 @@ record UvChooser(
         .toList();
   }
 
-  /// Runs a command of uv that reads the settings, and changes nothing.
+  /// Runs `uv cache dir`, which has no side effects, to see whether this uv accepts the user's
+  /// settings.
   private ChildProcess.ProcessResult readSettings(Path program) {
     return EnvironmentInstaller.run(
         program, List.of("cache", "dir", "--color=never"), host.environment(), project, "");
@@ -79,7 +81,8 @@ record UvChooser(
     return result.exitCode() == 0 && !UvRunner.reportsBadSettings(result);
   }
 
-  /// Returns the start of uv's error. Omits the advice to update uv, because asaman bundles it.
+  /// Returns the first lines of uv's error output. Removes uv's advice to update itself, which the
+  /// user cannot follow for the uv that is bundled with asaman.
   private static List<String> complaint(ChildProcess.ProcessResult result) {
     return result
         .stderr()
@@ -94,7 +97,7 @@ record UvChooser(
         settings.stream()
             .filter(file -> file.isString("required-version"))
             .map(file -> file.string("required-version").replace(" ", ""))
-            // The user may paste the hint into a shell.
+            // Allow only harmless characters, because the user may paste this text into a shell.
             .filter(range -> range.matches("[\\w.*,<>=!~]+"))
             .map(range -> "uv" + range.replaceFirst("^(?=\\d)", "=="))
             .map(requirement ->

@@ -6,9 +6,9 @@
 /// starts to read each wheel when it arrives. [InstallManifest] lists each file before it is
 /// installed, so that the next run can finish an interrupted installation.
 ///
-/// uv decides whether one of the user's own projects needs a rebuild, and [UvChooser] picks that
-/// uv. [LocalProjectInputs] records what the decision depends on, so that an idle sync need not
-/// ask.
+/// uv decides whether one of the user's local projects needs a rebuild, and [UvChooser] picks the
+/// uv executable. [LocalProjectInputs] tracks the files that uv looks at, so that a sync need not
+/// run uv while they are unchanged.
 ///
 /// [EnvironmentPython] chooses the Python to install into. If the existing environment has another
 /// Python, [OutdatedEnvironment] decides whether asaman may delete it.

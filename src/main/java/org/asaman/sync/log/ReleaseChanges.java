@@ -7,11 +7,12 @@ import java.util.TreeSet;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.LockFileChangeDetector;
 
-/// The difference between two sets of releases, with each update as one pair.
+/// The difference between two sets of releases. An update such as `six 1.16` to `six 1.17` is
+/// stored as a pair in `replaced`.
 ///
-/// @param added the new releases, including those of updates
-/// @param replaced the old release of each update, by its new release
-/// @param removed the old releases that nothing replaces
+/// @param added all new releases, including the new versions of updated packages
+/// @param replaced maps the new release of each updated package to its old release
+/// @param removed the old releases, except those in `replaced`
 public record ReleaseChanges(
     Set<Release> added, Map<Release, Release> replaced, Set<Release> removed) {
   public static ReleaseChanges between(Set<Release> before, Set<Release> after) {

@@ -18,10 +18,10 @@ public sealed interface SyncChange {
 
   record Listed(Path verifiedFile, Set<Release> otherHashes) implements SyncChange {}
 
-  /// The files and folders that the user should commit.
+  /// The files and directories that the user should commit.
   ///
-  /// @param added the new files among them, which `git commit -a` would leave out. It is empty
-  ///   after a first sync, because then every file is new
+  /// @param added the paths that need `git add`, because `git commit -a` would miss them. Empty
+  ///   after a project's first sync, where all paths are new
   /// @param deleted the files that no longer exist
   record ToCommit(List<Path> paths, List<Path> added, List<Path> deleted, Optional<Ignored> ignored)
       implements SyncChange {}
@@ -32,7 +32,7 @@ public sealed interface SyncChange {
   /// @param packagingHints the build settings that the project needs once it commits its wheels
   record Ignored(List<Path> paths, List<String> rules, List<Hint> packagingHints) {}
 
-  /// The updates that have passed their check.
+  /// The package updates that this sync checked and that did not stop it.
   record Checked(VerificationRunResult updates) implements SyncChange {}
 
   record Patched(CratePatch patch) implements SyncChange {}

@@ -16,8 +16,9 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Shows the messages of a sync. It also collects them with the sync's inputs, so that the launcher
-/// can replay the output of a sync when nothing has changed.
+/// Shows the messages of a sync. It also collects the messages and the files that the sync reads,
+/// so that asaman's Python launcher can print the same output again while those files are
+/// unchanged.
 public final class SyncLog implements ProgressListener {
   private final RunInputs memory;
   private final ProgressListener console;
@@ -55,7 +56,7 @@ public final class SyncLog implements ProgressListener {
     changes.accept(change);
   }
 
-  /// Reports a written file, and records its new state so that the next run sees it as unchanged.
+  /// Reports a written file, and stores its new state so that the next run sees it as unchanged.
   public void wrote(Path file, SyncChange change) {
     report(change);
     written.add(file);
@@ -67,7 +68,7 @@ public final class SyncLog implements ProgressListener {
     return Set.copyOf(written);
   }
 
-  /// Returns a listener that prints messages, but does not record them for replay in the next run.
+  /// Returns a listener that only prints messages. They are not saved for the next run to repeat.
   public ProgressListener console() {
     return console;
   }
@@ -77,7 +78,7 @@ public final class SyncLog implements ProgressListener {
     observer = listener;
   }
 
-  /// Rewrites each later warning and note before it is shown.
+  /// Sets a function that rewrites every later warning and note before it is shown.
   public void setMessageAdapter(UnaryOperator<Message> newAdapter) {
     adapter = newAdapter;
   }
@@ -122,14 +123,15 @@ public final class SyncLog implements ProgressListener {
     console.onEvent(event);
   }
 
-  /// Returns the notes and warnings to replay in the next run. Returns none if this run changed
-  /// files, because its messages may describe that change.
+  /// Returns the notes and warnings for the next run to print again if its inputs are unchanged.
+  /// Returns none if this run changed files, because the messages may be about that change.
   public List<ProgressEvent> messagesToRepeat() {
     return worked ? List.of() : List.copyOf(messages);
   }
 
-  /// Returns the inputs of this sync, or empty if the next run must not replay its output. A run
-  /// that both changed files and warned is never replayed, as its warnings may no longer apply.
+  /// Returns the state of the files and variables that this sync read, or empty if its output must
+  /// not be cached. That is the case if the sync changed files and also printed a warning, because
+  /// the warning may no longer apply.
   public Optional<RunInputs.Snapshot> snapshotInputs() {
     if (worked && messages.stream().anyMatch(ProgressEvent.Warning.class::isInstance)) {
       return Optional.empty();

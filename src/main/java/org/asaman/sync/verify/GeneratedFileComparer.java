@@ -116,7 +116,7 @@ record GeneratedFileComparer(
         input);
   }
 
-  /// Records an error unless the file on disk matches one of these candidates.
+  /// Adds an error unless the file on disk matches one of these candidates.
   ///
   /// @param hintSelector returns the hints to show with an error
   private void compare(List<GeneratedFile> candidates, Function<Message, List<Hint>> hintSelector) {

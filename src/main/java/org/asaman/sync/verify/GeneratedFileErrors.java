@@ -20,8 +20,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.sync.read.WheelFile;
 
-/// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them,
-/// except for [#addUnlisted].
+/// Collects the errors that `asaman verify wheels` finds in the files that a sync generated. The
+/// user cannot waive these errors with `--accept`, except those from [#addUnlisted].
 final class GeneratedFileErrors {
 
   private final List<WheelVerificationResult> results = new ArrayList<>();
@@ -54,7 +54,7 @@ final class GeneratedFileErrors {
         WheelVerificationResult.ofSyncOutputMismatch(DistributionFileId.of(release), problem));
   }
 
-  /// Records that the index has quarantined a locked package or build dependency.
+  /// Adds an error for a locked package or build dependency that the index has quarantined.
   void addQuarantined(Release release, Problem problem, List<String> details) {
     WheelVerificationResult result =
         VerificationErrorClassification.classify(problem).toVerificationResult(release, problem);
@@ -63,16 +63,17 @@ final class GeneratedFileErrors {
             result.wheelComparison().mapExplanation(message -> message.withDetails(details))));
   }
 
-  /// Records that the index does not list the file that a wheel comes from. The user can accept
-  /// this only for the wheel's exact hash, because nothing else may be left to vouch for the wheel.
+  /// Adds an error for a wheel whose sdist or published file is no longer on the index. The user
+  /// can accept the error only for this exact wheel hash, because there may be no source left to
+  /// verify another wheel against.
   void addUnlisted(WheelFile wheel, DistributionFile lockedFile) {
     results.add(
         WheelVerificationResult.ofWithdrawn(
             DistributionFileId.of(wheel.name(), wheel.digest().hash()), lockedFile.filename()));
   }
 
-  /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the
-  /// folder is not ready for an installer.
+  /// Adds an error for a wheel that an earlier sync left behind. Nothing is wrong with its content,
+  /// but the folder is not ready for an installer.
   void addOutdated(Path wheel) {
     results.add(
         WheelVerificationResult.ofFailure(
@@ -84,7 +85,7 @@ final class GeneratedFileErrors {
             VerificationResultCause.NOT_IN_PLAN));
   }
 
-  /// Records that a rebuilt wheel's hash differs from the one in the verified file.
+  /// Adds an error for a rebuilt wheel whose hash differs from the one in the verified file.
   void addWrongHash(WheelWithBuildRecord rebuilt, Path verifiedFile) {
     results.add(
         WheelVerificationResult.ofFailure(

@@ -141,7 +141,7 @@ public final class ProjectVerifier {
         new SyncOutputValidationResult(wheels, errors.results(), coverage(), updates), targets);
   }
 
-  /// Returns the project, or records an error if `sync --locked` would refuse its generated files.
+  /// Returns the project, or adds an error if `sync --locked` would refuse its generated files.
   private Optional<SyncProject> read(SyncOutputFolder folder, ProjectLayout layout)
       throws InterruptedException {
     BuildRequest base = options.buildRequest();

@@ -43,15 +43,18 @@ import org.asaman.sync.update.UpdateBaseline;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.WheelComment;
 
-/// The project at the tip of the revision that `--since` names. Its wheels count as verified.
+/// The state of the project at the git revision passed to `--since`. The wheels of that revision
+/// are assumed to be verified already.
 ///
-/// A merge base does not count: it may be a commit of a pull request that was never verified.
+/// This is the revision itself and not its merge base with `HEAD`, because the merge base may be an
+/// unverified commit of a pull request.
 ///
-/// @param lock asaman's lock at that revision; empty if all wheels must be rebuilt
+/// @param lock the build lock at that revision; empty if all wheels must be rebuilt
 /// @param updateBaseline the releases that the project had at that revision; empty unless this run
 ///   checks the updates since then
-/// @param loosenedSettings the settings and accepted findings that a reviewer must see
-/// @param hasEarlierCutoff whether `exclude-newer` now excludes more than it did at that revision
+/// @param loosenedSettings the settings and accepted findings that have made verification less
+///   strict since that revision
+/// @param hasEarlierCutoff whether the `exclude-newer` date is earlier than at that revision
 record TrustedRevision(
     SyncProject project,
     Optional<MultiTargetBuildLock> lock,
@@ -128,8 +131,9 @@ record TrustedRevision(
             .orElse(true));
   }
 
-  /// Whether the settings now have an earlier fixed `exclude-newer` date. The upload times in a
-  /// build lock could be forged, so only a rebuild then shows that the pins still fit.
+  /// Returns true if a fixed `exclude-newer` date has moved earlier since the trusted revision. The
+  /// wheels must then be rebuilt to check their build dependencies against the new date, because
+  /// the upload times in the build lock could be forged.
   private static boolean hasEarlierCutoff(
       Path oldInput, ProjectConfig oldConfig, SyncTarget target) {
     InstallerBuildSettings before =
@@ -147,9 +151,9 @@ record TrustedRevision(
     return isEarlier.test(now.excludeNewer(), before.excludeNewer())
         || tools.stream()
             .anyMatch(tool -> isEarlier.test(now.excludeNewer(tool), before.excludeNewer(tool)))
-        // A tool that loses its own date falls under the general date. Older asaman versions
-        // checked only the first file of such a tool, so even an unchanged date may exclude its
-        // wheel.
+        // If a build tool's per-package date was removed, the general date applies to it. Rebuild
+        // even if the general date is unchanged: older asaman versions checked only the upload time
+        // of the tool's first file, so its wheel may be too new.
         || (!tools.containsAll(before.excludeNewerByTool().keySet())
             && BuildToolAgeCheck.projectLimit(installer.config(), now.excludeNewer())
                 .fixedCutoff()
@@ -165,8 +169,8 @@ record TrustedRevision(
         && before.hasSameVerifyPolicy(now);
   }
 
-  /// Whether this wheel, its requirement, its pins and its check comment are unchanged since
-  /// `--since`.
+  /// Returns true if `--since` may skip this wheel. The wheel, its requirement, its pinned build
+  /// inputs and its `# checked:` comment must all be the same as at the trusted revision.
   boolean has(PlannedWheel planned) {
     BuildLock current = planned.target().lock();
     Optional<BuildLock> old = lock.flatMap(targets -> targets.find(current.target()));
@@ -245,7 +249,8 @@ record TrustedRevision(
                     release, planned.target().seal(release, wheel.hash(), project.request()))));
   }
 
-  /// Returns a copy that vouches for no wheel of these packages.
+  /// Returns a copy in which the wheels of these packages are not trusted, so `--since` does not
+  /// skip them.
   TrustedRevision without(Set<ProjectName> names) {
     return new TrustedRevision(
         project,

@@ -19,8 +19,10 @@ import org.asaman.sync.update.ProjectUpdateCheck;
 import org.asaman.sync.update.UpdateBaseline;
 import org.asaman.sync.verifiedfile.CheckComment;
 
-/// Runs the update check for one lock file of `asaman verify wheels`. With `--since`, it checks the
-/// new releases and confirms their check comments. In any case, it retries the pending checks.
+/// Checks the package updates of one lock file for `asaman verify wheels`. With `--since`, checks
+/// the new releases, and confirms what the comments in `verified-*.txt` claim about them. Always
+/// retries the checks that an earlier sync skipped, or could not finish because a git host was
+/// unreachable.
 final class UpdateVerifier {
   private final WheelBuildService engine;
   private final BuildPlanner planner;
@@ -39,8 +41,8 @@ final class UpdateVerifier {
     this.errors = errors;
   }
 
-  /// Retries the pending checks of the wheels that `--since` would skip. Returns the packages that
-  /// have findings, and so need a row in the report.
+  /// For the wheels that `--since` would skip, retries the update checks that an earlier sync could
+  /// not finish. Returns the packages that fail such a check, which must appear in the report.
   Set<ProjectName> retryUnchanged(SyncPlan committed, TrustedRevision base)
       throws InterruptedException {
     if (base.updateBaseline().isEmpty() || isOffline(committed)) {
@@ -60,7 +62,8 @@ final class UpdateVerifier {
         .collect(Collectors.toSet());
   }
 
-  /// Checks the other updates, and returns all results.
+  /// Checks the updates that [#retryUnchanged] has not checked, and returns the results of both
+  /// methods.
   Map<Release, UpdateCheckResult> run(SyncPlan plan, TrustedRevision base)
       throws InterruptedException {
     boolean hasPending =

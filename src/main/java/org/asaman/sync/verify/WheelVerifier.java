@@ -93,9 +93,9 @@ final class WheelVerifier {
     return rebuilds;
   }
 
-  /// Plans a sync as if the wheel folder were empty. Everything is rebuilt, except `only-binary`
-  /// wheels, those unchanged since `--since`, those whose source is gone, and those that a trusted
-  /// builder may have signed.
+  /// Plans a sync as if the wheel directory were empty, so that the wheels are rebuilt. A wheel is
+  /// not rebuilt if it is `only-binary`, is unchanged since the `--since` revision, has no sdist
+  /// left to build from, or may have been signed by a trusted builder.
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
     boolean signed =
         options.trustedBuilders().isPresent()
@@ -131,8 +131,8 @@ final class WheelVerifier {
     return plan;
   }
 
-  /// Whether the report will have an error for this release even if its rebuild matches, for
-  /// example because the verified requirements file lacks one of its wheels.
+  /// Returns true if this release fails verification even if its rebuild matches, for example
+  /// because `verified-*.txt` lacks the hash of one of its wheels.
   private boolean failsWhateverItsRebuild(Release release) {
     return errors.has(release)
         || project.wheelsOf(release).stream().anyMatch(wheel -> !project.listed().has(wheel))
@@ -155,8 +155,8 @@ final class WheelVerifier {
     return rebuilds.fileInFolder(planned).isEmpty() && !storage.isOutsideGit();
   }
 
-  /// Whether `--since` skips this wheel. Its comment in the verified file cannot vouch for another
-  /// file in the folder.
+  /// Returns true if `--since` skips this wheel. The wheel is not skipped if `verified-*.txt`
+  /// describes one file while the wheel directory holds a different file for the same release.
   private boolean isUnchanged(PlannedWheel planned) {
     return trusted.has(planned) && !hidesFileInFolder(planned);
   }
@@ -173,12 +173,14 @@ final class WheelVerifier {
     return unlistedFiles.contains(lockedFile(planned));
   }
 
-  /// Whether the wheel cannot be rebuilt because the index no longer lists its release. A rebuild
-  /// then needs a copy of the sdist, and a requirement that says which hash is the sdist's.
+  /// Returns true if the release was deleted from the index and the wheel cannot be rebuilt without
+  /// it. A rebuild is still possible if the requirement pins the sdist's hash and a copy of the
+  /// sdist can be downloaded.
   private boolean lacksSource(PlannedWheel planned) {
     return isUnlisted(planned)
         && !hidesFileInFolder(planned)
-        // Accepting a wheel's hash cannot confirm that a patch fixes an advisory.
+        // A wheel with a security patch always needs a rebuild. Accepting the wheel by its hash
+        // would not show that the patch was applied.
         && planned.patches().stream().allMatch(patch -> patch.fixes().isEmpty())
         && (planned.published().isPresent()
             || !planned.line().pinsSdist()
@@ -197,7 +199,7 @@ final class WheelVerifier {
                 .isPresent());
   }
 
-  /// Returns the comparison result of each wheel, and records an error for a wheel without one.
+  /// Returns the comparison result of each wheel, and adds an error for a wheel without one.
   WheelsFromAsamanSync results(SyncPlan plan, Consumer<VerificationScope.SkippedItem> unchanged) {
     List<WheelsFromAsamanSync.LocallyBuiltWheel> own = new ArrayList<>();
     List<WheelsFromAsamanSync.OnlyBinaryWheel> published = new ArrayList<>();
@@ -263,8 +265,8 @@ final class WheelVerifier {
 
   private Optional<WheelsFromAsamanSync.LocallyBuiltWheel> own(PlannedWheel planned) {
     SyncRequest request = project.request();
-    // The user cannot waive an incomplete patch with `--accept`. Only the patch's own entry in the
-    // settings can allow it.
+    // Report a patch that did not fully take effect as an error that `--accept` cannot waive. The
+    // user can allow it only in the settings, where the patch is declared.
     if (rebuilds.problem(planned.lockedRelease().name()).orElse(null)
         instanceof Problem.IncompletePatch patch) {
       errors.add(planned.lockedRelease(), patch.message());

@@ -35,13 +35,14 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Asks the index whether it has withdrawn a locked package or build dependency. This covers the
-/// wheels that `--since` skips too, as a release can be withdrawn at any time.
+/// Asks the index whether a locked package or build dependency was quarantined, deleted or yanked.
+/// The wheels that `--since` skips are checked too, because this can happen at any time.
 ///
-/// A quarantined project fails, and a deleted release may: see
-/// [VerificationPolicy#rejectsUnlistedRelease]. A yanked release causes a warning, because pip and
-/// uv accept a yanked version that is pinned. But nobody reviews the pins of the build lock, so a
-/// yanked build dependency may fail: see [VerificationPolicy#rejectsYankedBuildDependency].
+/// A quarantined project always fails. For a deleted release,
+/// [VerificationPolicy#rejectsUnlistedRelease] decides. A yanked release only causes a warning,
+/// because pip and uv also install a yanked version that is pinned. A yanked build dependency may
+/// fail, because nobody reviews the build lock: see
+/// [VerificationPolicy#rejectsYankedBuildDependency].
 final class WithdrawnReleaseCheck {
   private final SyncPlan plan;
   private final Path lockFile;
@@ -78,7 +79,8 @@ final class WithdrawnReleaseCheck {
     this.listener = listener;
   }
 
-  /// Returns the locked sdists and published wheels that fail because the index does not list them.
+  /// Runs the check, and returns the locked sdists and published wheels that must fail because they
+  /// are no longer on the index.
   Set<DistributionFile> run(PackageIndexClients indexes) throws InterruptedException {
     List<PlannedWheel> wheels =
         plan.wheels().stream()
@@ -188,7 +190,8 @@ final class WithdrawnReleaseCheck {
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
     List<DistributionFile> releaseFiles =
         projectFiles.stream().filter(file -> file.belongsTo(release)).toList();
-    // Do not warn about a missing build dependency here, because the build reports it.
+    // Skip this for a build dependency. If one was deleted from the index, the build itself reports
+    // that.
     if (pin.builtEntry().isEmpty()
         && releaseFiles.stream().noneMatch(file -> mayBeLockedFile(pin, file))) {
       if (policy.rejectsUnlistedRelease() && !comesFromElsewhere(pin, fullIndex, projectFiles)) {
@@ -209,9 +212,9 @@ final class WithdrawnReleaseCheck {
         .ifPresent(yanked -> report(pin, yanked));
   }
 
-  /// Whether a listed file has the locked hash, or fits the user's requirement in its place. A
-  /// wrong name or hash in the build lock must not be reported as a deleted file, because the user
-  /// could accept that.
+  /// Returns true if the index's file `listed` matches the hash in the build lock, or matches the
+  /// user's requirement. The second test keeps a forged name or hash in the build lock from being
+  /// reported as a deleted file, an error that the user is allowed to accept.
   private static boolean mayBeLockedFile(Pin pin, DistributionFile listed) {
     DistributionFile locked = pin.files().getFirst();
     RequirementLine line = pin.planned().line();
@@ -220,8 +223,9 @@ final class WithdrawnReleaseCheck {
             && listed.mayHaveAnyHash(locked.isWheel() ? line.wheelHashes() : line.sdistHashes()));
   }
 
-  /// Whether the file may never have been on this index: the user supplies it in a local directory,
-  /// or it is locked from an index that this run does not ask.
+  /// Returns true if the locked file may never have been on this index, so its absence is no sign
+  /// of deletion. Such a file comes from a local directory, or from an index that this run does not
+  /// use.
   private static boolean comesFromElsewhere(
       Pin pin, PackageIndexClient fullIndex, List<DistributionFile> projectFiles) {
     if (Urls.isFile(pin.files().getFirst().url())) {
@@ -237,8 +241,8 @@ final class WithdrawnReleaseCheck {
             .isPresent();
   }
 
-  /// Compares the files by type and hash, but not by name, because the build lock can give an sdist
-  /// any name.
+  /// Returns true if both files are wheels or both are sdists, and their hashes match. File names
+  /// are ignored, because an edited build lock could give an sdist any name.
   private static boolean isSameFile(DistributionFile locked, DistributionFile listed) {
     return locked.isWheel() == listed.isWheel() && listed.mayHaveAnyHash(locked.hashes());
   }
@@ -275,9 +279,9 @@ final class WithdrawnReleaseCheck {
                         List.of(pin.release().toString()))));
   }
 
-  /// Returns true if the package's source or the user's own files ask for exactly this version. The
-  /// `dynamic-requires` of the build lock do not count, because anyone who edits that lock can add
-  /// to them.
+  /// Returns true if the sdist's build requirements or the user's own files pin exactly this
+  /// version of the build dependency. Ignores `dynamic-requires` in the build lock, because anyone
+  /// who edits that file could add a pin there.
   private boolean isRequiredExactly(Pin pin, LockedPackage entry) {
     Release release = pin.release();
     Map<String, String> markers = pin.planned().target().markers();

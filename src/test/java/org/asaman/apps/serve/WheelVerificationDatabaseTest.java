@@ -74,7 +74,7 @@ abstract class WheelVerificationDatabaseTest {
   void returnsUnfinishedJobWhenSameWorkerPollsAgain() {
     enqueueWheel(1, 0);
     assertThat(database.claimNext("a")).isPresent();
-    database.recordHeartbeat("a");
+    database.saveHeartbeat("a");
     assertThat(database.claimNext("b")).isEmpty();
     assertThat(database.claimNext("a")).map(WheelVerificationRow::attempts).contains(2);
   }

@@ -82,8 +82,9 @@ public final class AcceptedFindingsStore {
             .toList());
   }
 
-  /// Creates the policy for the package updates that made a sync stop. A sync checks too few wheels
-  /// to know that an accepted finding is obsolete, so this policy never drops one.
+  /// Creates the policy that `asaman sync --accept` uses for stopped updates. The policy never
+  /// removes an entry from `asaman-accepted.toml`, because a sync checks too few wheels to prove
+  /// that an entry is obsolete.
   static MultiProjectVerificationPolicy forUpdates(Path input, VerificationPolicy policy) {
     return new MultiProjectVerificationPolicy(
         policy,

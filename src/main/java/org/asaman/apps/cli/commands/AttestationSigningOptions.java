@@ -42,8 +42,8 @@ final class AttestationSigningOptions {
         file -> SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file)));
   }
 
-  /// Returns the author details to record in an attestation: the signing key, the asaman version
-  /// and the current time.
+  /// Returns the author details to put into an attestation: the signing key, the asaman version and
+  /// the current time.
   ///
   /// @param key the signing key, or empty for an unsigned attestation
   static AttestationAuthor createAuthor(Optional<SigningKey> key) {

@@ -153,7 +153,8 @@ public final class BuildInputOptions {
     return (targetCount > 1 ? settings : settings.forInput(file)).options();
   }
 
-  /// Returns a note that names the default input file, if the project has other candidates too.
+  /// Returns a `note:` that says which lock or requirements file asaman chose by default. Returns
+  /// empty if the user passed a target, or if the project has only one such file.
   Optional<Message> describeDefaultFile() {
     return defaultFile.flatMap(ProjectFinder::describeChoice);
   }

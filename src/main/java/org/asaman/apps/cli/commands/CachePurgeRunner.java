@@ -44,8 +44,9 @@ record CachePurgeRunner(Console console, Path root, CachePurger.Scope scope, boo
             "the cache is still in use after " + TIMEOUT.toMinutes() + " minutes",
             Hint.of("stop the other asaman commands, or pass `--force`"));
       }
-      // The cache is closed during this pause, so this command does not count as using it. The
-      // random length keeps two waiting commands from blocking each other again.
+      // Wait with the cache closed, so that other commands do not see it as in use. The delay is
+      // random, so that two waiting `asaman cache` commands do not keep retrying at the same
+      // moment.
       Thread.sleep(ThreadLocalRandom.current().nextLong(200, 800));
     } while (!tryPurge());
   }

@@ -114,7 +114,8 @@ public final class DiffCommand extends AbstractCliCommand {
             .map(ProjectDependencyFiles::settingsLookupPath)
             .orElse(Path.of("pyproject.toml"));
     ProjectConfig config = UnixFileOwnership.readConfigBeside(file);
-    // Use the index settings of `asaman sync`, but not its Pythons, which may not be installed.
+    // Take the index options from `[tool.asaman.sync]`, but ignore its `python` setting, because
+    // those Python versions may not be installed here.
     return config.forInput(file).options().stream()
         .filter(option -> !option.startsWith("--python=") || config.options().contains(option))
         .toList();
@@ -126,7 +127,7 @@ public final class DiffCommand extends AbstractCliCommand {
         : requirementsFiles.stream().map(ProjectDependencyFiles::resolveDependencyFile).toList();
   }
 
-  /// Returns true for an argument such as `demo==1.0` that names no file.
+  /// Returns true if the argument looks like `demo==1.0` and is not the path of an existing file.
   private static boolean isRelease(String argument) {
     return argument.matches("[^/\\\\]*==[^/\\\\]*")
         && ExceptionTranslator.tryParse(() -> Path.of(argument)).filter(Files::exists).isEmpty();
@@ -146,7 +147,8 @@ public final class DiffCommand extends AbstractCliCommand {
       return toExitCode(compareReleases());
     } catch (AsamanException e) {
       console.printProblem(e.problem());
-      // Other commands exit with 1 if a download fails. Here that would mean "the files differ".
+      // Exit with at least 2, even after a failed download. For `asaman diff`, exit code 1 means
+      // that the files differ.
       return Math.max(ExitCode.USAGE, ExitCode.forProblem(e.problem()));
     }
   }
@@ -218,8 +220,8 @@ public final class DiffCommand extends AbstractCliCommand {
     return comparison.grade();
   }
 
-  /// Compares the build inputs that asaman recorded in a `.build.json` file next to each archive.
-  /// Returns an empty list if a `.build.json` file is missing.
+  /// Compares the build inputs in the build record (`.build.json`) next to each archive. Returns an
+  /// empty list if a `.build.json` file is missing.
   private static List<BuildInputDifference> compareBuildInputs(
       Path leftArchive, Path rightArchive) {
     Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
@@ -262,7 +264,8 @@ public final class DiffCommand extends AbstractCliCommand {
   }
 
   private void printGrade(ArchiveSimilarityLevel grade, String leftName, String rightName) {
-    // Print "same files", because `asaman verify` uses "equivalent" for matching machine code.
+    // Print `EQUIVALENT` as "same files". In the output of `asaman verify`, "equivalent" means
+    // something else: that the machine code matches.
     Object label = grade == ArchiveSimilarityLevel.EQUIVALENT ? "same files" : grade;
     console.printLine(label + ": " + leftName + " and " + rightName);
   }

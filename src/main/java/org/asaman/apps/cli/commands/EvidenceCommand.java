@@ -224,8 +224,8 @@ public final class EvidenceCommand extends VerifyCommand {
     return config.forPackage(ProjectName.of(name), Version.parse(version));
   }
 
-  /// Returns the patches of a wheel that this run has rebuilt. The rebuild has checked them, and
-  /// cached the result.
+  /// Returns the patches that were applied to a wheel that this run rebuilt. Whether each patch
+  /// took effect is read from the cache, where the rebuild stored its [PatchCheck] result.
   private static List<AppliedPatch> wheelPatches(
       BuildRecord record, ProjectConfig config, DiskCacheStore store) {
     BuildRecord.Inputs inputs = record.inputs();

@@ -17,8 +17,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import picocli.CommandLine.Option;
 
-/// The `--keep-failed` option. It keeps the directory of a failed build only if the command reports
-/// that failure to the user.
+/// The `--keep-failed` option, which saves the directory of a failed build for debugging. Only the
+/// builds whose errors are shown to the user are saved.
 final class KeepFailedOption {
   static final String NAME = "--keep-failed";
 
@@ -35,8 +35,8 @@ final class KeepFailedOption {
         keepFailed ? FailedBuildPolicy.KEEP : FailedBuildPolicy.DELETE_WITH_HINT);
   }
 
-  /// Wraps `task` so that, if it throws, each failed build's directory is moved to the path that
-  /// the error message names.
+  /// Wraps `task` so that, if it throws a build error, the failed build's directory is moved to the
+  /// path that the error message shows.
   <T> BuildServiceTask<T> wrap(BuildServiceTask<T> task) {
     return wrap(task, _ -> Stream.empty());
   }

@@ -161,7 +161,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   void serve() throws InterruptedException {
-    // This call reads pip's configuration. Do it first, so that errors stop the server early.
+    // `describeLocations` reads pip's configuration. Call it before the server starts to listen, so
+    // that an invalid configuration fails at startup.
     String locations = lookupSession.index().describeLocations();
     try (lookupSession;
         ServeCommand.JsonLogWriter log = options.new JsonLogWriter();
@@ -416,13 +417,13 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   @Override
-  public Path build(WheelVerificationRow sdistRow, Path directory) throws InterruptedException {
+  public Path build(WheelVerificationRow job, Path directory) throws InterruptedException {
     try (DiskCacheStore _ = openCacheHandle()) {
-      DistributionFile file = findFileInIndex(sdistRow);
+      DistributionFile file = findFileInIndex(job);
       Digest sdistDigest =
           lookupSession
               .index()
-              .downloadPinned(ProjectName.of(sdistRow.project()), file, service.store());
+              .downloadPinned(ProjectName.of(job.project()), file, service.store());
       Path sdist = directory.resolve(file.filename());
       ExceptionTranslator.write(sdist, () -> service.store().materialize(sdistDigest, sdist));
       BuildInputOptions inputOptions = new BuildInputOptions();
@@ -444,7 +445,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
         case PackageBuildOutcome.Published _ ->
             throw new IllegalStateException("only a source was asked for");
         case PackageBuildOutcome.Wheel wheel -> {
-          String subject = sdistRow.project() + " " + sdistRow.version();
+          String subject = job.project() + " " + job.version();
           listener.onEvent(
               new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
           yield wheel.file();
@@ -455,7 +456,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   @Override
-  public Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow sdistRow)
+  public Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow job)
       throws InterruptedException {
     if (!policy.requiresRepository()) {
       return Optional.empty();
@@ -464,8 +465,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
       return Optional.of(
           createVerifier(servers)
               .compareSdistWithRepository(
-                  Release.parse(sdistRow.project() + "==" + sdistRow.version()),
-                  sdistRow.sha256()));
+                  Release.parse(job.project() + "==" + job.version()), job.sha256()));
     }
   }
 }

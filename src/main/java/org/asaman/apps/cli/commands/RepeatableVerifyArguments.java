@@ -15,8 +15,8 @@ import picocli.CommandLine.ParseResult;
 
 /// Selects the arguments of `asaman verify` or `asaman evidence` to repeat in a suggested command.
 final class RepeatableVerifyArguments {
-  /// Hints omit the options that write files or format the output. They also omit `--requirement`,
-  /// because its files are already listed as targets.
+  /// The options to leave out of a suggested command: those that write files or format the output,
+  /// and `--requirement`, whose files are already among the positional arguments.
   private static final Set<String> OMITTED_OPTIONS =
       Set.of(
           "--accept",
@@ -36,8 +36,8 @@ final class RepeatableVerifyArguments {
 
   private RepeatableVerifyArguments() {}
 
-  /// Returns the options with which `asaman diff` reads these lock files and the same indexes. It
-  /// finds the only lock file of the current directory by itself.
+  /// Returns the options that make a suggested `asaman diff` command use `lockFiles` and the user's
+  /// indexes. Omits `-r` if `asaman diff` would find `lockFiles` in the current directory anyway.
   static List<String> forDiff(List<Path> lockFiles, ParseResult parsed, List<String> defaults) {
     boolean isDefault =
         ExceptionTranslator.tryGet(
@@ -57,11 +57,11 @@ final class RepeatableVerifyArguments {
         INDEX_OPTIONS::contains);
   }
 
-  /// Returns the targets, followed by the options under their long names, with credentials
-  /// redacted.
+  /// Returns `targets`, followed by the options that the user typed. Options get their long names,
+  /// and credentials are redacted.
   ///
-  /// @param defaults the options that come from the settings, such as `--python=3.12`. They are
-  ///   omitted
+  /// @param defaults the options to omit because they come from the project's settings, such as
+  ///   `--python=3.12`
   static List<String> of(List<String> targets, ParseResult parsed, List<String> defaults) {
     return format(targets, parsed, defaults, _ -> true);
   }

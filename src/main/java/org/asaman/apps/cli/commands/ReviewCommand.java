@@ -61,7 +61,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/// Implements `asaman review`, which checks the releases that a lock file has gained.
+/// Implements `asaman review`, which checks the package versions that were added to a lock file
+/// since a git revision.
 @Command(
     name = "review",
     customSynopsis = "asaman review [FILE...] [--since REF] [OPTIONS]",
@@ -112,9 +113,9 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   private final Supplier<VerifyTargets> lockFiles = new Lazy<>(this::findLockFiles);
 
-  /// The review of some files of one project.
+  /// The result of reviewing one project's lock or requirements files, with that project's policy.
   private record ProjectReview(UpdateReviewService.Review review, VerificationPolicy policy) {
-    /// Reads the accepted findings again, because `--accept` may have changed them.
+    /// Reads `asaman-accepted.toml` on every call, because `--accept` may have changed the file.
     MultiProjectVerificationPolicy readPolicies() {
       VerifyTargets targets = review.targets();
       return AcceptedFindingsStore.read(targets, targets.dependencyFiles().getFirst(), policy)
@@ -140,7 +141,8 @@ public final class ReviewCommand extends AbstractCliCommand {
         "--python",
         "Read the wheels for this Python: a version such as 3.12, or a path (default: the"
             + " project's, or python3).");
-    // A review builds nothing, so its help has no section for build options.
+    // Move `--python` to the "Options" section of the help. It would otherwise be listed under
+    // "Build options", although a review builds nothing.
     OptionSpec python = command.findOption("--python");
     command.remove(python);
     command.addOption(python.toBuilder().order(0).build());
@@ -155,7 +157,8 @@ public final class ReviewCommand extends AbstractCliCommand {
             .orElseGet(() -> ChangedDependencyFiles.findRoot().resolve("pyproject.toml")));
   }
 
-  /// Leaves out `[tool.asaman.sync]` and the other settings that only a build has.
+  /// Returns the project's settings as command-line arguments. Ignores the settings that apply only
+  /// to builds, such as `[tool.asaman.sync]`.
   @Override
   public List<String> readDefaultArguments() {
     return readOptionsBeside(settingsLookupPath().orElseThrow());
@@ -214,7 +217,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     if (finder.filter(found -> found.hasFilesIn(roots)).isEmpty()) {
       main = Optional.of(lockFiles.get());
     } else if (main.isPresent()) {
-      // Pass only the files, and not their directory, to avoid warnings about its unchanged files.
+      // Pass the files instead of their directory. For a directory, the review would also warn
+      // about requirements files that have not changed.
       main = Optional.of(toTargets(mainFiles));
     }
     return review(
@@ -228,8 +232,10 @@ public final class ReviewCommand extends AbstractCliCommand {
         dependencyFiles.stream().map(Path::toString).toList(), InputStream.nullInputStream());
   }
 
-  /// @param main the files that the user has named, or the root's own. An error in one of them ends
-  ///   the review
+  /// Reviews the changed files, prints the report and returns the exit code.
+  ///
+  /// @param main the files from the command line, or by default the root project's lock files. An
+  ///   error in one of these aborts the review, whereas another unreadable file is only skipped
   private int review(
       Optional<VerifyTargets> main, ChangedDependencyFiles changes, LockFileBaseline baseline)
       throws InterruptedException {
@@ -316,8 +322,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /// Shows downloads and notes only in the progress display or with `-v`. Reviewers do not need
-  /// them.
+  /// Passes an event to the progress display. Without `-v`, notes and "downloading" lines are not
+  /// printed, because they would clutter the review.
   private void showProgress(ProgressEvent event, ProgressDisplay progress) {
     if (event instanceof ProgressEvent.Note) {
       progress.onEvent(new ProgressEvent.VerboseMessage(event));
@@ -328,8 +334,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
   }
 
-  /// Whether the problem is a bad file in the repository, such as an empty one. A bad file in the
-  /// cache fails the whole run instead.
+  /// Returns true if `problem` is about an invalid file inside the git repository, such as an empty
+  /// lock file. Returns false for a file elsewhere, such as in asaman's cache.
   private static boolean isFaultOfRepository(Problem problem, Path dependencyFile) {
     Path repository =
         PathCanonicalizer.of(
@@ -369,7 +375,8 @@ public final class ReviewCommand extends AbstractCliCommand {
         policy);
   }
 
-  /// Returns the user's options, with the defaults of this file's project in place of the root's.
+  /// Returns the options for reviewing `file`: those that the user typed, plus the settings of the
+  /// project that contains `file`. The root project's settings are left out.
   private CommonCommandOptions parseOptionsFor(Path file) {
     List<String> arguments = new ArrayList<>();
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
@@ -395,7 +402,8 @@ public final class ReviewCommand extends AbstractCliCommand {
     return command.commonOptions;
   }
 
-  /// Prompts once for each project, because two of its files may have the same stopped update.
+  /// Lets the user accept the stopped updates. Each review is evaluated again before its prompt, so
+  /// that an update that appears in two files of one project is asked about only once.
   private void accept(List<ProjectReview> reviews) {
     boolean hasStops = reviews.stream().anyMatch(project -> !project.evaluate().passes());
     for (ProjectReview project : hasStops ? reviews : reviews.stream().limit(1).toList()) {
@@ -405,8 +413,9 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
   }
 
-  /// Returns the dependency files for the `asaman diff` hint. They come from the update's own
-  /// project, because another project may use other indexes.
+  /// Returns the lock files to pass to the `asaman diff` command that the report suggests. They are
+  /// the files of the project that contains the update, because other projects may use other
+  /// indexes.
   private static List<Path> findFilesToDiff(
       List<ProjectReview> reviews, VerificationRunResult verification) {
     return VerificationReport.of(verification).findUpdateToDiff().stream()
@@ -419,7 +428,7 @@ public final class ReviewCommand extends AbstractCliCommand {
         .orElse(List.of());
   }
 
-  /// Returns the file of a project in which the wheel fails.
+  /// Returns the `asaman-accepted.toml` of the first project in which `wheel` fails the review.
   private static Path findAcceptedFindingsFile(
       List<ProjectReview> reviews,
       List<VerificationRunResult> evaluations,

@@ -63,7 +63,8 @@ final class SingleRequirementsFileOption {
                 Hint.of("pass the path of a file such as uv.lock or requirements.txt")));
   }
 
-  /// Returns a note that names `chosen`, if asaman picked that file from several candidates.
+  /// Returns a `note:` that says that asaman is using the file `chosen`. Returns empty if the user
+  /// passed that file, or if the project has no other lock or requirements file.
   Optional<Message> describeChoice(Path chosen) {
     return allFiles().stream().allMatch(Files::isDirectory) && Files.isRegularFile(chosen)
         ? ProjectFinder.describeChoice(chosen)
@@ -95,7 +96,9 @@ final class SingleRequirementsFileOption {
     return resolveProjectLayout(ProjectFinder::find);
   }
 
-  /// @param finder finds the project if the command line names a directory, or nothing
+  /// Locates the project of the file or directory on the command line.
+  ///
+  /// @param finder chooses the project's lock file if the argument is a directory or is omitted
   ProjectLayout resolveProjectLayout(Function<Path, ProjectLayout> finder) {
     Path path = isEmpty() ? Path.of("") : resolveFile().normalize();
     if (Files.isDirectory(path)) {

@@ -192,8 +192,8 @@ public final class SyncCommand extends AbstractCliCommand {
     }
   }
 
-  /// Prints a message and returns true if a git hook should skip the sync. During a rebase, or
-  /// while changes are stashed, the working tree may hold an outdated lock file.
+  /// Returns true, after printing why, if a sync that was started by a git hook must be skipped.
+  /// During a rebase, or while changes are stashed, the lock file on disk may be outdated.
   private boolean reportHiddenChanges() {
     HiddenChanges changes =
         HiddenChanges.of(projectLayout.get(), Map.copyOf(console.environment()));
@@ -307,6 +307,8 @@ public final class SyncCommand extends AbstractCliCommand {
     return ExitCode.OK;
   }
 
+  /// Prints the checked updates, the changes and the files to commit.
+  ///
   /// @param report empty if the sync failed. A failed sync may still have written files to commit
   private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
     List<WheelVerificationVerdict> updates =
@@ -347,7 +349,7 @@ public final class SyncCommand extends AbstractCliCommand {
         .nextRun()
         .ifPresent(next ->
             SyncReplay.save(
-                next.inputs(), service.store(), console, recorder -> printNextRun(next, recorder)));
+                next.inputs(), service.store(), console, output -> printNextRun(next, output)));
     if (!skippedChecks.isEmpty()) {
       progress.warn(
           Message.of("an offline sync cannot confirm:")
@@ -368,9 +370,11 @@ public final class SyncCommand extends AbstractCliCommand {
     }
   }
 
-  /// Whether the pre-commit tool is running `sync --locked`, in any hook stage. If so, a machine
-  /// that cannot use the wheels gets only a warning, but an outdated file is still an error. In the
-  /// stages after a checkout, the Python launcher turns every error into a warning.
+  /// Returns true if the pre-commit tool is running `asaman sync --locked`. In that case, wheels
+  /// that do not fit this machine cause only a warning, while an outdated file is still an error.
+  ///
+  /// This applies to every hook stage. For the stages that follow a checkout, asaman's Python
+  /// launcher also turns all other errors into warnings.
   private boolean isPreCommitHook() {
     return locked && "1".equals(console.environment().get("PRE_COMMIT"));
   }

@@ -38,7 +38,8 @@ record SyncReplay(
   /// The result of a [FileChangeProbe.Listing].
   record Listing(String folder, String glob, Map<String, String> entries) {}
 
-  /// Caches the output that the next sync would print, if the launcher has passed a cache key.
+  /// Caches the output that the next sync would print if nothing changes. Does nothing unless
+  /// asaman's Python launcher has passed a cache key.
   ///
   /// @param printer prints that output to the given console
   static void save(
@@ -63,8 +64,8 @@ record SyncReplay(
         .trees()
         .forEach((root, tree) -> {
           types.put(root.toString(), tree.rootType());
-          // If a file has two ctimes, it changed during this run. Keep the older one, so that the
-          // launcher sees the change.
+          // A file that changed during this run was seen with two different ctimes. Store the older
+          // one, so that the next run detects a change and does not reuse the cached output.
           tree.changeTimes().forEach((path, time) -> changeTimes.merge(path, time, Math::min));
         });
     inputs

@@ -65,7 +65,7 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
 
   /// Runs `asaman verify` with the user's options plus `arguments`.
   ///
-  /// @param recipeDirectory where to save the `.recipe.json` files, which record how each wheel was
+  /// @param recipeDirectory where to save the `.recipe.json` files, which say how each wheel was
   ///   rebuilt
   VerifyOutcome runVerify(List<String> arguments, Path recipeDirectory) {
     List<String> verifyArguments =

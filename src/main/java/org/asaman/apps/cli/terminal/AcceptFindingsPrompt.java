@@ -63,8 +63,9 @@ public final class AcceptFindingsPrompt {
       return VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason);
     }
 
-    /// Whether to suggest a path pattern, which accepts any content in later releases. An update
-    /// needs none, because its generated files do not stop it.
+    /// Whether the prompt should propose a glob such as `pkg/data/*.json`, which accepts any
+    /// content at those paths in later releases too. Returns false for a package update, because
+    /// generated files, the usual reason for a glob, do not stop an update.
     boolean getsSuggestedPattern() {
       return report.updates().isEmpty();
     }

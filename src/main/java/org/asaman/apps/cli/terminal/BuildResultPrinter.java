@@ -27,7 +27,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     problems.forEach(problem -> console.printProblem(problem));
     if (!quiet) {
       printTable(result.interpreterResults());
-      printWheelNotes(result.outcomes());
+      printWheelRemarks(result.outcomes());
     }
     jsonFile.ifPresent(file -> writeJsonReport(result, file));
     for (Problem problem : problems) {
@@ -48,7 +48,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
         .distinct();
   }
 
-  private void printWheelNotes(List<PackageBuildOutcome> outcomes) {
+  private void printWheelRemarks(List<PackageBuildOutcome> outcomes) {
     outcomes.stream()
         .flatMap(outcome ->
             switch (outcome) {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.compare.diff.ChangedFile;
 
-/// Prints the changes between two releases as a unified diff. A long diff is cut, but it still
-/// names every file.
+/// Prints the changes between two releases as a unified diff. A long diff is truncated, but the
+/// name of every changed file is still printed.
 public final class ChangedFilesPrinter {
   private static final int MAX_LINES = 2000;
   private static final int MAX_LINE_CHARS = 1000;
@@ -100,8 +100,8 @@ public final class ChangedFilesPrinter {
     printRemark("cut: " + omittedPart);
   }
 
-  /// Prints a line such as `\ No newline at end of file`, as git does. It cannot be mistaken for
-  /// content, because no diff line starts with a backslash.
+  /// Prints a remark in the style of git's `\ No newline at end of file`. A file's content cannot
+  /// imitate such a line, because content lines never start with a backslash.
   private void printRemark(String text) {
     console.printStyledLine("", "\\ " + text, "yellow");
   }

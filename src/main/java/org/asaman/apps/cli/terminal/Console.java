@@ -220,7 +220,8 @@ public final class Console {
     messagePrinter().status(text);
   }
 
-  /// Whether a CI job runs the command, so that the reader cannot answer a prompt.
+  /// Returns true if the `CI` environment variable is set, which means that nobody can answer a
+  /// prompt.
   public boolean isCi() {
     return !environment.getOrDefault("CI", "").matches("(?i)|0|false");
   }

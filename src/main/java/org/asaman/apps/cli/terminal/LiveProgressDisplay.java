@@ -22,8 +22,8 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.Display;
 
-/// Shows live progress on a terminal: one row for each running task, and a totals row. The rows are
-/// redrawn ten times a second, while finished tasks scroll up as plain lines.
+/// Shows live progress on a terminal: one line for each running task, and one with totals. These
+/// are redrawn ten times a second, while finished tasks scroll up as plain lines.
 final class LiveProgressDisplay implements ProgressDisplay {
   private static final String SPINNER_FRAMES = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
 
@@ -154,14 +154,14 @@ final class LiveProgressDisplay implements ProgressDisplay {
     List<AttributedString> lines = new ArrayList<>();
     taskTracker.runningTasks().stream()
         .limit(height - 2)
-        .forEach(task -> lines.add(formatTaskRow(task)));
+        .forEach(task -> lines.add(formatTask(task)));
     lines.add(new AttributedString(formatTotals()));
     lines.replaceAll(line -> line.columnSubSequence(0, width - 1));
     display.update(lines, -1);
     terminal.flush();
   }
 
-  private AttributedString formatTaskRow(RunningTaskTracker.RunningTask task) {
+  private AttributedString formatTask(RunningTaskTracker.RunningTask task) {
     Duration elapsedTime = task.elapsedTime();
     char spinner =
         SPINNER_FRAMES.charAt((int) (elapsedTime.toMillis() / 100 % SPINNER_FRAMES.length()));

@@ -106,7 +106,7 @@ public record MessagePrinter(
 
   private String escapeLine(String label, String text) {
     // If the line is too long, the terminal breaks it, and any `hint:` could land at the start of a
-    // row. All of them are then escaped.
+    // screen line. All of them are then escaped.
     String line = Console.sanitize(text);
     return HINT_LABEL.matcher(line).find()
             && (LEADING_HINT_LABEL.matcher(line).find() || overflows(label + line))

@@ -6,8 +6,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.asaman.engine.event.ProgressEvent;
 
-/// Shows progress as plain lines, for output such as CI logs. Prints a line for each finished task,
-/// and a status line every minute for each long-running task and for the tools still being fetched.
+/// Shows progress as plain lines, for output such as CI logs. Prints a line for each finished task.
+/// Once a minute, it also lists the long-running tasks and the tools that are still downloading.
 final class PlainTextProgressDisplay implements ProgressDisplay {
   private static final Duration STATUS_INTERVAL = Duration.ofMinutes(1);
 

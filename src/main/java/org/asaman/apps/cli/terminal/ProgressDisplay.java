@@ -6,7 +6,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Shows progress events while a command runs. Closing the display erases any animated progress
-/// rows.
+/// lines.
 public interface ProgressDisplay extends ProgressListener, AutoCloseable {
 
   @Override

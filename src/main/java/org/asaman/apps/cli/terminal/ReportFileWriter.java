@@ -31,7 +31,8 @@ public final class ReportFileWriter {
     writeReports(console, () -> reportJson, () -> reportJson);
   }
 
-  /// Like [#writeReports(Console, String)], for a web page that shows more than the JSON file.
+  /// Writes `reportJson` to the `--json` file, and renders the more detailed `pageJson` into the
+  /// `--html` file. Each supplier is called only if its option is set.
   public void writeReports(
       Console console, Supplier<String> reportJson, Supplier<String> pageJson) {
     jsonFile.ifPresent(file -> writeJson(console, file, reportJson.get()));

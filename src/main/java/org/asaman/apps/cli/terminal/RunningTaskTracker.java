@@ -103,7 +103,7 @@ final class RunningTaskTracker {
       expectedEndNanos = OptionalLong.empty();
     }
 
-    private void recordProgress(ProgressEvent.BuildProgress progress) {
+    private void updateProgress(ProgressEvent.BuildProgress progress) {
       Optional<ProgressEvent.BuildProgress> previousProgress =
           latestSample.map(ProgressSample::progress);
       if (!previousProgress.equals(Optional.of(progress))) {
@@ -132,7 +132,7 @@ final class RunningTaskTracker {
       case ProgressEvent.Phase(String subject, String phase) ->
           getOrCreateTask(subject).startPhase(phase);
       case ProgressEvent.BuildProgress progress ->
-          getOrCreateTask(progress.subject()).recordProgress(progress);
+          getOrCreateTask(progress.subject()).updateProgress(progress);
       case ProgressEvent.DurationEstimate(String subject, Duration expectedDuration) ->
           getOrCreateTask(subject).expectedEndNanos =
               OptionalLong.of(nanoClock.getAsLong() + expectedDuration.toNanos());

@@ -53,22 +53,22 @@ public final class SyncChangeFormatter {
   /// Returns the lines that describe what `asaman sync` changed, under headings such as `updated
   /// .venv`. Each package gets one line, even if it changed in several places.
   ///
-  /// If the rows of checked updates list every new release, the headings are left out. The summary
-  /// of a successful sync names the files and the environment anyway.
+  /// The headings are omitted after a successful sync whose new releases all appear in the table of
+  /// checked updates. The final summary mentions the files and the environment anyway.
   public static List<String> formatChanges(List<SyncChange> changes, boolean hasSucceeded) {
-    Set<Release> listed = new HashSet<>();
+    Set<Release> printed = new HashSet<>();
     for (SyncChange change : changes) {
       if (change instanceof SyncChange.Checked(VerificationRunResult updates)) {
-        listed.addAll(UpdateSummary.of(updates.results()).results().keySet());
+        printed.addAll(UpdateSummary.of(updates.results()).results().keySet());
       }
     }
     boolean addsOthers =
         changes.stream()
             .anyMatch(change ->
                 change instanceof SyncChange.Locked locked
-                    && !listed.containsAll(locked.changes().added()));
+                    && !printed.containsAll(locked.changes().added()));
     boolean hasHeadings =
-        listed.isEmpty()
+        printed.isEmpty()
             || addsOthers
             || !hasSucceeded
             || changes.stream().noneMatch(SyncChange.ToCommit.class::isInstance);
@@ -92,20 +92,20 @@ public final class SyncChangeFormatter {
         case SyncChange.Chosen settingsChange -> lines.addAll(formatSettingsChange(settingsChange));
         case SyncChange.Locked(Path file, BuildLockDiff lockDiff) -> {
           addHeading.accept("wrote " + file);
-          // A failed sync leaves out the new packages, as a later run lists them when it installs
-          // them.
+          // After a failed sync, omit the added packages. The later sync that installs them will
+          // print them.
           lines.addAll(
               formatReleases(
-                  lockDiff.removed(), hasSucceeded ? lockDiff.added() : Set.of(), "", listed));
+                  lockDiff.removed(), hasSucceeded ? lockDiff.added() : Set.of(), "", printed));
           formatBuildInputChanges(lockDiff).forEach(lines::add);
         }
         case SyncChange.Listed(Path file, Set<Release> releases) -> {
           addHeading.accept("wrote " + file);
-          lines.addAll(formatReleases(releases, releases, "same version, new wheel", listed));
+          lines.addAll(formatReleases(releases, releases, "same version, new wheel", printed));
         }
         case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) -> {
           addHeading.accept("updated " + environment);
-          lines.addAll(formatReleases(removed, added, "reinstalled", listed));
+          lines.addAll(formatReleases(removed, added, "reinstalled", printed));
         }
         case SyncChange.Removed(Path wheel) -> {
           if (!outgoing.contains(WheelName.of(wheel).release())) {
@@ -137,11 +137,13 @@ public final class SyncChangeFormatter {
                     + patch.release().name()));
   }
 
-  /// Returns a line for each release that `listed` lacks, and adds all releases to `listed`.
+  /// Returns a `+`, `-` or `~` line for each added, removed or reinstalled release.
   ///
-  /// @param sameVersionNote explains a release that is both removed and added, which gets a `~`
+  /// @param sameVersionRemark the text to show for a release that is both removed and added
+  /// @param printed the releases to skip because they already have a line. This method adds all of
+  ///   `removed` and `added` to it
   private static List<String> formatReleases(
-      Set<Release> removed, Set<Release> added, String sameVersionNote, Set<Release> listed) {
+      Set<Release> removed, Set<Release> added, String sameVersionRemark, Set<Release> printed) {
     ReleaseChanges changes = ReleaseChanges.between(removed, added);
     Map<Release, String> lines = new TreeMap<>();
     changes.removed().forEach(release -> lines.put(release, " - " + release));
@@ -149,11 +151,11 @@ public final class SyncChangeFormatter {
         lines.put(
             release,
             removed.contains(release)
-                ? " ~ " + release + " (" + sameVersionNote + ")"
+                ? " ~ " + release + " (" + sameVersionRemark + ")"
                 : " + " + describeAdded(release, changes)));
-    lines.keySet().removeAll(listed);
-    listed.addAll(removed);
-    listed.addAll(added);
+    lines.keySet().removeAll(printed);
+    printed.addAll(removed);
+    printed.addAll(added);
     return List.copyOf(lines.values());
   }
 
@@ -190,7 +192,8 @@ public final class SyncChangeFormatter {
         .toList();
   }
 
-  /// Names the files, but only counts the wheels that share a folder.
+  /// Returns `label` followed by the paths of `files`. Several wheels in one directory are
+  /// shortened to a count, as in `3 files in wheels/`.
   private static Stream<String> describeFiles(String label, List<Path> files) {
     List<String> items = new ArrayList<>();
     files.stream()
@@ -244,7 +247,8 @@ public final class SyncChangeFormatter {
                 "would write to " + settingsChange.settings(),
                 "   ",
                 formatSettingsLines(settingsChange)));
-    // Print one line for each changed package, and omit its changed pin and its removed wheels.
+    // An added or removed package gets a single `+` or `-` line. So do not also print the change to
+    // its build lock entry, or the deletion of its old wheels.
     ReleaseChanges releases = preview.releases();
     Set<ProjectName> changedNames =
         Stream.concat(releases.added().stream(), releases.removed().stream())
@@ -286,7 +290,8 @@ public final class SyncChangeFormatter {
     return lines.isEmpty() ? List.of("would make no changes") : lines;
   }
 
-  /// Returns the wheels to remove whose package has no line of its own.
+  /// Returns the wheels that the sync would delete, except those of releases that the dry run
+  /// already prints as built, downloaded, replaced or removed.
   private static Stream<Path> findOtherRemovedWheels(SyncPreview preview) {
     ReleaseChanges releases = preview.releases();
     Set<String> listed =

@@ -23,14 +23,15 @@ import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// Prints the updates that a sync has checked, and how to undo or accept a stopped one.
+/// Prints the package updates that `asaman sync` has checked. If an update stopped the sync, also
+/// prints hints on how to undo or accept it.
 ///
 /// @param input the application's lock or requirements file
 /// @param command the command line of the sync
 /// @param diffOptions the options with which `asaman diff` finds the same lock file and indexes
 public record SyncUpdatePrinter(
     Console console, Path input, List<String> command, List<String> diffOptions, boolean verbose) {
-  /// Prints the rows of the updates that did not stop the sync.
+  /// Prints the table of the package updates that did not stop the sync.
   public void printPassed(VerificationRunResult updates) {
     printRows(updates, console.resultReportOutput());
   }
