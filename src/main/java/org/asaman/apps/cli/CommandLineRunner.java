@@ -260,26 +260,16 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
       command
           .versionProvider(() -> new String[] {AsamanVersion.nameAndVersion()})
           .addOption(
-              OptionSpec.builder("-V", "--version")
-                  .versionHelp(true)
-                  .order(CommandHelpFormatter.GENERAL_SECTION)
-                  .description("Show the version.")
-                  .build());
+              generalOption("Show the version.", "-V", "--version").versionHelp(true).build());
     }
+    command.addOption(generalOption("Show this help.", "-h", "--help").usageHelp(true).build());
+    boolean hasRareOptions =
+        command.options().stream()
+            .anyMatch(option -> option.order() >= CommandHelpFormatter.ADVANCED_SECTION);
     command.addOption(
-        OptionSpec.builder("-h", "--help")
+        generalOption("Show all options.", HELP_ALL_OPTION)
             .usageHelp(true)
-            .order(CommandHelpFormatter.GENERAL_SECTION)
-            .description("Show this help.")
-            .build());
-    command.addOption(
-        OptionSpec.builder(HELP_ALL_OPTION)
-            .usageHelp(true)
-            .order(CommandHelpFormatter.GENERAL_SECTION)
-            .hidden(
-                command.options().stream()
-                    .noneMatch(option -> option.order() >= CommandHelpFormatter.ADVANCED_SECTION))
-            .description("Show all options.")
+            .hidden(!hasRareOptions)
             .build());
     Map<String, String> exitCodeDescriptions =
         new LinkedHashMap<>(command.usageMessage().exitCodeList());
@@ -292,6 +282,12 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
         .values()
         .forEach(CommandLineRunner::addStandardOptionsAndExitCodes);
     return commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+  }
+
+  private static OptionSpec.Builder generalOption(String description, String... names) {
+    return OptionSpec.builder(names)
+        .order(CommandHelpFormatter.GENERAL_SECTION)
+        .description(description);
   }
 
   private int reportUsageError(CommandLine.ParameterException e) {

@@ -81,7 +81,7 @@ class HintsTest {
               "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|VerificationResultCause|VerificationMessageFormatter|AcceptFindingsOptions",
               "verify"),
           mapFilesToCommands(
-              "VerifyChangesSinceRevisionOption|LockFileBaseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
+              "LockFileBaseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
           mapFilesToCommands(
               "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));

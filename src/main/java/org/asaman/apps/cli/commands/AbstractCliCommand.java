@@ -3,6 +3,7 @@ package org.asaman.apps.cli.commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,33 +22,85 @@ import org.asaman.sync.check.WheelChecks;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /// The base class of all asaman commands. Subclasses declare their options as picocli fields and
 /// return the exit code from `call()`.
 public abstract class AbstractCliCommand implements Callable<Integer> {
   public Console console = new Console(Map.of(), System.out, System.err);
 
-  /// Attaches this command to the given console, and returns a picocli parser for the command.
-  public CommandLine createCommandLine(Console commandConsole) {
-    console = commandConsole;
-    return new CommandLine(this);
-  }
+  /// Picocli's model of this command, which it sets when it creates the parser.
+  @Spec protected CommandSpec spec = CommandSpec.create();
 
-  /// Removes the named options from `commandLine`. Commands use this to drop inherited options that
-  /// they do not support.
-  static CommandLine removeOptions(CommandLine commandLine, String... optionNames) {
-    CommandSpec command = commandLine.getCommandSpec();
-    for (String name : optionNames) {
-      command.remove(command.findOption(name));
-    }
+  /// Attaches this command to the given console, and returns a picocli parser for the command.
+  public final CommandLine createCommandLine(Console commandConsole) {
+    console = commandConsole;
+    CommandLine commandLine = new CommandLine(this);
+    adaptSharedOptions();
     return commandLine;
   }
 
+  /// Lets a command remove the inherited options that it does not support, or change their help.
+  protected void adaptSharedOptions() {}
+
+  protected void removeOptions(String... optionNames) {
+    for (String name : optionNames) {
+      spec.remove(spec.findOption(name));
+    }
+  }
+
   /// Like [#removeOptions], and also removes the options that only a build needs.
-  static CommandLine removeBuildOptions(CommandLine commandLine, String... otherOptionNames) {
-    removeOptions(
-        commandLine, "--sde", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
-    return removeOptions(commandLine, otherOptionNames);
+  void removeBuildOptions(String... otherOptionNames) {
+    removeOptions("--sde", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
+    removeOptions(otherOptionNames);
+  }
+
+  void setOptionDescription(String optionName, String description) {
+    OptionSpec option = spec.findOption(optionName);
+    spec.remove(option);
+    spec.addOption(option.toBuilder().description(description).build());
+  }
+
+  /// Adapts the build options to a command that verifies published wheels.
+  void adaptOptionsForPublishedWheels() {
+    // `--source-date-epoch` is removed, because verification detects each wheel's timestamp.
+    removeOptions("--sde", "--no-hash");
+    setOptionDescription(
+        "--as-of",
+        "First try build dependencies released before this date (default: the day each"
+            + " wheel was uploaded).");
+    setOptionDescription(
+        "--python",
+        "Verify the wheels for this Python: a version such as 3.12, or a path (default:"
+            + " the project's, or python3). Rebuilds may try other versions too.");
+  }
+
+  protected ParseResult parseResult() {
+    return spec.commandLine().getParseResult();
+  }
+
+  /// Converts the parsed options back into arguments such as `--jobs=4`, for forwarding to another
+  /// command.
+  public static List<String> formatMatchedOptions(
+      ParseResult parsed, List<String> excludedOptions) {
+    List<String> arguments = new ArrayList<>();
+    for (OptionSpec option : parsed.matchedOptionsSet()) {
+      String name = option.longestName();
+      if (excludedOptions.contains(name)) {
+        continue;
+      }
+      if (option.arity().max() == 0) {
+        arguments.add(name);
+      } else {
+        option.originalStringValues().forEach(value -> arguments.add(name + "=" + value));
+      }
+    }
+    return arguments;
+  }
+
+  RepeatableVerifyArguments repeatableArguments() {
+    return new RepeatableVerifyArguments(parseResult(), readDefaultArguments());
   }
 
   protected static void createDirectory(Path directory, Hint hint) {
@@ -56,12 +109,6 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw AsamanException.badFile(directory, "failed to create the directory", e, hint);
     }
-  }
-
-  static void setOptionDescription(CommandSpec command, String optionName, String description) {
-    OptionSpec option = command.findOption(optionName);
-    command.remove(option);
-    command.addOption(option.toBuilder().description(description).build());
   }
 
   /// Returns the command's input file, such as `uv.lock`, so that the project's settings can be

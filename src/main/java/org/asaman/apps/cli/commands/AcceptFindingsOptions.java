@@ -88,15 +88,12 @@ final class AcceptFindingsOptions {
             .toList();
     // Save each answer immediately, in case the user quits at the next question.
     List<AcceptedFinding> addedFindings =
-        reason
-            .map(reasonText ->
-                questions.stream()
-                    .flatMap(question -> question.acceptAll(reasonText).stream())
-                    .toList())
-            .orElseGet(() ->
-                prompt.promptForPackages(
-                    questions,
-                    answer -> AcceptedFindingsStore.write(project.file(), answer, Set.of())));
+        reason.isPresent()
+            ? questions.stream()
+                .flatMap(question -> question.acceptAll(reason.get()).stream())
+                .toList()
+            : prompt.promptForPackages(
+                questions, answer -> AcceptedFindingsStore.write(project.file(), answer, Set.of()));
     // Keep the old entries of packages that still have unaccepted findings, so that the report can
     // compare each new finding with the previously accepted one.
     Set<ProjectName> undecidedPackages =
@@ -119,15 +116,13 @@ final class AcceptFindingsOptions {
         .forEach(console::status);
     AcceptedFindingsStore.write(
         project.file(), reason.isEmpty() ? List.of() : addedFindings, droppedFindings);
-    console.status(
-        addedFindings.isEmpty() && droppedFindings.isEmpty()
-            ? "no accepted finding was added or removed"
-            : "wrote %s: added %s, removed %s"
-                .formatted(
-                    project.file(),
-                    ProblemFormatter.pluralize(addedFindings.size(), "accepted finding"),
-                    droppedFindings.size()));
-    if (!addedFindings.isEmpty() || !droppedFindings.isEmpty()) {
+    if (addedFindings.isEmpty() && droppedFindings.isEmpty()) {
+      console.status("no accepted finding was added or removed");
+    } else {
+      String added = ProblemFormatter.pluralize(addedFindings.size(), "accepted finding");
+      console.status(
+          "wrote %s: added %s, removed %s"
+              .formatted(project.file(), added, droppedFindings.size()));
       console.hint(Hint.of("commit " + project.file()));
     }
   }

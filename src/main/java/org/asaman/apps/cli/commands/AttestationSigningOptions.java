@@ -10,6 +10,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.evidence.AttestationAuthor;
+import org.asaman.proof.evidence.AttestationDirectory;
 import picocli.CommandLine.Option;
 
 /// The `--sign` and `--evidence` options, which name the signing key and the output directory for
@@ -48,6 +49,11 @@ final class AttestationSigningOptions {
   /// @param key the signing key, or empty for an unsigned attestation
   static AttestationAuthor createAuthor(Optional<SigningKey> key) {
     return AttestationAuthor.atCurrentTime(key, AsamanVersion.nameAndVersion());
+  }
+
+  /// Returns the writer that signs attestations with `key`, and saves them in [#resolveDirectory].
+  AttestationDirectory openDirectory(SigningKey key) {
+    return new AttestationDirectory(resolveDirectory(), createAuthor(Optional.of(key)));
   }
 
   /// Returns the output directory for attestations: the `--evidence` value, or `./evidence` by

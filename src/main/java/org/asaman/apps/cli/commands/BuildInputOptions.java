@@ -1,5 +1,6 @@
 package org.asaman.apps.cli.commands;
 
+import static org.asaman.apps.cli.commands.CommonCommandOptions.rejectConflict;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
@@ -249,14 +250,11 @@ public final class BuildInputOptions {
         (bundle.isPresent() ? "`--bundle`" : "`--build-deps=source`")
             + " cannot be used with a project directory",
         Hint.of("pass a lock or requirements file instead, or remove the option"));
-    throwUsageIf(
-        needsLock && noIsolation,
-        "`" + option + "` and `--no-isolation` cannot be combined",
-        Hint.of("remove one of them"));
-    throwUsageIf(
+    rejectConflict(
+        needsLock && noIsolation, "`" + option + "` and `--no-isolation` cannot be combined");
+    rejectConflict(
         buildDeps == BuildDepsInstallMode.SOURCE && skipBuildDeps,
-        "`--build-deps=source` and `--skip-build-deps` cannot be combined",
-        Hint.of("remove one of them"));
+        "`--build-deps=source` and `--skip-build-deps` cannot be combined");
     throwUsageIf(
         bundle.isPresent() && requirementsFiles.size() > 1,
         "`--bundle` cannot be used with more than one requirements file",

@@ -20,9 +20,7 @@ import org.asaman.sync.ProjectBundle;
 import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Implements `asaman bundle`, which packs everything that a locked build needs into one archive
 /// for offline builds.
@@ -49,7 +47,6 @@ public final class BundleCommand extends AbstractCliCommand {
           "--group",
           "--extra");
 
-  @Spec CommandSpec spec = CommandSpec.create();
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
@@ -89,7 +86,7 @@ public final class BundleCommand extends AbstractCliCommand {
   /// Whether the user typed an option that selects a target or packages. Settings do not count.
   private boolean hasSelectingOption() {
     List<String> settings = readDefaultArguments();
-    return spec.commandLine().getParseResult().originalArgs().stream()
+    return parseResult().originalArgs().stream()
         .anyMatch(argument ->
             SELECTING_OPTIONS.contains(argument.replaceFirst("=.*", ""))
                 && !settings.contains(argument));

@@ -195,14 +195,15 @@ public final class CommonCommandOptions {
     throwUsageIf(
         seconds > MAX_TIMEOUT_SECONDS,
         "`--timeout` must be at most " + MAX_TIMEOUT_SECONDS + " seconds, but is " + seconds);
-    throwUsageIf(
+    rejectConflict(
         rootfs.isPresent() && sandbox == SandboxKind.NONE,
-        "`--root` and `--sandbox none` cannot be combined",
-        Hint.of("remove one of them"));
-    throwUsageIf(
-        verbose && quiet,
-        "`--verbose` and `--quiet` cannot be combined",
-        Hint.of("remove one of them"));
+        "`--root` and `--sandbox none` cannot be combined");
+    rejectConflict(verbose && quiet, "`--verbose` and `--quiet` cannot be combined");
+  }
+
+  /// Throws a usage error for two options that exclude each other, if `hasBoth` is true.
+  static void rejectConflict(boolean hasBoth, String message) {
+    throwUsageIf(hasBoth, message, Hint.of("remove one of them"));
   }
 
   /// Runs `parser`, and rethrows an `IllegalArgumentException` as a picocli conversion error.

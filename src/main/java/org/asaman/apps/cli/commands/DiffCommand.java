@@ -4,18 +4,15 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ChangedFilesPrinter;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.report.JsonReportFormatter;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.RemoteServerOptions;
@@ -36,10 +33,8 @@ import org.asaman.proof.compare.diff.ChangedFileFinder;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.service.ReleaseComparer;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -85,22 +80,14 @@ public final class DiffCommand extends AbstractCliCommand {
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    CommandLine commandLine =
-        removeBuildOptions(
-            super.createCommandLine(commandConsole),
-            "--no-hash",
-            "--with-index",
-            "--exclude-newer");
-    CommandSpec command = commandLine.getCommandSpec();
-    setOptionDescription(command, "--verbose", "Show every changed line of two releases.");
-    setOptionDescription(command, "--quiet", "Hide the progress of downloads.");
+  protected void adaptSharedOptions() {
+    removeBuildOptions("--no-hash", "--with-index", "--exclude-newer");
+    setOptionDescription("--verbose", "Show every changed line of two releases.");
+    setOptionDescription("--quiet", "Hide the progress of downloads.");
     setOptionDescription(
-        command,
         "--python",
         "Compare the wheels for this Python: a version such as 3.12, or a path (default: the"
             + " project's, or python3).");
-    return commandLine;
   }
 
   @Override
@@ -175,15 +162,15 @@ public final class DiffCommand extends AbstractCliCommand {
       console.printResultHint(
           Hint.of("the diff is cut; to see every line, add `--verbose` or `--html diff.html`"));
     }
-    Supplier<String> report =
-        new Lazy<>(() ->
+    reportWriter.writeReports(
+        console,
+        () ->
             JsonReportFormatter.formatReleaseDiffReport(
                 AsamanVersion.nameAndVersion(),
                 result.leftName(),
                 result.rightName(),
                 result.notes(),
                 result.changes()));
-    reportWriter.writeReports(console, report, report);
     return result.changes().grade();
   }
 
@@ -244,13 +231,12 @@ public final class DiffCommand extends AbstractCliCommand {
         printLeftAndRightValues(input.left(), input.right());
       }
     }
-    Map<String, List<ArchiveDifference>> differencesByMember = new LinkedHashMap<>();
-    comparison.differences().stream()
-        .limit(MAX_PRINTED_DIFFERENCES)
-        .forEach(difference ->
-            differencesByMember
-                .computeIfAbsent(difference.member(), _ -> new ArrayList<>())
-                .add(difference));
+    Map<String, List<ArchiveDifference>> differencesByMember =
+        comparison.differences().stream()
+            .limit(MAX_PRINTED_DIFFERENCES)
+            .collect(
+                Collectors.groupingBy(
+                    ArchiveDifference::member, LinkedHashMap::new, Collectors.toList()));
     differencesByMember.forEach((member, differences) -> {
       printHeading(member.isEmpty() ? "the archive" : member);
       differences.forEach(this::printDifference);

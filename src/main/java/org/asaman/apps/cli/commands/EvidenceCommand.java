@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.asaman.apps.cli.terminal.AsamanVersion;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.report.VerificationJsonFormatter;
 import org.asaman.apps.report.VerificationReport;
@@ -39,13 +38,14 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 import org.asaman.proof.service.VerificationAttestationWriter;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -80,9 +80,9 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    return removeOptions(
-        super.createCommandLine(commandConsole),
+  protected void adaptSharedOptions() {
+    super.adaptSharedOptions();
+    removeOptions(
         "--bundle",
         "--rebuild",
         "--no-rebuild",
@@ -138,23 +138,7 @@ public final class EvidenceCommand extends VerifyCommand {
         VerificationJsonFormatter.format(
             AsamanVersion.nameAndVersion(), VerificationReport.of(verification)));
     List<String> summaryLines =
-        verification.results().stream()
-            .map(wheel ->
-                "%-9s %s %s  %s"
-                        .formatted(
-                            wheel.matchLevel(),
-                            wheel.artifact().name(),
-                            wheel.artifact().version(),
-                            wheel.summary())
-                        .stripTrailing()
-                    + (attestationWriter.isDownloadedWheelInWheelhouse(wheel)
-                        ? " (the published wheel, not built from source)"
-                        : "")
-                    + wheel
-                        .repositoryCheck()
-                        .map(outcome -> " (" + outcome.label() + ")")
-                        .orElse(""))
-            .toList();
+        verification.results().stream().map(wheel -> summarize(wheel, attestationWriter)).toList();
     archive.write(archiveFile, summaryLines, BuildSettings.DEFAULT_EPOCH);
     if (!downloader.failedDownloads().isEmpty()) {
       console.warning(
@@ -173,6 +157,18 @@ public final class EvidenceCommand extends VerifyCommand {
     console.status("wrote " + archiveFile);
   }
 
+  private static String summarize(
+      WheelVerificationResult wheel, VerificationAttestationWriter attestationWriter) {
+    DistributionFileId file = wheel.artifact();
+    return "%-9s %s %s  %s"
+            .formatted(wheel.matchLevel(), file.name(), file.version(), wheel.summary())
+            .stripTrailing()
+        + (attestationWriter.isDownloadedWheelInWheelhouse(wheel)
+            ? " (the published wheel, not built from source)"
+            : "")
+        + wheel.repositoryCheck().map(outcome -> " (" + outcome.label() + ")").orElse("");
+  }
+
   /// Downloads distributions from the package index by their SHA-256 hash.
   ///
   /// @param builtSources the source archives of the rebuilt wheels. They come from the cache,
@@ -186,8 +182,8 @@ public final class EvidenceCommand extends VerifyCommand {
       implements AuditEvidenceArchiveWriter.SdistFetcher {
     SbomPythonPackage downloadBuildDependency(
         String name, String version, String fileName, String sha256) {
-      return new SbomPythonPackage(
-          name, version, sha256, fetch(name, fileName, sha256, Optional.empty()), Optional.empty());
+      Optional<Path> file = fetch(name, fileName, sha256, Optional.empty());
+      return new SbomPythonPackage(name, version, sha256, file, Optional.empty());
     }
 
     @Override
@@ -279,14 +275,11 @@ public final class EvidenceCommand extends VerifyCommand {
                   inputs.sdist().sha256(),
                   record.get().run().sdistUrl().map(URI::create))),
           inputs.buildRequirements().stream()
-              .map(dependency ->
+              .map(tool ->
                   downloader
                       .downloadBuildDependency(
-                          dependency.name(),
-                          dependency.version(),
-                          dependency.filename(),
-                          dependency.sha256())
-                      .withPatches(toolPatches(dependency, config)))
+                          tool.name(), tool.version(), tool.filename(), tool.sha256())
+                      .withPatches(toolPatches(tool, config)))
               .toList(),
           inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
               .map(CondaPackage::parse)
@@ -297,35 +290,25 @@ public final class EvidenceCommand extends VerifyCommand {
           inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()),
           isPublished);
     }
-    return wheel
-        .localRebuild()
-        .recipe()
-        .map(recipe ->
-            new SbomWheelEntry(
-                sbomPackage,
-                Optional.of(recipe.sdist()),
-                recipe.tools().stream()
-                    .map(dependency ->
-                        downloader.downloadBuildDependency(
-                            dependency.name(),
-                            dependency.version(),
-                            dependency.filename(),
-                            dependency.sha256()))
-                    .toList(),
-                recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
-                List.of(),
-                List.of(),
-                List.of(),
-                wheel
-                    .localRebuild()
-                    .rebuiltWheel()
-                    .map(RebuiltWheelInfo::libraries)
-                    .orElse(List.of()),
-                isPublished))
-        .orElseGet(() ->
-            SbomWheelEntry.withoutBuildInputs(
-                sbomPackage,
-                wheel.localRebuild().provenance().flatMap(BuildInputOrigin::sdist),
-                isPublished));
+    LocalRebuildSummary rebuild = wheel.localRebuild();
+    if (rebuild.recipe().isEmpty()) {
+      return SbomWheelEntry.withoutBuildInputs(
+          sbomPackage, rebuild.provenance().flatMap(BuildInputOrigin::sdist), isPublished);
+    }
+    RebuildRecipe recipe = rebuild.recipe().get();
+    return new SbomWheelEntry(
+        sbomPackage,
+        Optional.of(recipe.sdist()),
+        recipe.tools().stream()
+            .map(tool ->
+                downloader.downloadBuildDependency(
+                    tool.name(), tool.version(), tool.filename(), tool.sha256()))
+            .toList(),
+        recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
+        List.of(),
+        List.of(),
+        List.of(),
+        rebuild.rebuiltWheel().map(RebuiltWheelInfo::libraries).orElse(List.of()),
+        isPublished);
   }
 }

@@ -29,10 +29,8 @@ import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Implements `asaman-generate`, which writes a requirements file with the hashes of the locally
 /// built wheels.
@@ -58,8 +56,6 @@ public final class GenerateCommand extends AbstractCliCommand {
 
   private final ProgressListener listener =
       WheelBuildService.deduplicateMessages(event -> ProgressDisplay.print(event, console));
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = {"-o", "--output"},
@@ -231,7 +227,7 @@ public final class GenerateCommand extends AbstractCliCommand {
   /// `--check`.
   private String formatRegenerateCommand(Path requirementsFile) {
     Stream<String> options =
-        spec.commandLine().getParseResult().matchedOptions().stream()
+        parseResult().matchedOptions().stream()
             .filter(option -> !option.longestName().equals(CHECK_OPTION))
             .flatMap(option ->
                 option.arity().max() == 0

@@ -244,27 +244,25 @@ public final class LockCommand extends AbstractCliCommand {
   }
 
   private Integer printDependencyGraph(Path inputPath, Path lockFile) {
-    BuildLock lock =
-        (inputFileOption.findProjectDirectory().isPresent()
-                ? BuildLockFile.readProject(inputPath)
-                : BuildLockFile.read(inputPath))
-            .map(multiTargetLock ->
-                multiTargetLock.bestMatch(
-                    new PythonBuildTarget(
-                        commonOptions.pythons.stream().findFirst().orElse(""),
-                        toolchainOptions.platforms.stream()
-                            .findFirst()
-                            .orElse(LinuxTargetPlatform.BUILD_HOST))))
-            .orElseThrow(() ->
-                AsamanException.badFile(
-                    lockFile,
-                    "the build lock does not exist",
-                    Hint.command("to create it, run", "asaman", "lock", inputPath)));
+    Optional<MultiTargetBuildLock> locks =
+        inputFileOption.findProjectDirectory().isPresent()
+            ? BuildLockFile.readProject(inputPath)
+            : BuildLockFile.read(inputPath);
+    if (locks.isEmpty()) {
+      throw AsamanException.badFile(
+          lockFile,
+          "the build lock does not exist",
+          Hint.command("to create it, run", "asaman", "lock", inputPath));
+    }
+    String python = commonOptions.pythons.stream().findFirst().orElse("");
+    LinuxTargetPlatform platform =
+        toolchainOptions.platforms.stream().findFirst().orElse(LinuxTargetPlatform.BUILD_HOST);
+    BuildLock lock = locks.get().bestMatch(new PythonBuildTarget(python, platform));
     graphFormat.ifPresent(format -> console.printLines(format.render(lock)));
-    dependencyToExplain.ifPresent(name ->
-        console.printLines(
-            DependencyGraphFormat.renderDependents(
-                lock, CommonCommandOptions.parseProjectName(name), lockFile)));
+    dependencyToExplain
+        .map(CommonCommandOptions::parseProjectName)
+        .map(name -> DependencyGraphFormat.renderDependents(lock, name, lockFile))
+        .ifPresent(console::printLines);
     return ExitCode.OK;
   }
 }

@@ -69,6 +69,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   private static final long POLL_INTERVAL_MILLIS = 300;
 
   private final ServeCommand options;
+  private final CommonCommandOptions commonOptions;
   private final WheelVerificationDatabase database;
   private final Path attestationDirectory;
   private final SigningKey key;
@@ -94,7 +95,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
       ProgressDisplay progress)
       throws InterruptedException {
     this.options = options;
-    options.commonOptions.localServerPort = OptionalInt.of(options.port);
+    this.commonOptions = options.commonOptions;
+    commonOptions.localServerPort = OptionalInt.of(options.port);
     this.database = database;
     this.attestationDirectory = attestationDirectory;
     this.key = key;
@@ -115,8 +117,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
     options.machineCodeOption.checkEnabledIfRequired(policy);
     // Untrusted clients trigger these builds, so limit the total run time. The default idle timeout
     // restarts whenever a build prints output.
-    options.commonOptions.timeoutSeconds =
-        options.commonOptions.timeoutSeconds.or(
+    commonOptions.timeoutSeconds =
+        commonOptions.timeoutSeconds.or(
             () -> Optional.of(BuildTimeouts.DEFAULT.idle().toSeconds()));
     this.lookupSession = createVerifier(RemoteServerOptions.NONE).openRebuildSession();
 
@@ -126,7 +128,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
             lookupSession.index(),
             lookupSession.python(),
             PublishedDistributionFetcher.WheelFilter.BEST);
-    BuildRequest request = options.commonOptions.createRequest(List.of(), servers);
+    BuildRequest request = commonOptions.createRequest(List.of(), servers);
     BuildPlan plan = lookupSession.rebuilders().getFirst().plan();
     if (servers.equals(RemoteServerOptions.NONE)
         || servers
@@ -142,7 +144,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
         service,
         VerifyOptions.forServer(
             AsamanVersion.nameAndVersion(),
-            options.commonOptions.createRequest(options.requirementsFiles, remoteServers),
+            commonOptions.createRequest(options.requirementsFiles, remoteServers),
             options.selectAllOptions.toSelection(true, List.of(), List.of()),
             options.machineCodeOption.enabled,
             policy),
@@ -189,7 +191,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
         verifyStartupRequirements(server);
       }
       switchToPlainOutput();
-      if (!options.commonOptions.quiet) {
+      if (!commonOptions.quiet) {
         options.console.printLine(
             "pip install -i "
                 + serverUrl
@@ -228,9 +230,9 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   /// server can take more jobs than this machine.
   private int maxConcurrentJobs() {
     return options.remoteOptions.serverUrls.isEmpty()
-        ? options.commonOptions.jobs
+        ? commonOptions.jobs
         : Math.max(
-            options.commonOptions.jobs,
+            commonOptions.jobs,
             options.remoteOptions.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
   }
 
@@ -283,14 +285,12 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
             .flatMap(hash -> database.findBuiltSdist(hash).stream())
             .map(wheel -> wheel.project() + " " + wheel.version())
             .collect(Collectors.joining(", "));
-    if (!sourceBuiltReleases.isEmpty() && !options.commonOptions.quiet) {
+    if (!sourceBuiltReleases.isEmpty() && !commonOptions.quiet) {
       options.console.printLine(
           "built from source, as the index has no wheel: " + sourceBuiltReleases);
     }
     new VerificationReportTextPrinter(
-            options.console.resultReportOutput(),
-            options.commonOptions.quiet,
-            options.commonOptions.verbose)
+            options.console.resultReportOutput(), commonOptions.quiet, commonOptions.verbose)
         .print(VerificationReport.of(policy.evaluate(results, coverage)));
   }
 
@@ -310,9 +310,9 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   private void switchToPlainOutput() {
     progress.close();
     listener =
-        options.commonOptions.quiet
+        commonOptions.quiet
             ? _ -> {}
-            : ProgressDisplay.createPlainText(options.console, options.commonOptions.verbose);
+            : ProgressDisplay.createPlainText(options.console, commonOptions.verbose);
   }
 
   /// Queues the requirement's distribution files for verification, and returns their SHA-256
@@ -429,8 +429,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
       BuildInputOptions inputOptions = new BuildInputOptions();
       inputOptions.sdistFiles = List.of(sdist);
       BuildRequest request =
-          options
-              .commonOptions
+          commonOptions
               .createRequest(
                   inputOptions, directory.resolve("wheels"), WheelRepairSettings.NONE, servers)
               .withPython(lookupSession.python().executable())

@@ -14,7 +14,10 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /// Selects the arguments of `asaman verify` or `asaman evidence` to repeat in a suggested command.
-final class RepeatableVerifyArguments {
+///
+/// @param defaults the options to omit because they come from the project's settings, such as
+///   `--python=3.12`
+record RepeatableVerifyArguments(ParseResult parsed, List<String> defaults) {
   /// The options to leave out of a suggested command: those that write files or format the output,
   /// and `--requirement`, whose files are already among the positional arguments.
   private static final Set<String> OMITTED_OPTIONS =
@@ -34,40 +37,30 @@ final class RepeatableVerifyArguments {
   private static final Set<String> INDEX_OPTIONS =
       Set.of("--index-url", "--extra-index-url", "--find-links", "--no-index", "--trusted-host");
 
-  private RepeatableVerifyArguments() {}
-
   /// Returns the options that make a suggested `asaman diff` command use `lockFiles` and the user's
   /// indexes. Omits `-r` if `asaman diff` would find `lockFiles` in the current directory anyway.
-  static List<String> forDiff(List<Path> lockFiles, ParseResult parsed, List<String> defaults) {
+  List<String> forDiff(List<Path> lockFiles) {
     boolean isDefault =
         ExceptionTranslator.tryGet(
                 () -> VerifyCommandArgumentParser.findProjectTargets(Path.of("")))
-            .filter(found ->
-                found.dependencyFiles().stream()
-                    .map(PathCanonicalizer::of)
-                    .toList()
-                    .containsAll(lockFiles.stream().map(PathCanonicalizer::of).toList()))
+            .map(found -> found.dependencyFiles().stream().map(PathCanonicalizer::of).toList())
+            .filter(
+                found -> lockFiles.stream().map(PathCanonicalizer::of).allMatch(found::contains))
             .isPresent();
     return format(
         isDefault
             ? List.of()
             : lockFiles.stream().flatMap(file -> Stream.of("-r", file.toString())).toList(),
-        parsed,
-        defaults,
         INDEX_OPTIONS::contains);
   }
 
   /// Returns `targets`, followed by the options that the user typed. Options get their long names,
   /// and credentials are redacted.
-  ///
-  /// @param defaults the options to omit because they come from the project's settings, such as
-  ///   `--python=3.12`
-  static List<String> of(List<String> targets, ParseResult parsed, List<String> defaults) {
-    return format(targets, parsed, defaults, _ -> true);
+  List<String> withTargets(List<String> targets) {
+    return format(targets, _ -> true);
   }
 
-  private static List<String> format(
-      List<String> targets, ParseResult parsed, List<String> defaults, Predicate<String> filter) {
+  private List<String> format(List<String> targets, Predicate<String> filter) {
     List<String> arguments = new ArrayList<>(targets);
     for (OptionSpec option : parsed.matchedOptionsSet()) {
       String name =

@@ -11,10 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.commands.ProjectReviews.ProjectReview;
 import org.asaman.apps.cli.terminal.AsamanVersion;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
@@ -44,8 +43,6 @@ import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.policy.MultiProjectVerificationPolicy;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.service.UpdateReviewService;
@@ -54,12 +51,9 @@ import org.asaman.proof.service.VerifyOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /// Implements `asaman review`, which checks the package versions that were added to a lock file
 /// since a git revision.
@@ -109,44 +103,23 @@ public final class ReviewCommand extends AbstractCliCommand {
   @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
-  @Spec CommandSpec spec = CommandSpec.create();
 
   private final Supplier<VerifyTargets> lockFiles = new Lazy<>(this::findLockFiles);
 
-  /// The result of reviewing one project's lock or requirements files, with that project's policy.
-  private record ProjectReview(UpdateReviewService.Review review, VerificationPolicy policy) {
-    /// Reads `asaman-accepted.toml` on every call, because `--accept` may have changed the file.
-    MultiProjectVerificationPolicy readPolicies() {
-      VerifyTargets targets = review.targets();
-      return AcceptedFindingsStore.read(targets, targets.dependencyFiles().getFirst(), policy)
-          .createProjectPolicies(targets)
-          .keepingAllEntries();
-    }
-
-    VerificationRunResult evaluate() {
-      return readPolicies().evaluate(review.verification());
-    }
-  }
-
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    CommandLine commandLine =
-        removeBuildOptions(
-            super.createCommandLine(commandConsole), "--no-hash", "--as-of", "--html");
-    CommandSpec command = commandLine.getCommandSpec();
+  protected void adaptSharedOptions() {
+    removeBuildOptions("--no-hash", "--as-of", "--html");
     setOptionDescription(
-        command, "--verbose", "Show every finding, each file's reason, and the wheels read.");
+        "--verbose", "Show every finding, each file's reason, and the wheels read.");
     setOptionDescription(
-        command,
         "--python",
         "Read the wheels for this Python: a version such as 3.12, or a path (default: the"
             + " project's, or python3).");
     // Move `--python` to the "Options" section of the help. It would otherwise be listed under
     // "Build options", although a review builds nothing.
-    OptionSpec python = command.findOption("--python");
-    command.remove(python);
-    command.addOption(python.toBuilder().order(0).build());
-    return commandLine;
+    OptionSpec python = spec.findOption("--python");
+    spec.remove(python);
+    spec.addOption(python.toBuilder().order(0).build());
   }
 
   @Override
@@ -180,8 +153,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     VerifyTargets targets =
         files.isEmpty()
             ? VerifyCommandArgumentParser.findProjectTargets(ChangedDependencyFiles.findRoot())
-            : VerifyCommandArgumentParser.parse(
-                files.stream().map(Path::toString).toList(), InputStream.nullInputStream());
+            : toTargets(files);
     throwUsageIf(
         !targets.hasOnlyDependencyFiles(),
         "`asaman review` needs a lock file or a requirements file",
@@ -255,7 +227,7 @@ public final class ReviewCommand extends AbstractCliCommand {
               .collect(Collectors.joining(", ", "comparing ", " with " + baseline)));
     }
     List<UnreviewedFile> leftOut = new ArrayList<>(changes.leftOut());
-    List<ProjectReview> reviews =
+    ProjectReviews reviews =
         runWithBuildService(
             commonOptions,
             (buildService, progress) -> {
@@ -263,62 +235,41 @@ public final class ReviewCommand extends AbstractCliCommand {
                   new UpdateReviewService(buildService, event -> showProgress(event, progress));
               List<ProjectReview> results = new ArrayList<>();
               if (main.isPresent()) {
+                VerifyTargets targets = main.get().withBaseline(baseline);
                 results.add(
-                    reviewProject(
-                        service,
-                        main.get().withBaseline(baseline),
-                        commonOptions,
-                        changes,
-                        InvalidEntries.FAIL));
+                    reviewProject(service, targets, commonOptions, changes, InvalidEntries.FAIL));
               }
               for (Path file : otherFiles) {
                 try {
+                  VerifyTargets targets = toTargets(List.of(file)).withBaseline(baseline);
+                  CommonCommandOptions options = parseOptionsFor(file);
                   results.add(
-                      reviewProject(
-                          service,
-                          toTargets(List.of(file)).withBaseline(baseline),
-                          parseOptionsFor(file),
-                          changes,
-                          InvalidEntries.LEAVE_OUT));
+                      reviewProject(service, targets, options, changes, InvalidEntries.LEAVE_OUT));
                 } catch (AsamanException e) {
-                  if (!isFaultOfRepository(e.problem(), file)) {
-                    e.rethrowIfTransient();
-                  }
-                  leftOut.add(
-                      new UnreviewedFile(
-                          file.toString(),
-                          UnreviewedFile.Reason.UNREADABLE,
-                          ProblemFormatter.message(e.problem()).withoutHints().oneLine()));
+                  leftOut.add(describeUnreadable(file, e));
                 }
               }
-              return results;
+              return new ProjectReviews(results);
             });
     if (acceptOptions.enabled) {
-      accept(reviews);
+      reviews.accept(acceptOptions, console);
     }
-    List<VerificationRunResult> evaluations =
-        reviews.stream().map(ProjectReview::evaluate).toList();
+    List<VerificationRunResult> evaluations = reviews.evaluate();
     VerificationRunResult verification =
         UpdateReviewService.merge(evaluations, leftOut, changes.changedSettings(), baseline);
     UpdateSummary.of(verification.results()).createWarning().ifPresent(console::warning);
-    ParseResult parsed = spec.commandLine().getParseResult();
-    reportPrinter.print(
+    VerifyCommandLine command =
+        new VerifyCommandLine(
+            VerifyCommandLine.Subcommand.REVIEW,
+            repeatableArguments().withTargets(files.stream().map(Path::toString).toList()),
+            Optional.empty(),
+            /* isSynced= */ false,
+            wheel -> reviews.findAcceptedFindingsFile(evaluations, wheel),
+            repeatableArguments().forDiff(reviews.findFilesToDiff(verification)));
+    VerificationReport report =
         VerificationReport.ofReview(
-            verification,
-            reviews.stream().flatMap(project -> project.review().uncheckable().stream()).toList(),
-            config.settingsFile(),
-            new VerifyCommandLine(
-                VerifyCommandLine.Subcommand.REVIEW,
-                RepeatableVerifyArguments.of(
-                    files.stream().map(Path::toString).toList(), parsed, readDefaultArguments()),
-                Optional.empty(),
-                /* isSynced= */ false,
-                wheel -> findAcceptedFindingsFile(reviews, evaluations, wheel),
-                RepeatableVerifyArguments.forDiff(
-                    findFilesToDiff(reviews, verification), parsed, readDefaultArguments()))),
-        console,
-        commonOptions,
-        reportWriter);
+            verification, reviews.listUncheckable(), config.settingsFile(), command);
+    reportPrinter.print(report, console, commonOptions, reportWriter);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -332,6 +283,16 @@ public final class ReviewCommand extends AbstractCliCommand {
     } else {
       progress.onEvent(event);
     }
+  }
+
+  /// Returns the report's entry for a file that could not be reviewed. Rethrows an error that a
+  /// retry may fix.
+  private static UnreviewedFile describeUnreadable(Path file, AsamanException error) {
+    if (!isFaultOfRepository(error.problem(), file)) {
+      error.rethrowIfTransient();
+    }
+    String detail = ProblemFormatter.message(error.problem()).withoutHints().oneLine();
+    return new UnreviewedFile(file.toString(), UnreviewedFile.Reason.UNREADABLE, detail);
   }
 
   /// Returns true if `problem` is about an invalid file inside the git repository, such as an empty
@@ -378,15 +339,7 @@ public final class ReviewCommand extends AbstractCliCommand {
   /// Returns the options for reviewing `file`: those that the user typed, plus the settings of the
   /// project that contains `file`. The root project's settings are left out.
   private CommonCommandOptions parseOptionsFor(Path file) {
-    List<String> arguments = new ArrayList<>();
-    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
-      String name = option.longestName();
-      if (option.arity().max() == 0) {
-        arguments.add(name);
-      } else {
-        option.originalStringValues().forEach(value -> arguments.add(name + "=" + value));
-      }
-    }
+    List<String> arguments = new ArrayList<>(formatMatchedOptions(parseResult(), List.of()));
     readDefaultArguments().forEach(arguments::remove);
     Set<String> names =
         arguments.stream().map(argument -> argument.split("=", 2)[0]).collect(Collectors.toSet());
@@ -402,49 +355,6 @@ public final class ReviewCommand extends AbstractCliCommand {
     return command.commonOptions;
   }
 
-  /// Lets the user accept the stopped updates. Each review is evaluated again before its prompt, so
-  /// that an update that appears in two files of one project is asked about only once.
-  private void accept(List<ProjectReview> reviews) {
-    boolean hasStops = reviews.stream().anyMatch(project -> !project.evaluate().passes());
-    for (ProjectReview project : hasStops ? reviews : reviews.stream().limit(1).toList()) {
-      if (!hasStops || !project.evaluate().passes()) {
-        acceptOptions.updateAcceptedFindings(project.readPolicies(), project.evaluate(), console);
-      }
-    }
-  }
-
-  /// Returns the lock files to pass to the `asaman diff` command that the report suggests. They are
-  /// the files of the project that contains the update, because other projects may use other
-  /// indexes.
-  private static List<Path> findFilesToDiff(
-      List<ProjectReview> reviews, VerificationRunResult verification) {
-    return VerificationReport.of(verification).findUpdateToDiff().stream()
-        .flatMap(update ->
-            reviews.stream()
-                .map(ProjectReview::review)
-                .filter(review -> review.verification().results().contains(update)))
-        .findFirst()
-        .map(review -> review.targets().dependencyFiles())
-        .orElse(List.of());
-  }
-
-  /// Returns the `asaman-accepted.toml` of the first project in which `wheel` fails the review.
-  private static Path findAcceptedFindingsFile(
-      List<ProjectReview> reviews,
-      List<VerificationRunResult> evaluations,
-      WheelVerificationResult wheel) {
-    return IntStream.range(0, reviews.size())
-        .filter(i ->
-            evaluations.get(i).evaluatedWheels().stream()
-                .anyMatch(verdict ->
-                    verdict.fails() && verdict.result().artifact().equals(wheel.artifact())))
-        .mapToObj(reviews::get)
-        .findFirst()
-        .orElse(reviews.getFirst())
-        .readPolicies()
-        .findAcceptedFindingsFile(wheel);
-  }
-
   private static boolean isInRepository(Path directory) {
     return Files.exists(
         ProjectRootFinder.ancestorsInRepository(directory).getLast().resolve(".git"));
@@ -454,20 +364,18 @@ public final class ReviewCommand extends AbstractCliCommand {
     Hint sinceHint = Hint.of("pass a Git revision or an older lock file, as in `--since main`");
     throwUsageIf(reference.filter(String::isBlank).isPresent(), "`--since` is empty", sinceHint);
     try {
-      return new LockFileBaseline(
-          reference
-              .or(() -> LocalGitRevision.findDefaultBranch(directory, console.environment()))
-              .orElseThrow(() ->
-                  AsamanException.usage(
-                      Message.of(
-                          "this clone has no default branch, such as origin/main",
-                          Hint.command(
-                              "if the branch is `main` and the clone is shallow, run",
-                              "git",
-                              "fetch",
-                              "origin",
-                              "main:refs/remotes/origin/main")))),
-          console.environment());
+      Optional<String> base =
+          reference.or(() -> LocalGitRevision.findDefaultBranch(directory, console.environment()));
+      throwUsageIf(
+          base.isEmpty(),
+          "this clone has no default branch, such as origin/main",
+          Hint.command(
+              "if the branch is `main` and the clone is shallow, run",
+              "git",
+              "fetch",
+              "origin",
+              "main:refs/remotes/origin/main"));
+      return new LockFileBaseline(base.orElseThrow(), console.environment());
     } catch (AsamanException e) {
       Message message = Message.of("cannot tell which updates are new");
       throw AsamanException.usage(

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.apps.cli.terminal.AsamanVersion;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockOptions;
@@ -29,7 +28,6 @@ import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelSources;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -87,13 +85,10 @@ public final class SbomCommand extends AbstractCliCommand {
       new Lazy<>(() -> inputFileOption.resolveProjectLayout());
 
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    CommandLine commandLine = super.createCommandLine(commandConsole);
+  protected void adaptSharedOptions() {
     setOptionDescription(
-        commandLine.getCommandSpec(),
-        "--python",
-        "List only the wheels for this Python version, such as 3.12. May be repeated.");
-    return removeBuildOptions(commandLine, "--exclude-newer");
+        "--python", "List only the wheels for this Python version, such as 3.12. May be repeated.");
+    removeBuildOptions("--exclude-newer");
   }
 
   /// Returns the project's settings that apply to `asaman sbom`, as command-line arguments.
@@ -157,24 +152,22 @@ public final class SbomCommand extends AbstractCliCommand {
   /// Also writes a document without statements, so that the file keeps none of an earlier run.
   private void writeVex(Path file, OpenVexDocument vex) {
     OutputFormat.write(file, vex.toJson(AsamanVersion.versionNumber()));
+    if (!vex.isEmpty() || commonOptions.quiet) {
+      return;
+    }
     boolean listsFixes =
         projectLayout.get().settings().packageEntries().stream()
             .flatMap(entry -> entry.settings().patches().stream())
             .anyMatch(patch -> !patch.fixes().isEmpty());
-    if (vex.isEmpty() && listsFixes && !commonOptions.quiet) {
-      console.note(
-          Message.of(file + " lists no advisories")
-              .withCause("no wheel in the SBOM is known to contain a patch that has `fixes`"));
-    } else if (vex.isEmpty() && !commonOptions.quiet) {
-      console.note(
-          Message.of(file + " lists no advisories")
-              .withCause("no patch has `fixes`")
-              .withHints(
-                  Hint.snippet(
-                      "to name the advisories of a patch, write it like this",
-                      List.of(
-                          "patches = [{ path = \"fix.patch\", fixes = [\"CVE-2025-27516\"] }]"))));
-    }
+    Message note = Message.of(file + " lists no advisories");
+    Hint syntaxHint =
+        Hint.snippet(
+            "to name the advisories of a patch, write it like this",
+            List.of("patches = [{ path = \"fix.patch\", fixes = [\"CVE-2025-27516\"] }]"));
+    console.note(
+        listsFixes
+            ? note.withCause("no wheel in the SBOM is known to contain a patch that has `fixes`")
+            : note.withCause("no patch has `fixes`").withHints(syntaxHint));
   }
 
   private void printNoteIfAny(Message note, List<String> names) {

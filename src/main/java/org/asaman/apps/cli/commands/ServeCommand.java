@@ -13,7 +13,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.serve.UnverifiedWheelServingPolicy;
 import org.asaman.apps.serve.WheelVerificationDatabase;
@@ -23,7 +22,6 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PipedInputBuffer;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -136,8 +134,8 @@ public final class ServeCommand extends AbstractCliCommand {
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    return VerifyCommand.adaptOptionsForPublishedWheels(super.createCommandLine(commandConsole));
+  protected void adaptSharedOptions() {
+    adaptOptionsForPublishedWheels();
   }
 
   @Override
@@ -193,17 +191,9 @@ public final class ServeCommand extends AbstractCliCommand {
     Path directory =
         dataDirectory.orElseGet(
             () -> CommonCommandOptions.defaultDataDirectory(console.environment()));
-    try {
-      Path createdDirectory = Files.createDirectories(directory);
-      UnixFileOwnership.requireTrusted(createdDirectory, createdDirectory.resolveSibling(""));
-      return createdDirectory;
-    } catch (IOException e) {
-      throw AsamanException.badFile(
-          directory,
-          "failed to create the directory",
-          e,
-          Hint.of("pass a writable directory with `--data`"));
-    }
+    createDirectory(directory, Hint.of("pass a writable directory with `--data`"));
+    UnixFileOwnership.requireTrusted(directory, directory.resolveSibling(""));
+    return directory;
   }
 
   private SigningKey readOrCreateSigningKey(Path defaultKeyFile) {

@@ -128,13 +128,10 @@ public final class StressCommand extends AbstractCliCommand {
                 (service, progress) -> {
                   List<WheelReproducibilityResult> results =
                       checkRunner.run(service, request, false, progress);
-                  key.ifPresent(_ ->
-                      signReproducibleWheels(
-                          results,
-                          new AttestationDirectory(
-                              signingOptions.resolveDirectory(),
-                              AttestationSigningOptions.createAuthor(key)),
-                          service.store()));
+                  if (key.isPresent()) {
+                    signReproducibleWheels(
+                        results, signingOptions.openDirectory(key.get()), service.store());
+                  }
                   return results;
                 },
                 StressCommand::listProblems));

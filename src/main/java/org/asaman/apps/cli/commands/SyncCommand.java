@@ -1,5 +1,6 @@
 package org.asaman.apps.cli.commands;
 
+import static org.asaman.apps.cli.commands.CommonCommandOptions.rejectConflict;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.net.URI;
@@ -51,9 +52,7 @@ import org.asaman.sync.read.WheelSources;
 import org.asaman.sync.update.StoppedUpdateException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Implements `asaman sync`, which builds the packages of a lock file from source and installs the
 /// wheels into the project's environment.
@@ -79,7 +78,6 @@ import picocli.CommandLine.Spec;
       "asaman verify wheels       rebuild your wheels, and compare the results"
     })
 public final class SyncCommand extends AbstractCliCommand {
-  @Spec CommandSpec spec = CommandSpec.create();
 
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
@@ -237,27 +235,21 @@ public final class SyncCommand extends AbstractCliCommand {
         console,
         input,
         redactCommandLine(),
-        RepeatableVerifyArguments.forDiff(
-            List.of(input), spec.commandLine().getParseResult(), readDefaultArguments()),
+        repeatableArguments().forDiff(List.of(input)),
         commonOptions.verbose);
   }
 
   private int sync() throws InterruptedException {
     acceptOptions.checkUsage(List.of());
-    throwUsageIf(
+    rejectConflict(
         acceptOptions.enabled && (locked || dryRun),
-        "`--accept` cannot be combined with `--locked` or `--dry-run`, which check no update",
-        Hint.of("remove one of them"));
+        "`--accept` cannot be combined with `--locked` or `--dry-run`, which check no update");
     upgradeOption.moveFileArgumentsTo(inputFileOption);
     repairOptions.checkUsage(false);
-    throwUsageIf(
+    rejectConflict(
         locked && !upgradeOption.packageNames.isEmpty(),
-        "`--locked` and `--upgrade` cannot be combined",
-        Hint.of("remove one of them"));
-    throwUsageIf(
-        locked && applySuggestedFixes,
-        "`--locked` and `--fix` cannot be combined",
-        Hint.of("remove one of them"));
+        "`--locked` and `--upgrade` cannot be combined");
+    rejectConflict(locked && applySuggestedFixes, "`--locked` and `--fix` cannot be combined");
     throwUsageIf(
         noBuild && (applySuggestedFixes || !upgradeOption.packageNames.isEmpty()),
         "`--no-build` cannot be combined with `--fix` or `--upgrade`",
@@ -311,13 +303,12 @@ public final class SyncCommand extends AbstractCliCommand {
   ///
   /// @param report empty if the sync failed. A failed sync may still have written files to commit
   private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
-    List<WheelVerificationVerdict> updates =
-        changes.stream()
-            .flatMap(change ->
-                change instanceof SyncChange.Checked(VerificationRunResult run)
-                    ? run.evaluatedWheels().stream()
-                    : Stream.empty())
-            .toList();
+    List<WheelVerificationVerdict> updates = new ArrayList<>();
+    for (SyncChange change : changes) {
+      if (change instanceof SyncChange.Checked(VerificationRunResult run)) {
+        updates.addAll(run.evaluatedWheels());
+      }
+    }
     if (!updates.isEmpty()) {
       createUpdatePrinter().printPassed(new VerificationRunResult(updates, VerificationScope.NONE));
     }
@@ -345,11 +336,11 @@ public final class SyncCommand extends AbstractCliCommand {
                 this::createSyncRequest,
                 redactCommandLine())
             .run(projectLayout.get());
-    result
-        .nextRun()
-        .ifPresent(next ->
-            SyncReplay.save(
-                next.inputs(), service.store(), console, output -> printNextRun(next, output)));
+    if (result.nextRun().isPresent()) {
+      SyncResult.NextRun next = result.nextRun().get();
+      SyncReplay.save(
+          next.inputs(), service.store(), console, output -> printNextRun(next, output));
+    }
     if (!skippedChecks.isEmpty()) {
       progress.warn(
           Message.of("an offline sync cannot confirm:")
@@ -448,7 +439,7 @@ public final class SyncCommand extends AbstractCliCommand {
   private List<String> redactCommandLine() {
     return Stream.concat(
             Stream.of("asaman"),
-            spec.commandLine().getParseResult().originalArgs().stream()
+            parseResult().originalArgs().stream()
                 .filter(argument -> !readDefaultArguments().contains(argument))
                 .map(SecretRedactor::redact))
         .toList();

@@ -14,6 +14,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.RunInputs;
+import org.asaman.engine.host.cache.TreeSnapshot;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileChangeProbe;
 
@@ -60,27 +61,24 @@ record SyncReplay(
     Map<String, Long> changeTimes = new LinkedHashMap<>();
     Map<String, String> types = new LinkedHashMap<>();
     List<Listing> listings = new ArrayList<>();
-    inputs
-        .trees()
-        .forEach((root, tree) -> {
-          types.put(root.toString(), tree.rootType());
-          // A file that changed during this run was seen with two different ctimes. Store the older
-          // one, so that the next run detects a change and does not reuse the cached output.
-          tree.changeTimes().forEach((path, time) -> changeTimes.merge(path, time, Math::min));
-        });
-    inputs
-        .probes()
-        .forEach((probe, result) -> {
-          switch (probe) {
-            case FileChangeProbe.FileType _ -> types.putAll(byPathText(result));
-            case FileChangeProbe.ChangeTime _ ->
-                byPathText(result)
-                    .forEach(
-                        (path, time) -> changeTimes.merge(path, Long.valueOf(time), Math::min));
-            case FileChangeProbe.Listing(Path folder, String glob) ->
-                listings.add(new Listing(folder.toString(), glob, byPathText(result)));
-          }
-        });
+    for (var entry : inputs.trees().entrySet()) {
+      TreeSnapshot tree = entry.getValue();
+      types.put(entry.getKey().toString(), tree.rootType());
+      // A file that changed during this run was seen with two different ctimes. Store the older
+      // one, so that the next run detects a change and does not reuse the cached output.
+      tree.changeTimes().forEach((path, time) -> changeTimes.merge(path, time, Math::min));
+    }
+    for (var probe : inputs.probes().entrySet()) {
+      Map<String, String> states = new LinkedHashMap<>();
+      probe.getValue().forEach((path, state) -> states.put(path.toString(), state));
+      switch (probe.getKey()) {
+        case FileChangeProbe.FileType _ -> types.putAll(states);
+        case FileChangeProbe.ChangeTime _ ->
+            states.forEach((path, time) -> changeTimes.merge(path, Long.valueOf(time), Math::min));
+        case FileChangeProbe.Listing(Path folder, String glob) ->
+            listings.add(new Listing(folder.toString(), glob, states));
+      }
+    }
     return new SyncReplay(
         System.getProperty("asaman.replay.context", ""),
         stdout,
@@ -90,11 +88,5 @@ record SyncReplay(
         changeTimes,
         types,
         listings);
-  }
-
-  private static Map<String, String> byPathText(Map<Path, String> states) {
-    Map<String, String> result = new LinkedHashMap<>();
-    states.forEach((path, state) -> result.put(path.toString(), state));
-    return result;
   }
 }

@@ -61,23 +61,18 @@ final class VerificationReportPrinter {
             commonOptions.verbose,
             console.isCi())
         .print(report);
+    String program = AsamanVersion.nameAndVersion();
     switch (format) {
       case TEXT -> {}
       case JSON -> {
         if (!reportWriter.writesJsonToStdout()) {
-          console.printJson(
-              VerificationJsonFormatter.format(AsamanVersion.nameAndVersion(), report));
+          console.printJson(VerificationJsonFormatter.format(program, report));
         }
       }
       case MARKDOWN -> console.printDocument(VerificationMarkdownFormatter.format(report));
       case SARIF ->
-          console.printJson(
-              VerificationSarifFormatter.format(
-                  AsamanVersion.nameAndVersion(), report, Path.of("")));
+          console.printJson(VerificationSarifFormatter.format(program, report, Path.of("")));
     }
-    if (reportWriter.jsonFile.isPresent() || reportWriter.htmlFile.isPresent()) {
-      reportWriter.writeReports(
-          console, VerificationJsonFormatter.format(AsamanVersion.nameAndVersion(), report));
-    }
+    reportWriter.writeReports(console, () -> VerificationJsonFormatter.format(program, report));
   }
 }

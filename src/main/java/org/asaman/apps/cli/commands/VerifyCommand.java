@@ -1,5 +1,6 @@
 package org.asaman.apps.cli.commands;
 
+import static org.asaman.apps.cli.commands.CommonCommandOptions.rejectConflict;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
@@ -42,7 +42,6 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -59,16 +58,14 @@ import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.read.ProjectFinder;
+import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verify.ProjectVerifier;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Implements `asaman verify`, which checks that wheels match their sdists and, optionally, their
 /// git repositories.
@@ -160,7 +157,12 @@ public class VerifyCommand extends AbstractCliCommand {
   @Mixin DependencyGroupsAndExtrasOptions selectionOptions = new DependencyGroupsAndExtrasOptions();
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
-  @Mixin VerifyChangesSinceRevisionOption baselineOption = new VerifyChangesSinceRevisionOption();
+
+  @Option(
+      names = "--since",
+      paramLabel = "REF",
+      description = "Only verify files added since this Git revision or older lock file.")
+  Optional<String> since = Optional.empty();
 
   @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
@@ -211,33 +213,10 @@ public class VerifyCommand extends AbstractCliCommand {
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  @Spec CommandSpec spec = CommandSpec.create();
-
-  /// Creates the parser for `asaman verify`, without the build options that do not apply to
-  /// verification.
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    // For example, `--source-date-epoch` is removed, because verification detects each wheel's
-    // timestamp.
-    CommandLine commandLine =
-        adaptOptionsForPublishedWheels(super.createCommandLine(commandConsole));
-    setOptionDescription(commandLine.getCommandSpec(), "--verbose", "Show every difference.");
-    return commandLine;
-  }
-
-  static CommandLine adaptOptionsForPublishedWheels(CommandLine commandLine) {
-    CommandSpec command = removeOptions(commandLine, "--sde", "--no-hash").getCommandSpec();
-    setOptionDescription(
-        command,
-        "--as-of",
-        "First try build dependencies released before this date (default: the day each"
-            + " wheel was uploaded).");
-    setOptionDescription(
-        command,
-        "--python",
-        "Verify the wheels for this Python: a version such as 3.12, or a path (default:"
-            + " the project's, or python3). Rebuilds may try other versions too.");
-    return commandLine;
+  protected void adaptSharedOptions() {
+    adaptOptionsForPublishedWheels();
+    setOptionDescription("--verbose", "Show every difference.");
   }
 
   /// The directories of locally built wheels, keyed by the command-line argument that selects them.
@@ -261,6 +240,10 @@ public class VerifyCommand extends AbstractCliCommand {
 
   private Stream<SyncOutputFolder> listSyncOutputDirectories() {
     return listOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
+  }
+
+  private boolean hasSyncOutputDirectory() {
+    return listSyncOutputDirectories().findAny().isPresent();
   }
 
   /// Returns the positional arguments, except for the output directories of `asaman sync`, which
@@ -318,8 +301,7 @@ public class VerifyCommand extends AbstractCliCommand {
     targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
     acceptOptions.checkUsage(targets);
     bundle.ifPresent(this::checkBundleUsage);
-    if (listSyncOutputDirectories().findAny().isPresent()
-        || targets.stream().anyMatch(VerifyCommand::isSyncedWheel)) {
+    if (hasSyncOutputDirectory() || targets.stream().anyMatch(VerifyCommand::isSyncedWheel)) {
       console.suggestSyncCommandInHints();
     }
     VerificationPlan plan = createPlan(parseTargets(), requiredResult);
@@ -331,7 +313,7 @@ public class VerifyCommand extends AbstractCliCommand {
     }
     WheelVerificationService.ResultWithTargets result =
         runWithBuildService(commonOptions, (service, progress) -> verify(plan, service, progress));
-    writeRecipes(result.verification().results());
+    recipeDirectory.ifPresent(directory -> writeRecipes(result.verification(), directory));
     VerificationRunResult verification =
         acceptOptions.enabled ? acceptFindings(plan, result) : result.verification();
     printReport(plan, verification);
@@ -353,25 +335,22 @@ public class VerifyCommand extends AbstractCliCommand {
 
   private void checkConflictingOptions() {
     throwUsageIf(
-        checkUpdates && baselineOption.revisionOrLockFile.isEmpty(),
+        checkUpdates && since.isEmpty(),
         "`--check-updates` requires `--since`",
         Hint.of("name the revision before the update, as in `--since origin/main`"));
-    throwUsageIf(
+    rejectConflict(
         quick && signingOptions.keyFile.isPresent(),
-        "`--sign` requires a rebuild, but `--quick` builds nothing",
-        Hint.of("remove one of them"));
-    throwUsageIf(
+        "`--sign` requires a rebuild, but `--quick` builds nothing");
+    rejectConflict(
         quick && (alwaysRebuild || noRebuild || recipeDirectory.isPresent()),
-        "`--quick` cannot be combined with `--rebuild`, `--no-rebuild` or `--recipes`",
-        Hint.of("remove one of them"));
+        "`--quick` cannot be combined with `--rebuild`, `--no-rebuild` or `--recipes`");
     throwUsageIf(
         allPlatforms && (noRebuild || signingOptions.keyFile.isPresent()),
         "`--all-platforms` cannot be combined with `--no-rebuild` or `--sign`",
         Hint.of("check the other platforms in a separate run, with `--all-platforms --quick`"));
-    throwUsageIf(
+    rejectConflict(
         quick && machineCodeOption.enabled,
-        "`--machine-code` requires a rebuild, but `--quick` builds nothing",
-        Hint.of("remove one of them"));
+        "`--machine-code` requires a rebuild, but `--quick` builds nothing");
   }
 
   private void checkBundleUsage(Path file) {
@@ -379,10 +358,9 @@ public class VerifyCommand extends AbstractCliCommand {
         targets.isEmpty() || !listTargetsExceptSyncOutputs().isEmpty(),
         "`--bundle` can only verify the wheel directory of a synced project",
         Hint.command("to verify that, run", "asaman", "verify", "wheels", "--bundle", file));
-    throwUsageIf(
+    rejectConflict(
         signingOptions.keyFile.isPresent(),
-        "`--sign` cannot be combined with `--bundle`, which proves less",
-        Hint.of("remove one of them"));
+        "`--sign` cannot be combined with `--bundle`, which proves less");
     throwUsageIf(
         compareWithRepository || machineCodeOption.enabled,
         "`--repository` and `--machine-code` need a network, but `--bundle` is offline",
@@ -437,11 +415,7 @@ public class VerifyCommand extends AbstractCliCommand {
             .findFirst();
     Optional<AvailableWheelInventory> localWheels =
         wheelFilter.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
-    Optional<LockFileBaseline> baseline =
-        baselineOption.resolveBaseline(
-            !parsedTargets.dependencyFiles().isEmpty()
-                || listSyncOutputDirectories().findAny().isPresent(),
-            console.environment());
+    Optional<LockFileBaseline> baseline = resolveBaseline(parsedTargets);
     VerifyTargets selectedTargets =
         parsedTargets.dependencyFiles().isEmpty()
             ? parsedTargets
@@ -465,7 +439,8 @@ public class VerifyCommand extends AbstractCliCommand {
         config
             .trust()
             .map(builders ->
-                key.map(localKey -> builders.withoutLocalBuilder(localKey.verifyingKey()))
+                key.map(SigningKey::verifyingKey)
+                    .map(builders::withoutLocalBuilder)
                     .orElse(builders));
     AcceptedFindingsStore acceptedFindings =
         AcceptedFindingsStore.read(
@@ -505,11 +480,20 @@ public class VerifyCommand extends AbstractCliCommand {
         options);
   }
 
-  private void checkRebuildMode(ProjectConfig config) {
+  private Optional<LockFileBaseline> resolveBaseline(VerifyTargets parsedTargets) {
     throwUsageIf(
-        alwaysRebuild && noRebuild,
-        "`--rebuild` and `--no-rebuild` cannot be combined",
-        Hint.of("remove one of them"));
+        since.isPresent() && parsedTargets.dependencyFiles().isEmpty() && !hasSyncOutputDirectory(),
+        "`--since` requires a lock file, a requirements file or wheels from `asaman sync`",
+        Hint.of("pass the path of a file such as uv.lock or requirements.txt"));
+    throwUsageIf(
+        since.filter(String::isBlank).isPresent(),
+        "`--since` is empty",
+        Hint.of("pass a Git revision or an older lock file, such as `--since main`"));
+    return since.map(name -> new LockFileBaseline(name, console.environment()));
+  }
+
+  private void checkRebuildMode(ProjectConfig config) {
+    rejectConflict(alwaysRebuild && noRebuild, "`--rebuild` and `--no-rebuild` cannot be combined");
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
         "`--no-rebuild` relies on signed results, but no trusted builder is configured",
@@ -567,18 +551,8 @@ public class VerifyCommand extends AbstractCliCommand {
           selectedTargets,
           List.of());
     }
-    if (targets.isEmpty() || (isForAudit() && listSyncOutputDirectories().findAny().isEmpty())) {
-      ProjectFinder.withTables(Path.of("")).stream()
-          .filter(layout ->
-              targets.isEmpty()
-                  || selectedTargets.dependencyFiles().stream()
-                      .map(PathCanonicalizer::of)
-                      .anyMatch(PathCanonicalizer.of(layout.input())::equals))
-          .findFirst()
-          .ifPresent(layout ->
-              progress.note(
-                  "checking the published wheels, not those that `asaman sync` built",
-                  ownWheelsHint(layout.output())));
+    if (targets.isEmpty() || (isForAudit() && !hasSyncOutputDirectory())) {
+      noteOwnWheelsAreSkipped(selectedTargets.dependencyFiles(), progress);
     }
     ProjectVerifier.Result projectResult =
         new ProjectVerifier(service, plan.options(), plan.baseline(), listener)
@@ -586,13 +560,10 @@ public class VerifyCommand extends AbstractCliCommand {
     WheelVerificationService.ResultWithTargets verifierResult =
         verifier.verify(projectResult.targets(), projectResult.synced());
     VerifyTargets resolvedTargets = verifierResult.targets();
-    VerificationRunResult run =
-        bundle
-            .map(file ->
-                plan.options()
-                    .policy()
-                    .evaluateOffline(verifierResult.verification(), listener.result(file)))
-            .orElse(verifierResult.verification());
+    VerificationRunResult run = verifierResult.verification();
+    if (bundle.isPresent()) {
+      run = plan.options().policy().evaluateOffline(run, listener.result(bundle.get()));
+    }
     VerificationRunResult finalResult =
         plan.acceptedFindings().createProjectPolicies(resolvedTargets).evaluate(adaptHints(run));
     exportResults(
@@ -609,6 +580,18 @@ public class VerifyCommand extends AbstractCliCommand {
         finalResult, resolvedTargets, verifierResult.comparisons());
   }
 
+  private void noteOwnWheelsAreSkipped(List<Path> dependencyFiles, ProgressDisplay progress) {
+    List<Path> realFiles = dependencyFiles.stream().map(PathCanonicalizer::of).toList();
+    for (ProjectLayout layout : ProjectFinder.withTables(Path.of(""))) {
+      if (targets.isEmpty() || realFiles.contains(PathCanonicalizer.of(layout.input()))) {
+        progress.note(
+            "checking the published wheels, not those that `asaman sync` built",
+            ownWheelsHint(layout.output()));
+        return;
+      }
+    }
+  }
+
   /// Whether the results go to an auditor. A user who names a synced lock file then gets a note
   /// that the run does not cover the project's own wheels.
   boolean isForAudit() {
@@ -623,12 +606,6 @@ public class VerifyCommand extends AbstractCliCommand {
   /// JSON, Markdown and SARIF.
   private VerificationRunResult adaptHints(VerificationRunResult run) {
     return console.isSyncedProject() ? run.mapExplanations(SyncedProjectHints::adapt) : run;
-  }
-
-  private void writeRecipes(List<WheelVerificationResult> results) {
-    recipeDirectory.ifPresent(directory ->
-        results.forEach(wheel ->
-            wheel.localRebuild().recipe().ifPresent(recipe -> writeRecipe(recipe, directory))));
   }
 
   /// Lets the user accept findings, and returns an updated result in which the accepted findings no
@@ -670,17 +647,13 @@ public class VerifyCommand extends AbstractCliCommand {
     List<VirtualEnvironment> environments = plan.targets().environments();
     return new VerifyCommandLine(
         VerifyCommandLine.Subcommand.VERIFY,
-        RepeatableVerifyArguments.of(
-            targets, spec.commandLine().getParseResult(), readDefaultArguments()),
+        repeatableArguments().withTargets(targets),
         environments.size() == 1 ? Optional.of(environments.getFirst().root()) : Optional.empty(),
         console.isSyncedProject(),
         _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()),
         plan.baseline().isEmpty()
             ? List.of()
-            : RepeatableVerifyArguments.forDiff(
-                plan.targets().dependencyFiles(),
-                spec.commandLine().getParseResult(),
-                readDefaultArguments()));
+            : repeatableArguments().forDiff(plan.targets().dependencyFiles()));
   }
 
   private VerifyTargets parseTargets() {
@@ -715,10 +688,7 @@ public class VerifyCommand extends AbstractCliCommand {
             .toList();
     if (!conflictingOptions.isEmpty()) {
       // `asaman evidence` always rebuilds, and has no option for that.
-      String conflict =
-          this instanceof EvidenceCommand
-              ? "asaman evidence"
-              : String.join("`, `", conflictingOptions);
+      String conflict = isForAudit() ? "asaman evidence" : String.join("`, `", conflictingOptions);
       throw AsamanException.usage(
           Message.of("`--wheels DIR` cannot be used with `" + conflict + "`")
               .withCause("it compares a virtual environment with wheels, and reads no source")
@@ -743,22 +713,23 @@ public class VerifyCommand extends AbstractCliCommand {
       ProjectConfig config,
       Optional<SigningKey> key)
       throws InterruptedException {
-    key.ifPresent(_ -> {
-      attestationWriter.writeTo(
-          new AttestationDirectory(
-              signingOptions.resolveDirectory(), AttestationSigningOptions.createAuthor(key)));
+    if (key.isPresent()) {
+      attestationWriter.writeTo(signingOptions.openDirectory(key.get()));
       if (!commonOptions.quiet) {
         console.status("wrote the signed results to " + signingOptions.resolveDirectory());
       }
-    });
+    }
   }
 
-  private static void writeRecipe(RebuildRecipe recipe, Path directory) {
-    createDirectory(directory, Hint.of("pass a writable directory with `--recipes`"));
-    ReportFileWriter.writeFile(
-        directory.resolve(recipe.wheel().filename() + RebuildRecipe.FILE_SUFFIX),
-        recipe.toFileContent(),
-        "--recipes");
+  private static void writeRecipes(VerificationRunResult verification, Path directory) {
+    for (WheelVerificationResult wheel : verification.results()) {
+      Optional<RebuildRecipe> recipe = wheel.localRebuild().recipe();
+      if (recipe.isPresent()) {
+        createDirectory(directory, Hint.of("pass a writable directory with `--recipes`"));
+        Path file = directory.resolve(recipe.get().wheel().filename() + RebuildRecipe.FILE_SUFFIX);
+        ReportFileWriter.writeFile(file, recipe.get().toFileContent(), "--recipes");
+      }
+    }
   }
 
   private WhenToRebuildWheelLocally selectRebuildPolicy() {

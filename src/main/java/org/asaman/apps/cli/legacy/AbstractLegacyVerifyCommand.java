@@ -5,21 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.CommonCommandOptions;
-import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.input.PublishedDistributionFetcher;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -32,8 +26,6 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
   AbstractLegacyVerifyCommand(LegacyCommandForwarder forwarder) {
     this.forwarder = forwarder;
   }
-
-  @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--tries",
@@ -54,13 +46,8 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
   record VerifyOutcome(int exitCode, Optional<ObjectNode> report) {}
 
   @Override
-  public CommandLine createCommandLine(Console commandConsole) {
-    CommandLine commandLine = super.createCommandLine(commandConsole);
-    Stream.of("--sde", "--as-of", "--no-hash")
-        .map(spec::findOption)
-        .filter(Objects::nonNull)
-        .forEach(spec::remove);
-    return commandLine;
+  protected void adaptSharedOptions() {
+    removeOptions("--sde", "--as-of", "--no-hash");
   }
 
   /// Runs `asaman verify` with the user's options plus `arguments`.
@@ -72,9 +59,7 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
         new ArrayList<>(
             List.of("verify", "--rebuild", "--require=match", "--recipes=" + recipeDirectory));
     verifyArguments.addAll(
-        LegacyCommandTranslator.formatMatchedOptions(
-            spec.commandLine().getParseResult(),
-            List.of("--output", "--json", "--most", "--title")));
+        formatMatchedOptions(parseResult(), List.of("--output", "--json", "--most", "--title")));
     verifyArguments.addAll(arguments);
     try {
       Path reportFile = Files.createTempFile("asaman-", ".json");

@@ -1,5 +1,7 @@
 package org.asaman.apps.cli.legacy;
 
+import static org.asaman.apps.cli.commands.AbstractCliCommand.formatMatchedOptions;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,18 +155,5 @@ public final class LegacyCommandTranslator {
               .toList());
     }
     return commandLines.isEmpty() ? List.of(arguments) : commandLines;
-  }
-
-  /// Converts the parsed options back into arguments such as `--jobs=4`, for forwarding to another
-  /// command.
-  static List<String> formatMatchedOptions(ParseResult parseResult, List<String> excludedOptions) {
-    return parseResult.matchedOptionsSet().stream()
-        .filter(option -> !excludedOptions.contains(option.longestName()))
-        .flatMap(option ->
-            option.arity().max() == 0
-                ? Stream.of(option.longestName())
-                : option.originalStringValues().stream()
-                    .map(value -> option.longestName() + "=" + value))
-        .toList();
   }
 }

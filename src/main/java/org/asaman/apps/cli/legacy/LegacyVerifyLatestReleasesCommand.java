@@ -148,20 +148,14 @@ final class LegacyVerifyLatestReleasesCommand extends AbstractLegacyVerifyComman
   private SurveyPlan loadOrCreatePlan(List<ProjectName> names) throws InterruptedException {
     String inputHash = Digest.ofUtf8(maxProjects + "\n" + names).hash();
     Path file = outputDirectory.resolve("plan.json");
+    createDirectory(outputDirectory, Hint.of("pass a writable directory with `--output`"));
     try {
-      Files.createDirectories(outputDirectory);
       SurveyPlan savedPlan = JsonMapper.shared().readValue(file, SurveyPlan.class);
       if (savedPlan != null && inputHash.equals(savedPlan.list())) {
         return savedPlan;
       }
     } catch (JacksonException _) {
       // plan.json is missing or invalid, so create a new plan below.
-    } catch (IOException e) {
-      throw AsamanException.badFile(
-          outputDirectory,
-          "failed to create the directory",
-          e,
-          Hint.of("pass a writable directory with `--output`"));
     }
     BuildRequest request = commonOptions.createRequest(List.of(), RemoteServerOptions.NONE);
     SurveyPlan plan =
@@ -180,13 +174,14 @@ final class LegacyVerifyLatestReleasesCommand extends AbstractLegacyVerifyComman
     List<SkippedProject> skippedProjects = new ArrayList<>();
     for (ProjectName name : names) {
       if (releases.size() < maxProjects) {
-        findNewestVerifiableRelease(name, index)
-            .ifPresentOrElse(
-                release -> releases.add(release.toString()),
-                () ->
-                    skippedProjects.add(
-                        new SkippedProject(
-                            name.value(), "has no newest release with source and such a wheel")));
+        Optional<Release> release = findNewestVerifiableRelease(name, index);
+        if (release.isPresent()) {
+          releases.add(release.get().toString());
+        } else {
+          skippedProjects.add(
+              new SkippedProject(
+                  name.value(), "has no newest release with source and such a wheel"));
+        }
       }
     }
     return new SurveyPlan("asaman/survey-plan/1", inputHash, releases, skippedProjects);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.apps.report.HtmlReportFormatter;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -27,8 +28,9 @@ public final class ReportFileWriter {
 
   /// Writes `reportJson` to the `--json` file and renders it into the `--html` file, if those
   /// options are set.
-  public void writeReports(Console console, String reportJson) {
-    writeReports(console, () -> reportJson, () -> reportJson);
+  public void writeReports(Console console, Supplier<String> reportJson) {
+    Supplier<String> json = new Lazy<>(reportJson);
+    writeReports(console, json, json);
   }
 
   /// Writes `reportJson` to the `--json` file, and renders the more detailed `pageJson` into the

@@ -36,7 +36,9 @@ public record ReproducibilityReportPrinter(
     }
     reportWriter.writeReports(
         console,
-        JsonReportFormatter.formatReproducibilityReport(AsamanVersion.nameAndVersion(), results));
+        () ->
+            JsonReportFormatter.formatReproducibilityReport(
+                AsamanVersion.nameAndVersion(), results));
     return results.stream().allMatch(WheelReproducibilityResult::isReproducible)
         ? ExitCode.OK
         : ExitCode.FAILED;
