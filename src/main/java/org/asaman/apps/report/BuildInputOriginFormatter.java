@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 
 /// Formats the report lines that say where the inputs for rebuilding the user's wheels came from,
 /// such as the project's lock file.
@@ -17,46 +18,42 @@ final class BuildInputOriginFormatter {
     Map<String, Integer> wheelCountsBySource = new TreeMap<>();
     Map<String, List<String>> releasesByLabel = new TreeMap<>();
     for (WheelVerificationResult wheel : results) {
-      Consumer<String> countWheel =
-          inputSource -> wheelCountsBySource.merge(inputSource, 1, Integer::sum);
+      if (wheel.localRebuild().provenance().isEmpty()) {
+        continue;
+      }
+      BuildInputOrigin origin = wheel.localRebuild().provenance().get();
+      Consumer<String> countWheel = source -> wheelCountsBySource.merge(source, 1, Integer::sum);
       Consumer<String> listWheel =
           label ->
               releasesByLabel
                   .computeIfAbsent(label, _ -> new ArrayList<>())
                   .add(wheel.displayName());
-      wheel
-          .localRebuild()
-          .provenance()
-          .ifPresent(provenance -> {
-            switch (provenance.lockStatus()) {
-              case LOCK -> countWheel.accept("from the build lock " + provenance.file());
-              case SOURCE_ONLY ->
-                  listWheel.accept(
-                      "source and settings from your "
-                          + provenance.file()
-                          + ", unlocked build dependencies from the wheel's .build.json");
-              case PUBLISHED -> listWheel.accept("the published wheel, not built from source");
-              case HASH_ONLY ->
-                  listWheel.accept(
-                      ProblemFormatter.pluralize(
-                              results.stream()
-                                  .filter(result -> result.hasLockStatus(provenance.lockStatus()))
-                                  .count(),
-                              "published wheel")
-                          + " without a source distribution, checked only by hash");
-              case NOT_IN_LOCK ->
-                  listWheel.accept(
-                      "not in your lock file, so compared only with its source on your index");
-              case NO_LOCK ->
-                  countWheel.accept(
-                      "from .build.json (no lock file), " + "checked against the source and index");
-            }
-            if (!provenance.options().isEmpty()) {
-              listWheel.accept(
-                  "only the wheel's .build.json specifies "
-                      + String.join(" ", provenance.options()));
-            }
-          });
+      switch (origin.lockStatus()) {
+        case LOCK -> countWheel.accept("from the build lock " + origin.file());
+        case SOURCE_ONLY ->
+            listWheel.accept(
+                "source and settings from your "
+                    + origin.file()
+                    + ", unlocked build dependencies from the wheel's .build.json");
+        case PUBLISHED -> listWheel.accept("the published wheel, not built from source");
+        case HASH_ONLY -> {
+          long count =
+              results.stream().filter(result -> result.hasLockStatus(origin.lockStatus())).count();
+          listWheel.accept(
+              ProblemFormatter.pluralize(count, "published wheel")
+                  + " without a source distribution, checked only by hash");
+        }
+        case NOT_IN_LOCK ->
+            listWheel.accept(
+                "not in your lock file, so compared only with its source on your index");
+        case NO_LOCK ->
+            countWheel.accept(
+                "from .build.json (no lock file), checked against the source and index");
+      }
+      if (!origin.options().isEmpty()) {
+        listWheel.accept(
+            "only the wheel's .build.json specifies " + String.join(" ", origin.options()));
+      }
     }
     List<String> lines = new ArrayList<>();
     wheelCountsBySource.forEach((inputSource, wheelCount) ->

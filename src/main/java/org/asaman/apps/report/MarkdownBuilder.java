@@ -38,6 +38,10 @@ final class MarkdownBuilder {
     output.append(markdown).append("\n\n");
   }
 
+  void appendCodeParagraph(String untrustedText) {
+    appendParagraph(formatCodeSpan(untrustedText));
+  }
+
   /// Appends a hint as a sentence, followed by the command or code block that the hint suggests.
   void appendHint(Hint hint) {
     String sentence =

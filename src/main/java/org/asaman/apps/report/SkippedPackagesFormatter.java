@@ -16,11 +16,9 @@ final class SkippedPackagesFormatter {
       VerificationScope coverage) {
     Map<VerificationScope.SkipReason, String> descriptions =
         new EnumMap<>(VerificationScope.SkipReason.class);
-    coverage
-        .skippedItems()
-        .forEach(skippedItem ->
-            descriptions.computeIfAbsent(
-                skippedItem.reason(), reason -> describeReason(coverage, reason)));
+    for (VerificationScope.SkippedItem item : coverage.skippedItems()) {
+      descriptions.computeIfAbsent(item.reason(), reason -> describeReason(coverage, reason));
+    }
     return descriptions;
   }
 

@@ -104,14 +104,11 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     List<VerificationFinding> files =
         omitted.stream().flatMap(block -> block.findings().stream()).toList();
     if (!omitted.isEmpty()) {
-      lines.add(
-          shorten(
-              INDENT
-                  + DisplayTextSanitizer.escape(
-                      files.isEmpty()
-                          ? "and " + ProblemFormatter.pluralize(omitted.size(), "more problem")
-                          : VerificationFindingFormatter.formatOmittedFiles(files)),
-              width));
+      String text =
+          files.isEmpty()
+              ? "and " + ProblemFormatter.pluralize(omitted.size(), "more problem")
+              : VerificationFindingFormatter.formatOmittedFiles(files);
+      lines.add(shorten(INDENT + DisplayTextSanitizer.escape(text), width));
     }
     for (String context : listContext()) {
       if (lines.size() + wrap(context).size() <= lineLimit) {
@@ -161,20 +158,19 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     if (row.files().stream().anyMatch(file -> file.reason() == UpdateReason.UNREAD_SUBMODULE)) {
       row.description().unreadSubmodule().ifPresent(problem -> sentences.add(problem.describe()));
     }
-    return Stream.concat(
-        Stream.of(
-                new Block(
-                    sentences.stream().flatMap(text -> wrap(text).stream()).toList(), List.of()))
-            .filter(block -> !block.lines().isEmpty()),
-        VerificationFindingFormatter.groupByDirectory(stop.findings()).stream()
-            .map(findings ->
-                new Block(
-                    findings
-                        .getFirst()
-                        .newBehavior()
-                        .map(this::describe)
-                        .orElseGet(() -> describe(findings, stop)),
-                    findings)));
+    List<Block> blocks = new ArrayList<>();
+    if (!sentences.isEmpty()) {
+      blocks.add(
+          new Block(sentences.stream().flatMap(text -> wrap(text).stream()).toList(), List.of()));
+    }
+    for (List<VerificationFinding> findings :
+        VerificationFindingFormatter.groupByDirectory(stop.findings())) {
+      Optional<NewBehavior> behavior = findings.getFirst().newBehavior();
+      blocks.add(
+          new Block(
+              behavior.map(this::describe).orElseGet(() -> describe(findings, stop)), findings));
+    }
+    return blocks.stream();
   }
 
   private List<String> describe(NewBehavior behavior) {

@@ -1,5 +1,6 @@
 package org.asaman.apps.report;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,22 +53,20 @@ public record UpdateRow(
       VerificationRunResult run,
       List<WheelsWithSameFindings> failures,
       List<WheelVerificationResult> uncheckable) {
-    return Stream.concat(
-            WheelsWithSameFindings.groupBy(
-                    run.evaluatedWheels().stream()
-                        .filter(wheel -> wheel.result().update().isPresent()),
-                    wheel -> wheel.result().displayName())
-                .map(wheels -> of(wheels, failures)),
-            WheelsWithSameFindings.groupBy(
-                    uncheckable.stream(), WheelVerificationResult::displayName)
-                .map(results ->
-                    new UpdateRow(
-                        results.getFirst(), UpdateOutcome.UNCHECKED, List.of(), List.of())))
-        .sorted(
-            Comparator.comparing(UpdateRow::outcome)
-                .thenComparing(row -> row.listRemarks().isEmpty())
-                .thenComparing(UpdateRow::name))
-        .toList();
+    List<UpdateRow> rows = new ArrayList<>();
+    WheelsWithSameFindings.groupBy(
+            run.evaluatedWheels().stream().filter(wheel -> wheel.result().update().isPresent()),
+            wheel -> wheel.result().displayName())
+        .forEach(wheels -> rows.add(of(wheels, failures)));
+    WheelsWithSameFindings.groupBy(uncheckable.stream(), WheelVerificationResult::displayName)
+        .map(results ->
+            new UpdateRow(results.getFirst(), UpdateOutcome.UNCHECKED, List.of(), List.of()))
+        .forEach(rows::add);
+    rows.sort(
+        Comparator.comparing(UpdateRow::outcome)
+            .thenComparing(row -> row.listRemarks().isEmpty())
+            .thenComparing(UpdateRow::name));
+    return List.copyOf(rows);
   }
 
   private static UpdateRow of(
@@ -301,33 +300,25 @@ public record UpdateRow(
   ///
   /// @param options the options that make that command read the same lock file and indexes
   Optional<Hint> diffHint(List<String> options) {
-    return previous()
-        .filter(_ -> !isSameRelease() && description().size().isPresent())
-        .map(old ->
-            Hint.command(
-                "to read an update, run",
-                Stream.concat(
-                        Stream.of(
-                            "asaman",
-                            "diff",
-                            name() + "==" + old,
-                            name() + "==" + firstResult.artifact().version()),
-                        options.stream())
-                    .toList()));
+    if (previous().isEmpty() || isSameRelease() || description().size().isEmpty()) {
+      return Optional.empty();
+    }
+    String oldRelease = name() + "==" + previous().orElseThrow();
+    String newRelease = name() + "==" + firstResult.artifact().version();
+    List<String> command = new ArrayList<>(List.of("asaman", "diff", oldRelease, newRelease));
+    command.addAll(options);
+    return Optional.of(Hint.command("to read an update, run", command));
   }
 
   /// Returns the URL at which a code host such as GitHub compares the old and the new release's
   /// commit.
   Optional<String> compareUrl() {
-    return source()
-        .flatMap(source ->
-            source
-                .commit()
-                .flatMap(commit ->
-                    description()
-                        .previousCommit()
-                        .flatMap(
-                            old -> CommitComparisonUrl.of(source.repositoryUrl(), old, commit))));
+    Optional<String> oldCommit = description().previousCommit();
+    Optional<String> newCommit = source().flatMap(SourceRevision::commit);
+    return oldCommit.isEmpty() || newCommit.isEmpty()
+        ? Optional.empty()
+        : CommitComparisonUrl.of(
+            source().orElseThrow().repositoryUrl(), oldCommit.get(), newCommit.get());
   }
 
   /// Returns the entries to add to `asaman-accepted.toml` so that this update passes.

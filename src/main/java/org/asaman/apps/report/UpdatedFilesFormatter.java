@@ -49,14 +49,10 @@ final class UpdatedFilesFormatter {
     WheelsWithSameFindings.groupBy(files.stream(), file -> List.of(file.reason(), file.rule()))
         .forEach(group -> {
           UpdatedFile first = group.getFirst();
+          String reason = first.reason() + first.rule().map(" "::concat).orElse("");
+          String count = ProblemFormatter.pluralize(group.size(), "file");
           lines.add(
-              "%s, %s%s: %s %s"
-                  .formatted(
-                      first.outcome(),
-                      first.reason(),
-                      first.rule().map(" "::concat).orElse(""),
-                      ProblemFormatter.pluralize(group.size(), "file"),
-                      "(" + explain(first.reason()) + ")"));
+              "%s, %s: %s (%s)".formatted(first.outcome(), reason, count, explain(first.reason())));
           // If there is no trusted commit to compare with, all files are unchecked. Listing their
           // names would add nothing.
           if (first.outcome() != UpdateOutcome.PASSED

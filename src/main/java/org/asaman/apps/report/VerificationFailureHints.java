@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -145,23 +146,16 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
       }
     }
     List<Hint> hints = new ArrayList<>();
-    if (!repositories.isEmpty()) {
-      hints.add(
-          file.tableHint(
-              "if you know the right repository", List.of("verify", "repositories"), repositories));
-    }
+    BiConsumer<String, Map<String, String>> addTableHint =
+        (purpose, entries) -> {
+          if (!entries.isEmpty()) {
+            hints.add(file.tableHint(purpose, List.of("verify", "repositories"), entries));
+          }
+        };
     movedRepositories.keySet().removeAll(repositories.keySet());
-    if (!movedRepositories.isEmpty()) {
-      hints.add(
-          file.tableHint(
-              "if the project has moved to another repository",
-              List.of("verify", "repositories"),
-              movedRepositories));
-    }
-    if (!localClones.isEmpty()) {
-      hints.add(
-          file.tableHint("to use a local clone", List.of("verify", "repositories"), localClones));
-    }
+    addTableHint.accept("if you know the right repository", repositories);
+    addTableHint.accept("if the project has moved to another repository", movedRepositories);
+    addTableHint.accept("to use a local clone", localClones);
     if (!hosts.isEmpty()) {
       hints.add(file.verifyHint("if you trust the host", "repository-hosts", List.copyOf(hosts)));
     }

@@ -79,10 +79,9 @@ final class VerificationFindingFormatter {
 
   static List<String> formatWithLineNumbers(FileTextExcerpt excerpt) {
     List<String> lines = new ArrayList<>();
-    excerpt
-        .lines()
-        .forEach(
-            line -> lines.add("%4s | %s".formatted(lines.size() + 1, line.replace("\t", "    "))));
+    for (String line : excerpt.lines()) {
+      lines.add("%4s | %s".formatted(lines.size() + 1, line.replace("\t", "    ")));
+    }
     if (excerpt.truncated()) {
       lines.add(
           "the rest is not shown: the limit is %s KiB for a file and %s KiB for a wheel"

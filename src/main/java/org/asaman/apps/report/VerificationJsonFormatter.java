@@ -60,14 +60,11 @@ public final class VerificationJsonFormatter {
     Map<String, Object> document =
         JsonReportFormatter.createDocument("asaman/verify/1", programVersion);
     document.put("verdict", run.passes() ? "pass" : "fail");
-    document.put(
-        "summary",
-        Stream.concat(
-                report.summaryWithHints().stream(),
-                Stream.of(report.updates())
-                    .filter(rows -> !rows.isEmpty())
-                    .map(UpdateRow::formatTotals))
-            .toList());
+    List<String> summary = new ArrayList<>(report.summaryWithHints());
+    if (!report.updates().isEmpty()) {
+      summary.add(UpdateRow.formatTotals(report.updates()));
+    }
+    document.put("summary", summary);
     if (report.isReview() || !report.updates().isEmpty()) {
       document.put("updates", report.updates().stream().map(UpdateRowJson::of).toList());
     }

@@ -21,48 +21,53 @@ public final class VerificationMarkdownFormatter {
 
   private final MarkdownBuilder output = new MarkdownBuilder();
 
-  private VerificationMarkdownFormatter() {}
+  private final VerificationReport report;
+
+  private VerificationMarkdownFormatter(VerificationReport report) {
+    this.report = report;
+  }
 
   public static String format(VerificationReport report) {
-    VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
-    formatter.output.appendParagraph(
+    return new VerificationMarkdownFormatter(report).format();
+  }
+
+  private String format() {
+    output.appendParagraph(
         "## asaman "
             + report.command().subcommand()
             + ": "
-            + formatVerdict(report)
+            + formatVerdict()
             + (report.coverage().offline().isPresent() ? " offline" : ""));
-    UpdateMarkdownFormatter updates = new UpdateMarkdownFormatter(report, formatter.output);
+    UpdateMarkdownFormatter updates = new UpdateMarkdownFormatter(report, output);
     updates.appendStops();
     List<String> summary = new ArrayList<>(report.summaryWithHints());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
-    formatter.output.appendCodeBlock("text", summary);
+    output.appendCodeBlock("text", summary);
 
     List<WheelsWithSameFindings> failures = report.mergeFailuresByRelease();
     int shownCount = 0;
-    while (shownCount < Math.min(failures.size(), MAX_WHEELS) && !formatter.output.isFull()) {
-      formatter.appendFailure(failures.get(shownCount++), report);
+    while (shownCount < Math.min(failures.size(), MAX_WHEELS) && !output.isFull()) {
+      appendFailure(failures.get(shownCount++));
     }
     if (shownCount < failures.size()) {
-      formatter.output.appendParagraph(
+      output.appendParagraph(
           "And " + (failures.size() - shownCount) + " more; `--html FILE` shows all.");
     }
-    report
-        .formatMissingSdistSummary()
-        .ifPresent(line -> formatter.output.appendParagraph(formatCodeSpan(line)));
+    report.formatMissingSdistSummary().ifPresent(output::appendCodeParagraph);
     updates.appendRemarks();
     updates.appendUnchecked();
     updates.appendPassed();
-    report.listHintsOfStops().forEach(formatter.output::appendHint);
-    report.diffHint().ifPresent(formatter.output::appendHint);
-    formatter.appendHints(VerificationFailureHints.forReport(report), report.isReview());
-    AcceptedEntryHints.forReport(report).forEach(formatter.output::appendHint);
-    formatter.appendVerifiedReleases(report.formatVerifiedReleases());
-    return formatter.output.toString();
+    report.listHintsOfStops().forEach(output::appendHint);
+    report.diffHint().ifPresent(output::appendHint);
+    appendHints(VerificationFailureHints.forReport(report));
+    AcceptedEntryHints.forReport(report).forEach(output::appendHint);
+    appendVerifiedReleases(report.formatVerifiedReleases());
+    return output.toString();
   }
 
   /// Returns the result for the report's heading, such as `1 of 3 updates stopped`. The result is
   /// never `passed` if an update could not be checked.
-  private static String formatVerdict(VerificationReport report) {
+  private String formatVerdict() {
     List<UpdateRow> rows = report.updates();
     if (!report.passes()) {
       return report.isReview() && UpdateRow.count(rows, UpdateOutcome.STOPPED) > 0
@@ -91,7 +96,7 @@ public final class VerificationMarkdownFormatter {
             outcome);
   }
 
-  private void appendFailure(WheelsWithSameFindings group, VerificationReport report) {
+  private void appendFailure(WheelsWithSameFindings group) {
 
     output.appendParagraph("### " + formatCodeSpan(group.subject()) + ": " + group.resultLabel());
     String location =
@@ -104,23 +109,18 @@ public final class VerificationMarkdownFormatter {
     if (!location.isEmpty()) {
       output.appendParagraph("In " + location);
     }
-    group
-        .formatRepositoryAndCommit()
-        .ifPresent(source -> output.appendParagraph(formatCodeSpan(source)));
-    group
-        .formatBuildHookRemark()
-        .ifPresent(buildHookRemark -> output.appendParagraph(formatCodeSpan(buildHookRemark)));
+    group.formatRepositoryAndCommit().ifPresent(output::appendCodeParagraph);
+    group.formatBuildHookRemark().ifPresent(output::appendCodeParagraph);
     List<VerificationFinding> findings = group.findings();
     if (group.needsFailureMessage()) {
-      output.appendParagraph(formatCodeSpan(group.summaryWithoutHints()));
+      output.appendCodeParagraph(group.summaryWithoutHints());
     }
     List<List<VerificationFinding>> findingGroups =
         VerificationFindingFormatter.groupByDirectory(findings);
     for (List<VerificationFinding> similarFindings :
         findingGroups.subList(0, Math.min(findingGroups.size(), MAX_FILES))) {
       VerificationFinding finding = similarFindings.getFirst();
-      output.appendParagraph(
-          formatCodeSpan(VerificationFindingFormatter.formatHeadline(similarFindings)));
+      output.appendCodeParagraph(VerificationFindingFormatter.formatHeadline(similarFindings));
       List<DiffPreviewSelector.Line> lines =
           DiffPreviewSelector.selectLines(finding, MAX_PREVIEW_LINES + 1);
       boolean isDiff = lines.stream().anyMatch(line -> !line.published());
@@ -143,20 +143,18 @@ public final class VerificationMarkdownFormatter {
       }
     }
     if (findingGroups.size() > MAX_FILES) {
-      output.appendParagraph(
-          formatCodeSpan(
-              VerificationFindingFormatter.formatOmittedFiles(
-                  findingGroups.stream().skip(MAX_FILES).flatMap(List::stream).toList())));
+      output.appendCodeParagraph(
+          VerificationFindingFormatter.formatOmittedFiles(
+              findingGroups.stream().skip(MAX_FILES).flatMap(List::stream).toList()));
     }
     report.hintsFor(group).forEach(output::appendHint);
   }
 
-  /// Appends the suggested fixes, and the manual's explanation of each type of finding.
-  ///
-  /// @param isReview true to omit the explanations, whose advice applies only to `asaman verify`
-  private void appendHints(VerificationFailureHints hints, boolean isReview) {
+  /// Appends the suggested fixes, and the manual's explanation of each type of finding. A review
+  /// omits the explanations, whose advice applies only to `asaman verify`.
+  private void appendHints(VerificationFailureHints hints) {
     hints.fixes().forEach(output::appendHint);
-    for (String id : isReview ? Set.<String>of() : hints.ruleIds()) {
+    for (String id : report.isReview() ? Set.<String>of() : hints.ruleIds()) {
       FindingTypeDocumentation rule = FindingTypeDocumentation.findById(id).orElseThrow();
       output.appendParagraph(
           "**"

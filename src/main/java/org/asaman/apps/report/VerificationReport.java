@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.DiffPreviewSelector;
@@ -12,8 +13,10 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
@@ -86,20 +89,20 @@ public record VerificationReport(
       VerifyCommandLine command) {
     VerificationReport report = of(run, List.of(), settingsFile, command);
     List<UpdateRow> updates = UpdateRow.listAll(run, report.failures, uncheckable);
-    ReviewSummaryFormatter summary = new ReviewSummaryFormatter(run);
+    List<String> summaryLines = new ArrayList<>();
+    if (updates.isEmpty() && run.passes() && run.coverage().unreviewedFiles().isEmpty()) {
+      summaryLines.add(
+          "no updates since " + run.coverage().loosenedSettings().orElseThrow().reference());
+    }
+    for (UnreviewedFile file : run.coverage().unreviewedFiles()) {
+      summaryLines.add(
+          DisplayTextSanitizer.escape("not reviewed: " + file.file() + ": " + file.detail()));
+    }
+    summaryLines.addAll(VerificationSummaryFormatter.formatLoosenedSettings(run.coverage()));
     return new VerificationReport(
         run,
         report.counts,
-        Stream.concat(
-                Stream.of(
-                        "no updates since "
-                            + run.coverage().loosenedSettings().orElseThrow().reference())
-                    .filter(_ ->
-                        updates.isEmpty()
-                            && run.passes()
-                            && run.coverage().unreviewedFiles().isEmpty()),
-                summary.formatLines().stream())
-            .toList(),
+        List.copyOf(summaryLines),
         List.of(),
         settingsFile,
         report.failures,
@@ -131,6 +134,20 @@ public record VerificationReport(
     return !isReview()
         || !passes()
         || (summaryLines.isEmpty() && UpdateSummary.of(run.results()).createWarning().isEmpty());
+  }
+
+  /// Returns a `read FILE` line for each wheel or sdist that a review read. Shown only with `-v`.
+  List<String> listReadFiles() {
+    return run.results().stream()
+        .filter(result -> result.isScreened() || result.hasCause(VerificationResultCause.NO_WHEEL))
+        .map(result ->
+            result.isScreened()
+                ? "read " + result.artifact().filename()
+                : "read the source distribution that an installer would build of "
+                    + result.artifact().name())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   List<Hint> listHintsOfStops() {

@@ -88,14 +88,14 @@ public record VerificationReportTextPrinter(
         .ifPresent(line ->
             printProse(
                 ("%-" + labelWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
-    printHintsOfStops(report);
+    report.listHintsOfStops().forEach(output.hint());
     if (!quiet) {
       printGeneralHints(report);
     }
     printEntries(report);
     if (verbose) {
       if (report.isReview()) {
-        new ReviewSummaryFormatter(report.run()).listReadFiles().forEach(this::printProse);
+        report.listReadFiles().forEach(this::printProse);
       }
       SkippedPackagesFormatter.describeSkippedItems(report.coverage())
           .forEach((reason, description) -> {
@@ -111,7 +111,7 @@ public record VerificationReportTextPrinter(
   /// running `asaman verify`.
   public void printUpdatesOfSync(VerificationReport report) {
     printUpdates(report);
-    printHintsOfStops(report);
+    report.listHintsOfStops().forEach(output.hint());
     report.diffHint().ifPresent(output.hint());
     VerificationFailureHints.suggestRepositorySettings(report).forEach(output.hint());
     printEntries(report);
@@ -147,10 +147,6 @@ public record VerificationReportTextPrinter(
     }
   }
 
-  private void printHintsOfStops(VerificationReport report) {
-    report.listHintsOfStops().forEach(output.hint());
-  }
-
   private void printEntries(VerificationReport report) {
     if (showsEntries) {
       AcceptedEntryHints.forReport(report).forEach(output.hint());
@@ -179,11 +175,7 @@ public record VerificationReportTextPrinter(
       printVerbatim(heading.stripTrailing());
       printProse(INDENT + message.summary());
     }
-    printDetails(report, group);
-  }
 
-  private void printDetails(VerificationReport report, WheelsWithSameFindings group) {
-    Message message = group.message();
     message.causes().forEach(cause -> printProse(INDENT + "cause: " + cause));
     // After a cause, the end of a log is enough. `--verbose` shows the rest among the details.
     int skippedLines =

@@ -150,30 +150,30 @@ public final class VerificationSarifFormatter {
   }
 
   private void addLoosenedSettingAlert(LoosenedVerificationSetting change) {
-    ObjectNode result =
-        JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.LOOSENED_SETTING.id());
     Optional<SarifLocationResolver.FileLocation> fileLocation =
         locationResolver.resolve(new LineLocation(change.file(), 1));
-    String fileSuffix = fileLocation.isPresent() ? "" : " in " + change.file();
-    putMessage(result, "warning", List.of(change.describe() + fileSuffix));
-    putPhysicalLocation(result.putArray("locations").addObject(), fileLocation);
-    putFingerprints(result, hashParts(change.kind().id(), change.subject(), change.after()), "");
-    alerts.add(new Alert(SarifRule.LOOSENED_SETTING, Optional.empty(), result));
+    String text = change.describe() + (fileLocation.isPresent() ? "" : " in " + change.file());
+    String hash = hashParts(change.kind().id(), change.subject(), change.after());
+    addWarning(SarifRule.LOOSENED_SETTING, List.of(text), fileLocation, hash);
   }
 
   /// Code scanning shows no notification, so the limits of an offline run get an alert.
   private void addOfflineAlert(SkippedOnlineChecks skippedChecks) {
-    ObjectNode result =
-        JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.OFFLINE.id());
-    putMessage(
-        result,
-        "warning",
-        Stream.concat(
-                Stream.of("an offline run cannot confirm:"), skippedChecks.describe().stream())
-            .toList());
-    putPhysicalLocation(result.putArray("locations").addObject(), Optional.empty());
-    putFingerprints(result, hashParts(SarifRule.OFFLINE.id()), "");
-    alerts.add(new Alert(SarifRule.OFFLINE, Optional.empty(), result));
+    List<String> lines = new ArrayList<>(List.of("an offline run cannot confirm:"));
+    lines.addAll(skippedChecks.describe());
+    addWarning(SarifRule.OFFLINE, lines, Optional.empty(), hashParts(SarifRule.OFFLINE.id()));
+  }
+
+  private void addWarning(
+      SarifRule rule,
+      List<String> lines,
+      Optional<SarifLocationResolver.FileLocation> fileLocation,
+      String identityHash) {
+    ObjectNode result = JsonMapper.shared().createObjectNode().put("ruleId", rule.id());
+    putMessage(result, "warning", lines);
+    putPhysicalLocation(result.putArray("locations").addObject(), fileLocation);
+    putFingerprints(result, identityHash, "");
+    alerts.add(new Alert(rule, Optional.empty(), result));
   }
 
   private void addFailureAlerts(WheelsWithSameFindings group) {

@@ -262,7 +262,7 @@ record VerificationSummaryFormatter(
     allResults()
         .forEach(wheel ->
             wheel.localRebuild().manylinuxImage().ifPresent(image -> addImageHint(wheel, image)));
-    if (allResults().anyMatch(wheel -> wheel.hasCause(VerificationResultCause.NOT_PROVEN))) {
+    if (hasCause(VerificationResultCause.NOT_PROVEN)) {
       outputHints.add(BUILD_YOURSELF_HINT);
     }
   }
@@ -284,12 +284,13 @@ record VerificationSummaryFormatter(
   /// Adds a totals line such as `3 of 4 wheels match their source distribution`.
   private void addTotals() {
     // Downloaded wheels in a directory of locally built wheels get a separate line.
-    Map<Boolean, List<WheelVerificationVerdict>> entriesByIsPublished =
-        run.evaluatedWheels().stream()
-            .collect(
-                Collectors.partitioningBy(
-                    entry -> entry.result().hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED)));
-    entriesByIsPublished.forEach((isPublished, entries) -> {
+    for (boolean isPublished : List.of(false, true)) {
+      List<WheelVerificationVerdict> entries =
+          run.evaluatedWheels().stream()
+              .filter(entry ->
+                  entry.result().hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED)
+                      == isPublished)
+              .toList();
       VerificationRunResult partialRun = new VerificationRunResult(entries, run.coverage());
       VerificationSummaryFormatter formatter =
           new VerificationSummaryFormatter(
@@ -299,16 +300,9 @@ record VerificationSummaryFormatter(
               outputHints,
               command);
       if (formatter.counts.wheels() > 0 || !formatter.formatNonPackageFailures().isEmpty()) {
-        outputLines.add(
-            (isPublished ? "published wheels: " : "")
-                + (formatter.counts.wheels() == 0
-                        && formatter
-                            .allResults()
-                            .anyMatch(wheel -> wheel.hasCause(VerificationResultCause.NOT_IN_PLAN))
-                    ? "no wheel was rebuilt" + formatter.formatNonPackageFailures()
-                    : formatter.formatTotal()));
+        outputLines.add((isPublished ? "published wheels: " : "") + formatter.formatTotal());
       }
-    });
+    }
     if (outputLines.isEmpty()) {
       outputLines.add(formatNothingVerified());
     }
@@ -324,6 +318,9 @@ record VerificationSummaryFormatter(
   }
 
   private String formatTotal() {
+    if (counts.wheels() == 0 && hasCause(VerificationResultCause.NOT_IN_PLAN)) {
+      return "no wheel was rebuilt" + formatNonPackageFailures();
+    }
     boolean isSingleWheel = counts.wheels() == 1;
     VerificationResultLabel bestLabel =
         counts.screened() > 0 || run.coverage().isQuickCheck()
@@ -371,9 +368,7 @@ record VerificationSummaryFormatter(
     return bestResultCount
         + ofTotalText
         + (isSingleWheel ? " matches its" : " match their")
-        + (allResults().anyMatch(wheel -> wheel.hasCause(VerificationResultCause.FROM_COMMIT))
-            ? " source"
-            : " source distribution")
+        + (hasCause(VerificationResultCause.FROM_COMMIT) ? " source" : " source distribution")
         + timestampSuffix
         + suffix;
   }
@@ -412,11 +407,9 @@ record VerificationSummaryFormatter(
 
   private void addNoteCount() {
     Set<List<String>> filesWithNotes = new HashSet<>();
-    allResults()
-        .forEach(wheel ->
-            wheel
-                .notes()
-                .forEach(note -> filesWithNotes.add(List.of(wheel.displayName(), note.path()))));
+    for (WheelVerificationResult wheel : run.results()) {
+      wheel.notes().forEach(note -> filesWithNotes.add(List.of(wheel.displayName(), note.path())));
+    }
     addWheelCountLine(
         allResults().filter(wheel -> !wheel.notes().isEmpty()).count(),
         pluralize(filesWithNotes.size(), "note")
@@ -627,6 +620,10 @@ record VerificationSummaryFormatter(
 
   private Stream<WheelVerificationResult> allResults() {
     return run.results().stream();
+  }
+
+  private boolean hasCause(VerificationResultCause cause) {
+    return allResults().anyMatch(wheel -> wheel.hasCause(cause));
   }
 
   private Stream<WheelVerificationResult> passingResults() {

@@ -39,17 +39,11 @@ public record ServerHomePageModel(
   /// Returns the trend chart's text for screen readers, such as "80 % on 2025-01-01, 85 % on
   /// 2025-01-31".
   public String formatTrendAltText() {
-    return formatMatchPercentage(dailyTotals.getFirst())
-        + " on "
-        + dailyTotals.getFirst().date()
-        + ", "
-        + formatMatchPercentage(dailyTotals.getLast())
-        + " on "
-        + dailyTotals.getLast().date();
+    return describe(dailyTotals.getFirst()) + ", " + describe(dailyTotals.getLast());
   }
 
-  private static String formatMatchPercentage(DailyTotal day) {
-    return 100 * day.matchingCount() / Math.max(1, day.wheelCount()) + " %";
+  private static String describe(DailyTotal day) {
+    return 100 * day.matchingCount() / Math.max(1, day.wheelCount()) + " % on " + day.date();
   }
 
   public long matchingCount() {

@@ -176,7 +176,7 @@ record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
     String hashFragment =
         file.hashes().stream()
             .max(Comparator.comparing(fileHash -> fileHash.algorithm().equals("sha256")))
-            .map(fileHash -> "#" + fileHash.algorithm() + "=" + fileHash.hex())
+            .map(fileHash -> "#" + formatHash(fileHash))
             .orElse("");
     return "<a href=\""
         + url

@@ -27,6 +27,7 @@ import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
+import org.asaman.proof.result.policy.VerificationRunResult;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -186,27 +187,20 @@ record StatusPageHandler(
       return;
     }
     WheelVerificationResult result = WheelVerificationResultJson.deserialize(report.get());
-    ObjectNode document =
-        (ObjectNode)
-            JsonMapper.shared()
-                .readTree(
-                    VerificationJsonFormatter.format(
-                        programNameAndVersion,
-                        VerificationReport.of(
-                            unverifiedFinder
-                                .policy()
-                                .evaluate(List.of(result), VerificationScope.NONE))));
+    VerificationRunResult run =
+        unverifiedFinder.policy().evaluate(List.of(result), VerificationScope.NONE);
+    String json =
+        VerificationJsonFormatter.format(programNameAndVersion, VerificationReport.of(run));
+    ObjectNode document = (ObjectNode) JsonMapper.shared().readTree(json);
     ObjectNode siteLinks = document.putObject("site");
     siteLinks.put("project", "/project/" + result.artifact().normalizedName());
     String filename = result.artifact().filename();
-    if (!filename.isEmpty()
-        && attestationFiles.exists(
-            AttestationDirectory.wheelDirectory(WheelName.parse(filename)))) {
-      siteLinks.put(
-          "evidence",
-          "/evidence/" + AttestationDirectory.wheelDirectory(WheelName.parse(filename)) + "/");
+    if (!filename.isEmpty()) {
+      String directory = AttestationDirectory.wheelDirectory(WheelName.parse(filename));
+      if (attestationFiles.exists(directory)) {
+        siteLinks.put("evidence", "/evidence/" + directory + "/");
+      }
     }
-
     Matcher logPathMatcher = BUILD_LOG_PATH_PATTERN.matcher(report.get());
     if (logPathMatcher.find() && logFiles.exists(logPathMatcher.group(1))) {
       siteLinks.put("log", "/logs/" + logPathMatcher.group(1));

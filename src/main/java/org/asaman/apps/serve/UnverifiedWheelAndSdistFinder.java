@@ -40,10 +40,7 @@ record UnverifiedWheelAndSdistFinder(
         file.version(name)
             .ifPresent(version ->
                 reasonsByVersion.merge(
-                    version,
-                    reason,
-                    (firstReason, secondReason) ->
-                        firstReason.isEmpty() || secondReason.isEmpty() ? "" : firstReason));
+                    version, reason, (first, next) -> next.isEmpty() ? "" : first));
         if (!reason.isEmpty()) {
           reasonsByFile.put(file, reason);
         }
@@ -66,21 +63,16 @@ record UnverifiedWheelAndSdistFinder(
   Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
     // The full report is needed only if the configuration accepts individual findings for this
     // project.
-    return wheel
-        .toVerificationResult()
-        .map(briefResult ->
-            policy.config().acceptedFindings().stream()
-                    .noneMatch(
-                        acceptedFinding -> acceptedFinding.name().value().equals(wheel.project()))
-                ? briefResult
-                : fullResultLoader
-                    .apply(wheel.sha256())
-                    .map(fullResult ->
-                        wheel
-                            .repositoryResult()
-                            .map(fullResult::withCommitComparison)
-                            .orElse(fullResult))
-                    .orElse(briefResult));
+    Optional<WheelVerificationResult> briefResult = wheel.toVerificationResult();
+    if (briefResult.isEmpty()
+        || policy.config().acceptedFindings().stream()
+            .noneMatch(finding -> finding.name().value().equals(wheel.project()))) {
+      return briefResult;
+    }
+    return fullResultLoader
+        .apply(wheel.sha256())
+        .map(wheel::addRepositoryResult)
+        .or(() -> briefResult);
   }
 
   /// Returns the reason why a wheel does not pass verification, or an empty string if the wheel

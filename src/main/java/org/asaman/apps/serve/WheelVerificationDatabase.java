@@ -74,13 +74,6 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   ///
   /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file, which is created if
   ///   missing
-  public static WheelVerificationDatabase open(String location) {
-    return open(location, false);
-  }
-
-  /// Opens a database, and creates or migrates its tables.
-  ///
-  /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file
   /// @param checksMachineCode true if the server runs with `--machine-code`, which also verifies
   ///   native binaries
   public static WheelVerificationDatabase open(String location, boolean checksMachineCode) {
@@ -119,16 +112,15 @@ public final class WheelVerificationDatabase implements AutoCloseable {
       return database;
     } catch (RuntimeException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      throw new AsamanException(
-          new Problem.Usage(
-              Message.of("failed to open the server's database")
-                  .withCause(reason)
-                  // A JDBC URL may contain a password.
-                  .withDetails(isPostgres ? List.of() : List.of("SQLite file: " + location))
-                  .withHints(
-                      isPostgres
-                          ? Hint.of("check the `--database` URL, and that PostgreSQL is running")
-                          : Hint.of("check its permissions, or pass another `--data` directory"))),
+      throw AsamanException.usage(
+          Message.of("failed to open the server's database")
+              .withCause(reason)
+              // A JDBC URL may contain a password.
+              .withDetails(isPostgres ? List.of() : List.of("SQLite file: " + location))
+              .withHints(
+                  isPostgres
+                      ? Hint.of("check the `--database` URL, and that PostgreSQL is running")
+                      : Hint.of("check its permissions, or pass another `--data` directory")),
           e);
     }
   }

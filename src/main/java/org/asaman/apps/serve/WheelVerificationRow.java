@@ -14,6 +14,7 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// A database row that tracks the verification of one wheel, or the build of one sdist.
@@ -56,27 +57,28 @@ public record WheelVerificationRow(
   /// Converts this row to a verification result that has a summary but no per-file details. Returns
   /// empty if the wheel has no result yet.
   Optional<WheelVerificationResult> toVerificationResult() {
+    if (result.isEmpty()) {
+      return Optional.empty();
+    }
     // The row stores only the causes that the verification policy needs. The full report has all of
     // them.
-    return result
-        .map(matchLevel ->
-            WheelVerificationResult.of(
-                fileId(),
-                matchLevel == WheelMatchLevel.UNKNOWN
-                    ? new VerificationNotRunResult(summary)
-                    : new RebuildCheckResult(
-                        matchLevel,
-                        summary,
-                        false,
-                        passesWithNotes,
-                        strictFailureCauses,
-                        List.of(),
-                        List.of(),
-                        Optional.empty())))
-        .map(verificationResult ->
-            repositoryResult
-                .map(verificationResult::withCommitComparison)
-                .orElse(verificationResult));
+    WheelToSdistComparisonResult comparison =
+        result.get() == WheelMatchLevel.UNKNOWN
+            ? new VerificationNotRunResult(summary)
+            : new RebuildCheckResult(
+                result.get(),
+                summary,
+                false,
+                passesWithNotes,
+                strictFailureCauses,
+                List.of(),
+                List.of(),
+                Optional.empty());
+    return Optional.of(addRepositoryResult(WheelVerificationResult.of(fileId(), comparison)));
+  }
+
+  WheelVerificationResult addRepositoryResult(WheelVerificationResult wheelResult) {
+    return repositoryResult.map(wheelResult::withCommitComparison).orElse(wheelResult);
   }
 
   /// Returns true if verification has finished, so that a report is available.

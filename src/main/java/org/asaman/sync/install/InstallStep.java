@@ -221,9 +221,7 @@ public final class InstallStep {
         log.memory().markUncacheable();
       }
       for (LocalProjectInputs inputs : projects) {
-        inputs.finish(
-            LocalPackages.installed(environment, List.of(inputs.folder())).stream()
-                .anyMatch(added::contains));
+        inputs.finish(installedFrom(inputs.folder()).anyMatch(added::contains));
       }
       manifest.finish(environment, this::isOurs);
       unplanned.warn(environment, others, planner.listener());
@@ -237,7 +235,7 @@ public final class InstallStep {
       List<LocalProjectInputs> projects, VenvDifferences drift) {
     return projects.stream()
         .filter(inputs ->
-            LocalPackages.installed(environment, List.of(inputs.folder())).stream()
+            installedFrom(inputs.folder())
                 .allMatch(release ->
                     drift.findingsByRelease().containsKey(release)
                         || uvSettings.get().reinstalls(release.name())
@@ -253,9 +251,13 @@ public final class InstallStep {
     return local.folders().stream()
         .filter(folder -> !toInstall.contains(folder))
         .filter(folder ->
-            LocalPackages.installed(environment, List.of(folder)).stream()
+            installedFrom(folder)
                 .anyMatch(release -> LocalProjectInputs.isInstalledByUv(environment, release)))
         .toList();
+  }
+
+  private Stream<Release> installedFrom(LocalProjectFolder folder) {
+    return LocalPackages.installed(environment, List.of(folder)).stream();
   }
 
   private boolean isOurs(Release release) {

@@ -8,6 +8,7 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -59,27 +60,24 @@ public record InstallTarget(
     EnvironmentPython choice = EnvironmentPython.of(finder, environment, plan.project());
     PythonInterpreter python = choice.python();
 
-    finder
-        .ofUvVariable()
-        .filter(wanted -> !wanted.accepts(python))
-        .map(wanted -> wanted.narrowedTo(request.kind().minorVersions()))
-        .ifPresent(wanted -> {
-          throw AsamanException.usage(
-              Message.of(
-                      "UV_PYTHON requests "
-                          + wanted.displayName()
-                          + ", but the environment uses Python "
-                          + python.name().minor())
-                  .withDetail("`uv run` would replace the environment, including the built wheels")
-                  .withHints(
-                      Hint.of("unset UV_PYTHON"),
-                      request.kind().minorVersions().contains(wanted.minor())
-                              && environment.exists()
-                          ? Hint.of("or delete " + environment.folder() + ", and sync again")
-                          : request.syncHint(
-                              "or switch to that version with",
-                              List.of("--python", wanted.minor()))));
-        });
+    Optional<RequestedPythonVersion> unmet =
+        finder.ofUvVariable().filter(wanted -> !wanted.accepts(python));
+    if (unmet.isPresent()) {
+      RequestedPythonVersion wanted = unmet.get().narrowedTo(request.kind().minorVersions());
+      throw AsamanException.usage(
+          Message.of(
+                  "UV_PYTHON requests "
+                      + wanted.displayName()
+                      + ", but the environment uses Python "
+                      + python.name().minor())
+              .withDetail("`uv run` would replace the environment, including the built wheels")
+              .withHints(
+                  Hint.of("unset UV_PYTHON"),
+                  request.kind().minorVersions().contains(wanted.minor()) && environment.exists()
+                      ? Hint.of("or delete " + environment.folder() + ", and sync again")
+                      : request.syncHint(
+                          "or switch to that version with", List.of("--python", wanted.minor()))));
+    }
     List<LinuxTargetPlatform> platforms = request.kind().platforms();
     if (LinuxTargetPlatform.BUILD_HOST.isCurrent()
         && !platforms.contains(LinuxTargetPlatform.BUILD_HOST)) {
@@ -148,15 +146,14 @@ public record InstallTarget(
     if (replacesEnvironment) {
       return new EnvironmentPreview.Replace(environment.folder());
     }
-    return environment
-        .tool()
-        .filter(_ -> environment.place().isEmpty())
-        .flatMap(tool ->
-            tool.adapter()
-                .parentOfNewEnvironment(tool)
-                .<EnvironmentPreview>map(
-                    parent -> new EnvironmentPreview.Create(tool.kind().executableName(), parent)))
-        .orElseGet(() -> new EnvironmentPreview.Update(environment.folder()));
+    if (environment.tool().isPresent() && environment.place().isEmpty()) {
+      PackageManagerRunner tool = environment.tool().get();
+      Optional<Path> parent = tool.adapter().parentOfNewEnvironment(tool);
+      if (parent.isPresent()) {
+        return new EnvironmentPreview.Create(tool.kind().executableName(), parent.get());
+      }
+    }
+    return new EnvironmentPreview.Update(environment.folder());
   }
 
   /// Returns the environment, after creating it if it does not exist.

@@ -62,17 +62,15 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
       return Optional.of("asaman has never installed into it");
     }
     VirtualEnvironment venv = VirtualEnvironment.of(folder);
-    List<String> packages = listForeignPackages(venv);
-    if (!packages.isEmpty()) {
-      return Optional.of(
-          "a sync cannot restore these packages: "
-              + ProblemFormatter.abbreviateList(packages, MAX_NAMED));
-    }
-    return Optional.of(listForeignFiles(venv))
-        .filter(files -> !files.isEmpty())
-        .map(files ->
-            "a sync cannot restore these files: "
-                + ProblemFormatter.abbreviateList(files, MAX_NAMED));
+    return describeLoss("packages", listForeignPackages(venv))
+        .or(() -> describeLoss("files", listForeignFiles(venv)));
+  }
+
+  private static Optional<String> describeLoss(String kind, List<String> names) {
+    String list = ProblemFormatter.abbreviateList(names, MAX_NAMED);
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of("a sync cannot restore these " + kind + ": " + list);
   }
 
   private List<String> listForeignPackages(VirtualEnvironment venv) {

@@ -59,25 +59,23 @@ record GeneratedFileComparer(
     List<RequirementLine> lines = new ArrayList<>();
     for (RebuildResult input : inputs) {
       SyncProject project = input.project();
-      input
-          .files()
-          .ifPresent(files -> {
-            compare(List.of(GeneratedFiles.lock(project)), Message::hints);
-            compare(
-                List.of(files.verified()),
-                error ->
-                    input.storage().isOutsideGit()
-                        ? Stream.concat(Stream.of(REVIEW_LINES_HINT), error.hints().stream())
-                            .toList()
-                        : error.hints());
-            Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
-            if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
-              pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());
-              pylockHints
-                  .computeIfAbsent(pylock, _ -> new ArrayList<>())
-                  .add(regeneratePylockHint(project.request().input()));
-            }
-          });
+      if (input.files().isPresent()) {
+        GeneratedFiles files = input.files().get();
+        compare(List.of(GeneratedFiles.lock(project)), Message::hints);
+        compare(
+            List.of(files.verified()),
+            error ->
+                input.storage().isOutsideGit()
+                    ? Stream.concat(Stream.of(REVIEW_LINES_HINT), error.hints().stream()).toList()
+                    : error.hints());
+        Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
+        if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
+          pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());
+          pylockHints
+              .computeIfAbsent(pylock, _ -> new ArrayList<>())
+              .add(regeneratePylockHint(project.request().input()));
+        }
+      }
       lines.addAll(project.buildableLines());
       for (Path wheel : input.storage().outdated()) {
         errors.addOutdated(wheel);

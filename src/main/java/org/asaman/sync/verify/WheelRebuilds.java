@@ -67,10 +67,9 @@ final class WheelRebuilds implements BuildPurpose {
     this.failsAnyway = failsAnyway;
     this.project = committed.project();
     this.planner = planner;
-    committed
-        .wheels()
-        .forEach(
-            planned -> planned.wheel().ifPresent(wheel -> inFolder.put(Key.of(planned), wheel)));
+    for (PlannedWheel planned : committed.wheels()) {
+      planned.wheel().ifPresent(wheel -> inFolder.put(Key.of(planned), wheel));
+    }
   }
 
   /// Returns the file that the output folder has for this requirement, whatever its hash.

@@ -69,7 +69,7 @@ final class GitRepositoryCheckResultStoreTest {
   @ValueSource(strings = {"tool-1.0-py3-none-any.whl", "tool-1.0.tar.gz"})
   void treatsWheelAsUnverifiedUntilGitCheckPasses(String filename) {
     try (WheelVerificationDatabase database =
-        WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString())) {
+        WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString(), false)) {
       database.enqueue(SHA256, "tool", "1.0", filename, 1);
       completeNextJob(database, Optional.empty());
       assertThat(findRejectionReasons(database, true))

@@ -136,7 +136,7 @@ final class PackageIndexServerTest {
             IndexOptionsFixture.DEFAULT,
             () -> IndexConfiguration.of(upstreamIndex.indexUrl()),
             Map.of());
-    database = WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString());
+    database = WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString(), false);
     server =
         new PackageIndexServer(
             new PackageIndexServer.ListenOptions(

@@ -17,8 +17,8 @@ final class SqliteVerificationDatabaseTest extends WheelVerificationDatabaseTest
 
   @Test
   void throwsWhenDatabaseCannotBeOpened() {
-    assertThatThrownBy(
-            () -> WheelVerificationDatabase.open(tempDir.resolve("no/such/folder.db").toString()))
+    assertThatThrownBy(() ->
+            WheelVerificationDatabase.open(tempDir.resolve("no/such/folder.db").toString(), false))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("failed to open the server's database");
   }

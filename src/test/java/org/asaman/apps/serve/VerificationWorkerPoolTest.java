@@ -45,7 +45,7 @@ final class VerificationWorkerPoolTest {
     String sha256 = "%064x".formatted(1);
     try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"));
         WheelVerificationDatabase database =
-            WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString())) {
+            WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString(), false)) {
       database.enqueue(sha256, "tool", "1.0", "tool-1.0-none.whl", 0);
       for (int i = 0; i < 5; i++) {
         database.retryLater(

@@ -34,7 +34,7 @@ abstract class WheelVerificationDatabaseTest {
 
   @BeforeEach
   void setUp() {
-    database = WheelVerificationDatabase.open(createDatabaseLocation());
+    database = WheelVerificationDatabase.open(createDatabaseLocation(), false);
   }
 
   @AfterEach
@@ -301,7 +301,7 @@ abstract class WheelVerificationDatabaseTest {
   void hidesMachineCodeComparisonResultsWhenFeatureIsDisabled() {
     database.close();
     String databaseLocation = createDatabaseLocation();
-    database = WheelVerificationDatabase.open(databaseLocation);
+    database = WheelVerificationDatabase.open(databaseLocation, false);
     enqueueAndComplete(1, WheelMatchLevel.EQUIVALENT, VerificationResultCause.COMPILER);
     enqueueAndComplete(2, WheelMatchLevel.COMPILED, VerificationResultCause.COMPILER);
     enqueueAndComplete(3, WheelMatchLevel.COMPILED, VerificationResultCause.NOT_PROVEN);
@@ -338,7 +338,8 @@ abstract class WheelVerificationDatabaseTest {
   @Test
   void migratesStoredResultsFromSchemaVersion4() {
     String databaseLocation = createDatabaseLocation();
-    try (WheelVerificationDatabase oldDatabase = WheelVerificationDatabase.open(databaseLocation)) {
+    try (WheelVerificationDatabase oldDatabase =
+        WheelVerificationDatabase.open(databaseLocation, false)) {
       for (String summary :
           List.of(
               "passes with notes; otherwise the same",
@@ -373,7 +374,7 @@ abstract class WheelVerificationDatabaseTest {
                         """)
                     .execute());
     try (WheelVerificationDatabase migratedDatabase =
-        WheelVerificationDatabase.open(databaseLocation)) {
+        WheelVerificationDatabase.open(databaseLocation, false)) {
       assertThat(migratedDatabase.findByProject("tool"))
           .hasSize(3)
           .filteredOn(wheel -> !wheel.passesWithNotes())

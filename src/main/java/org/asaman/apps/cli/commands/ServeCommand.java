@@ -167,7 +167,8 @@ public final class ServeCommand extends AbstractCliCommand {
       byte[] secret = new byte[32];
       new SecureRandom().nextBytes(secret);
       String token = HexFormat.of().formatHex(secret);
-      try (WheelVerificationDatabase database = WheelVerificationDatabase.open(databaseLocation)) {
+      try (WheelVerificationDatabase database =
+          WheelVerificationDatabase.open(databaseLocation, /* checksMachineCode= */ false)) {
         database.setTokenHash(Digest.ofUtf8(token).hash());
       }
       console.printLine(token);

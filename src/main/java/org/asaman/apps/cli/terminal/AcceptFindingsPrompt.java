@@ -48,15 +48,13 @@ public final class AcceptFindingsPrompt {
       VerificationReport report,
       List<VerificationPolicyViolation> unacceptedViolations) {
     public static Optional<PackageViolations> fromReport(VerificationReport report) {
-      return Optional.of(
-              AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
-                  report.run().evaluatedWheels()))
-          .filter(unacceptedViolations -> !unacceptedViolations.isEmpty())
-          .map(unacceptedViolations ->
-              new PackageViolations(
-                  ProjectName.of(report.run().results().getFirst().artifact().name()),
-                  report,
-                  unacceptedViolations));
+      List<VerificationPolicyViolation> violations =
+          AcceptedFindingsUpdatePlanner.findUnacceptedViolations(report.run().evaluatedWheels());
+      if (violations.isEmpty()) {
+        return Optional.empty();
+      }
+      ProjectName name = ProjectName.of(report.run().results().getFirst().artifact().name());
+      return Optional.of(new PackageViolations(name, report, violations));
     }
 
     public List<AcceptedFinding> acceptAll(String reason) {
@@ -181,15 +179,15 @@ public final class AcceptFindingsPrompt {
       List<VerificationPolicyViolation> unacceptedViolations,
       List<PackageViolations> otherPackages) {
     otherPackages.forEach(otherPackage -> printFindings(otherPackage, false));
-    List<AcceptedFinding> acceptedFindings = new ArrayList<>();
-    promptForReason()
-        .ifPresent(reason -> {
-          acceptedFindings.addAll(
-              VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason));
-          unacceptedViolations.clear();
-          otherPackages.forEach(
-              otherPackage -> acceptedFindings.addAll(otherPackage.acceptAll(reason)));
-        });
+    Optional<String> reason = promptForReason();
+    if (reason.isEmpty()) {
+      return List.of();
+    }
+    List<AcceptedFinding> acceptedFindings =
+        new ArrayList<>(
+            VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason.get()));
+    unacceptedViolations.clear();
+    otherPackages.forEach(other -> acceptedFindings.addAll(other.acceptAll(reason.get())));
     return acceptedFindings;
   }
 

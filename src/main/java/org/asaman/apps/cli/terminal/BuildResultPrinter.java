@@ -1,7 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,6 +85,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
   }
 
   private static List<String> formatRow(String pythonVersion, PackageBuildOutcome outcome) {
+    String time = LiveProgressDisplay.formatDuration(outcome.time());
     return switch (outcome) {
       case PackageBuildOutcome.Wheel wheel ->
           List.of(
@@ -94,46 +94,39 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
               wheel.version(),
               String.valueOf(wheel.file().getFileName()),
               wheel.digest().hash().substring(0, 12),
-              LiveProgressDisplay.formatDuration(wheel.time().toNanos()),
-              (wheel.cached() ? "cached" : "built")
-                  + findMissingFiles(wheel)
-                      .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
-                      .orElse("")
-                  + wheel
-                      .checks()
-                      .load()
-                      .map(loadResult ->
-                          switch (loadResult.status()) {
-                            case LOADS -> "";
-                            case NOT_TRIED -> ", not tried";
-                            case FAILS -> ", does not load";
-                          })
-                      .orElse(""));
-      case PackageBuildOutcome.Published(
-              Release release,
-              Path file,
-              Digest digest,
-              Duration time) ->
+              time,
+              formatResult(wheel));
+      case PackageBuildOutcome.Published(Release release, Path file, Digest digest, _) ->
           List.of(
               pythonVersion,
               release.name().value(),
               release.version().toString(),
               String.valueOf(file.getFileName()),
               digest.hash().substring(0, 12),
-              LiveProgressDisplay.formatDuration(time.toNanos()),
+              time,
               "published");
       case PackageBuildOutcome.Failed failure -> {
         String[] nameAndVersion = failure.subject().split(" ", 2);
-        yield List.of(
-            pythonVersion,
-            nameAndVersion[0],
-            nameAndVersion.length > 1 ? nameAndVersion[1] : "",
-            "",
-            "",
-            LiveProgressDisplay.formatDuration(failure.time().toNanos()),
-            "failed");
+        String version = nameAndVersion.length > 1 ? nameAndVersion[1] : "";
+        yield List.of(pythonVersion, nameAndVersion[0], version, "", "", time, "failed");
       }
     };
+  }
+
+  private static String formatResult(PackageBuildOutcome.Wheel wheel) {
+    return (wheel.cached() ? "cached" : "built")
+        + findMissingFiles(wheel)
+            .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
+            .orElse("")
+        + switch (wheel
+            .checks()
+            .load()
+            .map(WheelLoadResult::status)
+            .orElse(WheelLoadResult.Status.LOADS)) {
+          case LOADS -> "";
+          case NOT_TRIED -> ", not tried";
+          case FAILS -> ", does not load";
+        };
   }
 
   private void writeJsonReport(BuildResult result, Path file) {

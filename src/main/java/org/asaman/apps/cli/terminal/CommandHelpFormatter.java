@@ -141,14 +141,13 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
   }
 
   private Map<String, String> describeOptions(Predicate<OptionSpec> filter) {
-    return command.options().stream()
-        .filter(option -> !option.hidden() && filter.test(option))
-        .collect(
-            Collectors.toMap(
-                CommandHelpFormatter::formatOptionNames,
-                option -> String.join(" ", option.description()),
-                (first, _) -> first,
-                LinkedHashMap::new));
+    Map<String, String> descriptions = new LinkedHashMap<>();
+    for (OptionSpec option : command.options()) {
+      if (!option.hidden() && filter.test(option)) {
+        descriptions.putIfAbsent(formatOptionNames(option), String.join(" ", option.description()));
+      }
+    }
+    return descriptions;
   }
 
   /// Formats an option's short name, first long name and value label, such as `-o, --output DIR`.

@@ -108,21 +108,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
         plannedTaskCount = 0;
         countsByOutcome.clear();
       }
-      case ProgressEvent.Download _,
-          ProgressEvent.FetchingTools _,
-          ProgressEvent.Phase _,
-          ProgressEvent.BuildProgress _,
-          ProgressEvent.DurationEstimate _,
-          ProgressEvent.Waiting _,
-          ProgressEvent.Note _,
-          ProgressEvent.Overview _,
-          ProgressEvent.BuildStarting _,
-          ProgressEvent.Warning _,
-          ProgressEvent.VerboseMessage _,
-          ProgressEvent.UncacheableRun _,
-          ProgressEvent.SkippedOffline _,
-          ProgressEvent.WheelCached _,
-          ProgressEvent.WheelReplaced _ -> {}
+      default -> {}
     }
     if (shouldPrint && !(event instanceof ProgressEvent.Download)) {
       ProgressDisplay.print(
@@ -171,9 +157,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
             useColours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
             String.format(
                 "%-20s %6s%s",
-                task.formatPhase(),
-                formatDuration(elapsedTime.toNanos()),
-                task.formatRemainingTime()))
+                task.formatPhase(), formatDuration(elapsedTime), task.formatRemainingTime()))
         .toAttributedString();
   }
 
@@ -203,14 +187,13 @@ final class LiveProgressDisplay implements ProgressDisplay {
             : finishedCount + "/" + Math.max(finishedCount, plannedTaskCount) + "  ")
         + counts
         + "elapsed "
-        + formatDuration(System.nanoTime() - startNanos);
+        + formatDuration(Duration.ofNanos(System.nanoTime() - startNanos));
   }
 
-  static String formatDuration(long nanos) {
-    Duration duration = Duration.ofNanos(nanos);
+  static String formatDuration(Duration duration) {
     return duration.toMinutes() > 0
         ? String.format(Locale.ROOT, "%dm%02ds", duration.toMinutes(), duration.toSecondsPart())
-        : String.format(Locale.ROOT, "%.1fs", nanos / 1e9);
+        : String.format(Locale.ROOT, "%.1fs", duration.toNanos() / 1e9);
   }
 
   @Override

@@ -54,7 +54,7 @@ final class PlainTextProgressDisplay implements ProgressDisplay {
                 + "  "
                 + task.formatPhase()
                 + ", "
-                + LiveProgressDisplay.formatDuration(task.elapsedTime().toNanos())
+                + LiveProgressDisplay.formatDuration(task.elapsedTime())
                 + task.formatRemainingTime());
       }
     }

@@ -55,7 +55,7 @@ public record ReproducibilityReportPrinter(
               result.filename(),
               result.sha256().isEmpty() ? "" : result.sha256().substring(0, 12),
               "" + result.rebuilds().size(),
-              LiveProgressDisplay.formatDuration(result.duration().toNanos()),
+              LiveProgressDisplay.formatDuration(result.duration()),
               result.verdict().toString()));
     }
     console.printTable(rows);

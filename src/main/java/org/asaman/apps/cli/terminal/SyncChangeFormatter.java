@@ -57,34 +57,28 @@ public final class SyncChangeFormatter {
   /// checked updates. The final summary mentions the files and the environment anyway.
   public static List<String> formatChanges(List<SyncChange> changes, boolean hasSucceeded) {
     Set<Release> printed = new HashSet<>();
+    Set<Release> locked = new HashSet<>();
+    Set<Release> outgoing = new HashSet<>();
     for (SyncChange change : changes) {
-      if (change instanceof SyncChange.Checked(VerificationRunResult updates)) {
-        printed.addAll(UpdateSummary.of(updates.results()).results().keySet());
+      switch (change) {
+        case SyncChange.Checked(VerificationRunResult updates) ->
+            printed.addAll(UpdateSummary.of(updates.results()).results().keySet());
+        case SyncChange.Locked(_, BuildLockDiff lockDiff) -> {
+          locked.addAll(lockDiff.added());
+          outgoing.addAll(lockDiff.removed());
+        }
+        case SyncChange.Installed(_, Set<Release> removed, Set<Release> added) ->
+            removed.stream()
+                .filter(old -> added.stream().noneMatch(release -> release.isBuildOf(old)))
+                .forEach(outgoing::add);
+        default -> {}
       }
     }
-    boolean addsOthers =
-        changes.stream()
-            .anyMatch(change ->
-                change instanceof SyncChange.Locked locked
-                    && !printed.containsAll(locked.changes().added()));
     boolean hasHeadings =
         printed.isEmpty()
-            || addsOthers
+            || !printed.containsAll(locked)
             || !hasSucceeded
             || changes.stream().noneMatch(SyncChange.ToCommit.class::isInstance);
-    Set<Release> outgoing =
-        changes.stream()
-            .flatMap(change ->
-                switch (change) {
-                  case SyncChange.Locked locked -> locked.changes().removed().stream();
-                  case SyncChange.Installed installed ->
-                      installed.removed().stream()
-                          .filter(old ->
-                              installed.added().stream()
-                                  .noneMatch(release -> release.isBuildOf(old)));
-                  default -> Stream.<Release>empty();
-                })
-            .collect(Collectors.toSet());
     List<String> lines = new ArrayList<>();
     Consumer<String> addHeading = hasHeadings ? lines::add : _ -> {};
     for (SyncChange change : changes) {
@@ -112,8 +106,7 @@ public final class SyncChangeFormatter {
             lines.add("removed " + wheel);
           }
         }
-        case SyncChange.Patched(CratePatch patch) ->
-            formatPatch("wrote ", patch).forEach(lines::add);
+        case SyncChange.Patched(CratePatch patch) -> lines.addAll(formatPatch("wrote ", patch));
         case SyncChange.Replaced(Path environment, String oldPython) ->
             lines.add("removed " + environment + ", which had Python " + oldPython);
         case SyncChange.ToCommit _, SyncChange.Checked _ -> {}
@@ -122,19 +115,15 @@ public final class SyncChangeFormatter {
     return lines;
   }
 
-  private static Stream<String> formatPatch(String verb, CratePatch patch) {
-    return Stream.concat(
-        Stream.of(verb + patch.file()),
-        patch.update().changes().stream()
-            .map(change ->
-                formatPinChange(
-                        new BuildLockDiff.Pin(
-                            BuildLockDiff.Kind.LIBRARY,
-                            change.name(),
-                            change.oldVersion(),
-                            change.newVersion()))
-                    + " in "
-                    + patch.release().name()));
+  private static List<String> formatPatch(String verb, CratePatch patch) {
+    List<String> lines = new ArrayList<>(List.of(verb + patch.file()));
+    for (var change : patch.update().changes()) {
+      lines.add(
+          formatVersionChange(change.name(), change.oldVersion(), change.newVersion())
+              + " in "
+              + patch.release().name());
+    }
+    return lines;
   }
 
   /// Returns a `+`, `-` or `~` line for each added, removed or reinstalled release.
@@ -181,15 +170,13 @@ public final class SyncChangeFormatter {
 
   /// Returns the reminder to commit the files that `asaman sync` changed.
   public static List<String> formatCommitReminder(SyncChange.ToCommit files) {
-    List<String> details =
+    String reminder = "commit these files: " + formatPaths(files.paths());
+    String details =
         Stream.concat(
                 describeFiles("new, so `git add` them: ", files.added()),
                 describeFiles("deleted: ", files.deleted()))
-            .toList();
-    return Stream.concat(
-            Stream.of("commit these files: " + formatPaths(files.paths())),
-            details.isEmpty() ? Stream.empty() : Stream.of("  " + String.join("; ", details)))
-        .toList();
+            .collect(Collectors.joining("; "));
+    return details.isEmpty() ? List.of(reminder) : List.of(reminder, "  " + details);
   }
 
   /// Returns `label` followed by the paths of `files`. Several wheels in one directory are
@@ -238,15 +225,11 @@ public final class SyncChangeFormatter {
 
   public static List<String> formatDryRun(SyncPreview preview) {
     List<String> lines = new ArrayList<>();
-    preview.patches().forEach(patch -> formatPatch("would write ", patch).forEach(lines::add));
-    preview
-        .settings()
-        .ifPresent(settingsChange ->
-            addSection(
-                lines,
-                "would write to " + settingsChange.settings(),
-                "   ",
-                formatSettingsLines(settingsChange)));
+    preview.patches().forEach(patch -> lines.addAll(formatPatch("would write ", patch)));
+    if (preview.settings().isPresent()) {
+      SyncChange.Chosen change = preview.settings().get();
+      addSection(lines, "would write to " + change.settings(), "   ", formatSettingsLines(change));
+    }
     // An added or removed package gets a single `+` or `-` line. So do not also print the change to
     // its build lock entry, or the deletion of its old wheels.
     ReleaseChanges releases = preview.releases();
@@ -356,12 +339,12 @@ public final class SyncChangeFormatter {
     boolean affectsAllBuilds = false;
     for (var change : changes.changedPins().entrySet()) {
       BuildLockDiff.Pin pin = change.getKey();
+      String line = formatVersionChange(pin.name(), pin.before(), pin.after());
       if (pin.kind() == BuildLockDiff.Kind.LIBRARY || pin.kind() == BuildLockDiff.Kind.SETTING) {
-        lines.add(formatPinChange(pin) + formatAffectedPackages(change.getValue()));
+        lines.add(line + formatAffectedPackages(change.getValue()));
       } else {
         buildDependencyChanges.add(
-            pin.name().equals("python") ? 0 : buildDependencyChanges.size(),
-            formatPinChange(pin).strip());
+            pin.name().equals("python") ? 0 : buildDependencyChanges.size(), line.strip());
         affectedPackages.addAll(change.getValue().names());
         affectsAllBuilds |= change.getValue().shared();
       }
@@ -378,14 +361,14 @@ public final class SyncChangeFormatter {
     return lines.stream();
   }
 
-  private static String formatPinChange(BuildLockDiff.Pin pin) {
+  private static String formatVersionChange(String fullName, String before, String after) {
     // The name of a setting such as a patch has a hash, whose start is enough to show a change.
-    String name = pin.name().replaceAll("(sha256:[0-9a-f]{8})[0-9a-f]{56}", "$1");
-    return pin.before().isEmpty()
-        ? " + " + name + " " + pin.after()
-        : pin.after().isEmpty()
-            ? " - " + name + " " + pin.before()
-            : "   " + name + " " + pin.before() + " -> " + pin.after();
+    String name = fullName.replaceAll("(sha256:[0-9a-f]{8})[0-9a-f]{56}", "$1");
+    return before.isEmpty()
+        ? " + " + name + " " + after
+        : after.isEmpty()
+            ? " - " + name + " " + before
+            : "   " + name + " " + before + " -> " + after;
   }
 
   private static String formatAffectedPackages(BuildLockDiff.AffectedPackages affectedPackages) {
