@@ -16,43 +16,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
-import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.TestVenv;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class ReviewCommandTest {
+class ReviewCommandTest extends ReviewTestBase {
   private static final String WINDOWS = "py3-none-win_amd64";
-
-  @TempDir Path directory;
-  private HostedProjectFixture project;
-  private HostedPackageFixture demo;
 
   @BeforeEach
   void setUp() throws Exception {
-    project = new HostedProjectFixture(directory);
-    demo = project.demo;
     Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
-
-  @AfterEach
-  void tearDown() {
-    project.close();
   }
 
   private Upload start(Upload first) throws Exception {
     project.lock(first);
     project.commit();
     return first;
-  }
-
-  private CliTestRunner.Result review(String... options) {
-    return project.run(List.of("review", project.app.toString()), options);
   }
 
   @Test
@@ -69,15 +50,15 @@ class ReviewCommandTest {
 
     assertExitCode(
         0,
-        review(),
+        runReview(),
         "requirements.txt with main",
         "passed  demo  1.0 -> 1.1  +2 -1  tag v1.1",
         "1 update: 1 passed",
         "asaman diff demo==1.0 demo==1.1");
-    assertThat(review("--format", "markdown").out())
+    assertThat(runReview("--format", "markdown").out())
         .startsWith("## asaman review: 1 update passed")
         .contains("[compare](" + REAL + "/compare/" + first.commit + "..." + update.commit + ")");
-    assertExitCode(0, review("--since", "HEAD"), "no updates since HEAD");
+    assertExitCode(0, runReview("--since", "HEAD"), "no updates since HEAD");
   }
 
   @Test
@@ -86,7 +67,7 @@ class ReviewCommandTest {
     project.write(".python-version", "3.99\n");
     project.write(HostedProjectFixture.SETTINGS, "[verify]\nrepository-hosts = ['example.org']\n");
 
-    assertExitCode(0, review(), "no updates", "example.org");
+    assertExitCode(0, runReview(), "no updates", "example.org");
   }
 
   @Test
@@ -95,7 +76,7 @@ class ReviewCommandTest {
     project.git("branch -m work");
 
     assertExitCode(
-        2, review(), "no default branch", "main:refs/remotes/origin/main", "--since main");
+        2, runReview(), "no default branch", "main:refs/remotes/origin/main", "--since main");
   }
 
   @Test
@@ -124,14 +105,14 @@ class ReviewCommandTest {
             .collect(Collectors.joining(File.pathSeparator));
 
     project.variables.put("PATH", pathWithoutVenvs);
-    assertExitCode(0, review(), warning);
-    assertThat(review("-v").err()).containsOnlyOnce(warning).doesNotContain(note);
+    assertExitCode(0, runReview(), warning);
+    assertThat(runReview("-v").err()).containsOnlyOnce(warning).doesNotContain(note);
 
     // An active virtual environment selects the Python, which leaves only the note.
     Path venv = directory.resolve("active");
     TestVenv.create(venv);
     project.variables.put("PATH", venv.resolve("bin") + File.pathSeparator + pathWithoutVenvs);
-    assertThat(review("-v").err()).containsOnlyOnce(note).doesNotContain(warning);
+    assertThat(runReview("-v").err()).containsOnlyOnce(note).doesNotContain(warning);
   }
 
   @Test
@@ -139,7 +120,7 @@ class ReviewCommandTest {
     start(demo.publish("1.0"));
     project.lock(demo.publish("1.1"));
 
-    assertExitCode(0, review("-v"), "compare  demo 1.1");
+    assertExitCode(0, runReview("-v"), "compare  demo 1.1");
   }
 
   @Test
@@ -158,7 +139,7 @@ class ReviewCommandTest {
     }
     project.write("requirements.txt", String.join("\n", pins));
 
-    assertThat(review("--format", "markdown").out())
+    assertThat(runReview("--format", "markdown").out())
         .contains("2 of 2 updates stopped", "Hint: to accept an update that you trust, put ")
         .containsOnlyOnce("\nversion = 1\n");
   }
@@ -174,7 +155,7 @@ class ReviewCommandTest {
       project.replace("requirements.txt", "(demo==\\S+)", "$1 ; sys_platform == 'win32'");
     }
 
-    assertExitCode(1, review("-v"), "1.0 -> 1.1", "MARKER = 1", "demo-1.1-" + WINDOWS + ".whl");
+    assertExitCode(1, runReview("-v"), "1.0 -> 1.1", "MARKER = 1", "demo-1.1-" + WINDOWS + ".whl");
   }
 
   @Test
@@ -183,10 +164,10 @@ class ReviewCommandTest {
     project.commit();
 
     lockWheelOnly(demo.release("1.1").wheelFor(WINDOWS).commitTo(REAL).upload());
-    assertExitCode(0, review("-v"), "passed  demo  1.0 -> 1.1", "demo-1.1-" + WINDOWS + ".whl");
+    assertExitCode(0, runReview("-v"), "passed  demo  1.0 -> 1.1", "demo-1.1-" + WINDOWS + ".whl");
 
     lockWheelOnly(demo.release("1.2").wheelFor(WINDOWS).commitTo(REAL).withMarker().upload());
-    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "MARKER = 1");
+    assertExitCode(1, runReview(), "stopped  demo  1.0 -> 1.2", "MARKER = 1");
   }
 
   @Test
@@ -195,7 +176,7 @@ class ReviewCommandTest {
     project.lock(demo.publish("1.1"));
     addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel());
 
-    assertExitCode(1, review(), "in demo-1.1-" + WINDOWS + ".whl", "MARKER = 1");
+    assertExitCode(1, runReview(), "in demo-1.1-" + WINDOWS + ".whl", "MARKER = 1");
   }
 
   @Test
@@ -203,7 +184,7 @@ class ReviewCommandTest {
     start(demo.publish("1.0"));
     addHash(demo.release("1.0").wheelFor(WINDOWS).withMarker().uploadWheel());
 
-    assertExitCode(1, review(), "1.0, other files", "MARKER = 1");
+    assertExitCode(1, runReview(), "1.0, other files", "MARKER = 1");
   }
 
   private void addHash(Upload upload) throws IOException {
@@ -215,10 +196,10 @@ class ReviewCommandTest {
   void comparesTheSdistOfAReleaseWithoutAWheel() throws Exception {
     start(demo.publish("1.0"));
     lockSdistOnly(demo.publish("1.1"));
-    assertExitCode(0, review("-v"), "passed  demo  1.0 -> 1.1", "read the source distribution");
+    assertExitCode(0, runReview("-v"), "passed  demo  1.0 -> 1.1", "read the source distribution");
 
     lockSdistOnly(demo.release("1.2").commitTo(REAL).append("tests/hook.py", MARKER).upload());
-    assertExitCode(1, review(), "tests/hook.py is not in the commit");
+    assertExitCode(1, runReview(), "tests/hook.py is not in the commit");
   }
 
   private void lockSdistOnly(Upload upload) throws IOException {
@@ -235,11 +216,11 @@ class ReviewCommandTest {
   void needsAnSdistOnlyIfTheOldReleaseHadOneAndThereIsNoCommit() throws Exception {
     start(demo.release("1.0").naming("").upload());
     lockWheelOnly(demo.release("1.1").naming("").upload());
-    assertExitCode(1, review(), "has no source distribution, but 1.0 had one");
+    assertExitCode(1, runReview(), "has no source distribution, but 1.0 had one");
 
     project.commit();
     lockWheelOnly(demo.release("1.2").naming("").upload());
-    assertExitCode(0, review(), "unchecked  demo  1.1 -> 1.2  +1 -1  names no repository");
+    assertExitCode(0, runReview(), "unchecked  demo  1.1 -> 1.2  +1 -1  names no repository");
   }
 
   @Test
@@ -247,14 +228,14 @@ class ReviewCommandTest {
     String table = "A = 1\n".repeat(40);
     start(demo.release("1.0").naming("").withWheelFile("table.py", table).upload());
     project.lock(demo.release("1.1").naming("").withWheelFile("table.py", table).upload());
-    assertExitCode(0, review("-v"), "passed, unchanged: 1 file");
-    assertThat(review("--format", "markdown").out())
+    assertExitCode(0, runReview("-v"), "passed, unchanged: 1 file");
+    assertThat(runReview("--format", "markdown").out())
         .startsWith("## asaman review: 1 of 1 update unchecked");
 
     project.lock(
         demo.release("1.2").naming("").withWheelFile("table.py", table + "print(1)\n").upload());
-    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.2", "| print(1)");
-    assertThat(review("--format", "markdown").out()).contains("  | print(1)\n```");
+    assertExitCode(1, runReview(), "stopped  demo  1.0 -> 1.2", "| print(1)");
+    assertThat(runReview("--format", "markdown").out()).contains("  | print(1)\n```");
   }
 
   @Test
@@ -266,7 +247,7 @@ class ReviewCommandTest {
               .commitTo(REAL)
               .append("module.py", "# " + version + "\n" + MARKER)
               .upload());
-      String report = review("--format", "markdown").out();
+      String report = runReview("--format", "markdown").out();
       Matcher entry =
           Pattern.compile("(?s)```text\n((version = 1\n\n)?\\[\\[.*?)```").matcher(report);
       assertThat(entry.find()).as(report).isTrue();
@@ -276,7 +257,7 @@ class ReviewCommandTest {
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
 
-      assertExitCode(0, review(), "accepted, tag", "newly accepted for demo", "(harmless)");
+      assertExitCode(0, runReview(), "accepted, tag", "newly accepted for demo", "(harmless)");
     }
   }
 
@@ -288,9 +269,9 @@ class ReviewCommandTest {
         "version = 1\n[[accepted.other]]\nreason = 'kept'\ncheck = 'quick'\npaths = 'a/*'\n");
     project.lock(demo.release("1.1").commitTo(REAL).withMarker().upload());
 
-    assertExitCode(0, review("--accept", "--reason", "harmless"), "added 1 accepted finding");
+    assertExitCode(0, runReview("--accept", "--reason", "harmless"), "added 1 accepted finding");
     assertThat(project.read("asaman-accepted.toml")).contains("kept", "harmless");
-    assertExitCode(0, review());
+    assertExitCode(0, runReview());
   }
 
   @Test
@@ -299,8 +280,8 @@ class ReviewCommandTest {
     project.lock(demo.publish("1.1"));
     demo.setHostAnswers(false);
 
-    assertExitCode(0, review(), "repository unreachable", "1 update: 1 unchecked");
-    assertExitCode(1, review("--strict"), "1 update: 1 stopped");
+    assertExitCode(0, runReview(), "repository unreachable", "1 update: 1 unchecked");
+    assertExitCode(1, runReview("--strict"), "1 update: 1 stopped");
   }
 
   @Test
@@ -308,7 +289,7 @@ class ReviewCommandTest {
     start(demo.publish("1.0"));
     project.lock(demo.publish("1.1")).delete();
 
-    assertExitCode(1, review(), "stopped  demo  1.0 -> 1.1  could not be read");
+    assertExitCode(1, runReview(), "stopped  demo  1.0 -> 1.1  could not be read");
   }
 
   @Test
@@ -317,8 +298,8 @@ class ReviewCommandTest {
     project.commit();
     project.write("requirements.txt", "old>=1\nnew>=1\ntool @ https://example.org/tool-1.zip\n");
 
-    assertExitCode(0, review(), "not pinned", "not from an index", "2 updates: 2 unchecked");
-    assertExitCode(1, review("--strict"));
+    assertExitCode(0, runReview(), "not pinned", "not from an index", "2 updates: 2 unchecked");
+    assertExitCode(1, runReview("--strict"));
   }
 
   @Test
@@ -327,9 +308,9 @@ class ReviewCommandTest {
     demo.host.git("team/demo", "checkout", "-q", "-b", "a|`<b>@me");
     project.lock(demo.publish("1.1"));
 
-    assertExitCode(0, review(), "new: commit on the branch a|`<b>@me");
-    assertThat(review("--format", "markdown").out())
+    assertExitCode(0, runReview(), "new: commit on the branch a|`<b>@me");
+    assertThat(runReview("--format", "markdown").out())
         .contains(": `` commit on the branch a|`<b>@me ``\n");
-    assertThat(review("--format", "json").out()).contains("\"new-branch\"");
+    assertThat(runReview("--format", "json").out()).contains("\"new-branch\"");
   }
 }

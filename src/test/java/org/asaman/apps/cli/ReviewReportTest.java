@@ -5,41 +5,16 @@ import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
-import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
-import org.asaman.testing.CliTestRunner;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests what a review prints, and the entry that accepts a release.
-class ReviewReportTest {
+class ReviewReportTest extends ReviewTestBase {
   private static final String ACCEPTED = "asaman-accepted.toml";
-
-  @TempDir Path directory;
-  private HostedProjectFixture project;
-  private HostedPackageFixture demo;
-
-  @BeforeEach
-  void setUp() throws Exception {
-    project = new HostedProjectFixture(directory);
-    demo = project.demo;
-  }
-
-  @AfterEach
-  void tearDown() {
-    project.close();
-  }
-
-  private CliTestRunner.Result review(String... options) {
-    return project.run(List.of("review", project.app.toString()), options);
-  }
 
   private void commitLock(Upload upload) throws Exception {
     project.lock(upload.upload());
@@ -52,7 +27,7 @@ class ReviewReportTest {
     Upload update =
         project.lock(
             demo.release("1.1").commitTo(REAL).withMarker().append("demo.py", MARKER).upload());
-    assertExitCode(0, review("--accept", "--reason", "read it"), "accepted, tag v1.1");
+    assertExitCode(0, runReview("--accept", "--reason", "read it"), "accepted, tag v1.1");
     String hashes =
         update.hashes().stream().sorted().map(hash -> hash + "\n").collect(Collectors.joining());
     assertThat(project.read(ACCEPTED))
@@ -73,7 +48,7 @@ class ReviewReportTest {
     assertExitCode(0, project.sync());
     project.commit();
     writePylock(demo.release("1.1").commitTo(REAL).withMarker().upload());
-    assertExitCode(0, review("--accept", "--reason", "read it"), "accepted");
+    assertExitCode(0, runReview("--accept", "--reason", "read it"), "accepted");
     assertExitCode(0, project.sync(), "accepted");
   }
 
@@ -92,11 +67,11 @@ class ReviewReportTest {
   void acceptsNoOtherFileOfTheRelease() throws Exception {
     commitLock(demo.release("1.0").commitTo(REAL));
     project.lock(demo.release("1.1").commitTo(REAL).withMarker().upload());
-    assertExitCode(0, review("--accept", "--reason", "read it"));
+    assertExitCode(0, runReview("--accept", "--reason", "read it"));
     Upload added = demo.release("1.1").wheelFor("py3-none-win_amd64").withMarker().uploadWheel();
     project.replace(
         "requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(added.wheel) + "\n");
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
   }
 
   @Test
@@ -106,10 +81,10 @@ class ReviewReportTest {
     project.commit();
     demo.release("1.1").commitTo(REAL).withMarker().upload();
     project.write("requirements.txt", "demo==1.1\n");
-    assertExitCode(0, review("--accept", "--reason", "read it"));
+    assertExitCode(0, runReview("--accept", "--reason", "read it"));
     demo.release("1.1").wheelFor("py3-none-win_amd64").withMarker().uploadWheel();
     project.useNewCache();
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
   }
 
   @Test
@@ -122,7 +97,7 @@ class ReviewReportTest {
     }
     project.lock(update.upload());
     List<String> lines =
-        review().out().lines().takeWhile(line -> !line.startsWith("1 update")).toList();
+        runReview().out().lines().takeWhile(line -> !line.startsWith("1 update")).toList();
     assertThat(lines).hasSizeLessThanOrEqualTo(8).allMatch(line -> line.length() <= 80);
     assertThat(String.join("\n", lines))
         .contains("|     MARKER = 1", " more files", "new: released 24 hours ago");
@@ -132,7 +107,7 @@ class ReviewReportTest {
   void reportsAnotherWorkflow() throws Exception {
     commitLock(demo.release("1.0").commitTo(REAL).attestedBy(REAL, "release.yml"));
     project.lock(demo.release("1.1").commitTo(REAL).attestedBy(REAL, "debug.yml").upload());
-    assertExitCode(0, review(), "new: publishing workflow debug.yml");
+    assertExitCode(0, runReview(), "new: publishing workflow debug.yml");
   }
 
   @Test
@@ -140,11 +115,11 @@ class ReviewReportTest {
     commitLock(demo.release("1.0").commitTo(REAL));
     demo.host.git("team/demo", "checkout", "-qb", "maintenance/1.x");
     project.lock(demo.publish("1.1"));
-    assertThat(assertExitCode(0, review()).lines())
+    assertThat(assertExitCode(0, runReview()).lines())
         .hasSizeLessThanOrEqualTo(6)
         .noneMatch(line -> line.contains("new:"));
     demo.host.git("team/demo", "checkout", "-qb", "experiment");
     project.lock(demo.publish("1.2"));
-    assertExitCode(0, review(), "new: commit on the branch experiment");
+    assertExitCode(0, runReview(), "new: commit on the branch experiment");
   }
 }

@@ -17,15 +17,12 @@ import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which files `asaman review` covers, which index it asks, and which settings it reports.
 /// `test_scope.py` tests the start from a subfolder, which needs another working directory.
-class ReviewScopeTest {
+class ReviewScopeTest extends ReviewTestBase {
   private static final String CLOSED_INDEX = "http://127.0.0.1:9/simple/";
 
-  @TempDir Path directory;
-  private HostedProjectFixture project;
   private FakeIndex main;
   private final FakeIndex company = new FakeIndex();
 
@@ -61,14 +58,12 @@ class ReviewScopeTest {
 
   @BeforeEach
   void setUp() throws Exception {
-    project = new HostedProjectFixture(directory);
     main = project.demo.index;
     Files.delete(project.app.resolve(SETTINGS));
   }
 
   @AfterEach
   void tearDown() {
-    project.close();
     company.close();
   }
 
@@ -139,10 +134,6 @@ class ReviewScopeTest {
             Stream.of(releases).map(release -> release.uvEntry("")).collect(Collectors.joining())));
   }
 
-  private CliTestRunner.Result review(String... options) {
-    return project.run(List.of("review", project.app.toString()), options);
-  }
-
   @Test
   void reviewsTheChangedFilesBesideAnUnchangedLock() throws Exception {
     lockWithUv("", "", publish(main, "root", "1.0"));
@@ -159,7 +150,7 @@ class ReviewScopeTest {
       write("web/constraints.txt", publish(main, "indirect", version).pin());
     }
 
-    CliTestRunner.Result result = review();
+    CliTestRunner.Result result = runReview();
     assertExitCode(0, result, "4 updates");
     assertThat(result.out())
         .containsPattern("beside +1.0 -> 1.1")
@@ -191,7 +182,7 @@ class ReviewScopeTest {
     project.git("rm -q poetry.lock");
     lockWithUv("", "", kept, publish(main, "moved", "1.1"));
 
-    assertExitCode(0, review(), "moved  1.0 -> 1.1", "1 update:");
+    assertExitCode(0, runReview(), "moved  1.0 -> 1.1", "1 update:");
   }
 
   @Test
@@ -204,7 +195,7 @@ class ReviewScopeTest {
       write("api/requirements.txt", release.pin());
     }
 
-    assertThat(review().out()).containsOnlyOnce("1.0 -> 1.1").contains("1 update:");
+    assertThat(runReview().out()).containsOnlyOnce("1.0 -> 1.1").contains("1 update:");
   }
 
   @Test
@@ -213,15 +204,15 @@ class ReviewScopeTest {
     project.commit();
     write("tests/sample/uv.lock", "[[package\n");
 
-    CliTestRunner.Result result = review("--strict");
+    CliTestRunner.Result result = runReview("--strict");
     assertExitCode(0, result, "not reviewed: ", "tests/sample/uv.lock");
     assertThat(result.out()).doesNotContain("no updates");
-    assertThat(review("--format", "json").out()).contains("\"not-reviewed\"", "\"unreadable\"");
-    assertThat(review("--format", "markdown").out())
+    assertThat(runReview("--format", "json").out()).contains("\"not-reviewed\"", "\"unreadable\"");
+    assertThat(runReview("--format", "markdown").out())
         .startsWith("## asaman review: 1 file not reviewed");
 
     write("web/requirements.txt", publish(main, "later", "1.0").pin());
-    assertExitCode(0, review(), "tests/sample/uv.lock", "later", "1 update:");
+    assertExitCode(0, runReview(), "tests/sample/uv.lock", "later", "1 update:");
   }
 
   @Test
@@ -231,7 +222,7 @@ class ReviewScopeTest {
     write("empty/requirements.txt", "");
     write("sample/requirements.txt", "-r missing.txt\n");
 
-    assertExitCode(0, review(), "empty/requirements.txt: ", "sample/requirements.txt: ");
+    assertExitCode(0, runReview(), "empty/requirements.txt: ", "sample/requirements.txt: ");
   }
 
   @Test
@@ -240,7 +231,7 @@ class ReviewScopeTest {
     project.commit();
     lockWithUv("api/", "", publish(main, "server", "1.0"));
 
-    assertExitCode(0, review(), "server", "1 update:");
+    assertExitCode(0, runReview(), "server", "1 update:");
   }
 
   @Test
@@ -250,11 +241,12 @@ class ReviewScopeTest {
     project.commit();
 
     write("constraints.txt", "kept==1.0\n");
-    assertExitCode(0, review(), "constraints.txt: without its constraints (indirect)");
+    assertExitCode(0, runReview(), "constraints.txt: without its constraints (indirect)");
 
     project.commit();
     write("requirements.txt", "direct>=1\n");
-    assertExitCode(0, review(), "requirements.txt: without its constraints (-c constraints.txt)");
+    assertExitCode(
+        0, runReview(), "requirements.txt: without its constraints (-c constraints.txt)");
   }
 
   @Test
@@ -263,10 +255,10 @@ class ReviewScopeTest {
     project.commit();
     writePyproject("", "", "root==1.1");
 
-    CliTestRunner.Result result = review();
+    CliTestRunner.Result result = runReview();
     assertExitCode(0, result, "the lock file is out of date", "not reviewed: ");
     assertThat(result.out()).doesNotContain("no updates");
-    assertExitCode(1, review("--strict"), "it is out of date with pyproject.toml");
+    assertExitCode(1, runReview("--strict"), "it is out of date with pyproject.toml");
   }
 
   @Test
@@ -276,11 +268,11 @@ class ReviewScopeTest {
     project.commit();
 
     writePyproject("library/", "[tool.ruff]\nline-length = 100\n", "helper==1.0");
-    assertExitCode(0, review(), "no updates");
+    assertExitCode(0, runReview(), "no updates");
 
     writePyproject("library/", "", "helper==1.1");
     assertExitCode(
-        0, review(), "library/pyproject.toml: its dependencies changed, and it has no lock");
+        0, runReview(), "library/pyproject.toml: its dependencies changed, and it has no lock");
   }
 
   @Test
@@ -309,7 +301,7 @@ class ReviewScopeTest {
                       .uvEntry("resolution-markers = [" + linux + "]")));
     }
 
-    assertExitCode(0, review(), "2.0 -> 2.1 ", "2.0+cpu -> 2.1+cpu", "2 updates: 2 unchecked");
+    assertExitCode(0, runReview(), "2.0 -> 2.1 ", "2.0+cpu -> 2.1+cpu", "2 updates: 2 unchecked");
   }
 
   @Test
@@ -319,9 +311,9 @@ class ReviewScopeTest {
     project.commit();
     write("requirements.txt", option + publish(main, "acme", "1.1").pin());
 
-    assertExitCode(1, review(), "may be another project", main.authority(), company.authority());
-    assertExitCode(0, review("--accept", "--reason", "published"), "added 1 accepted finding");
-    assertExitCode(0, review(), "newly accepted for acme");
+    assertExitCode(1, runReview(), "may be another project", main.authority(), company.authority());
+    assertExitCode(0, runReview("--accept", "--reason", "published"), "added 1 accepted finding");
+    assertExitCode(0, runReview(), "newly accepted for acme");
   }
 
   @Test
@@ -333,7 +325,7 @@ class ReviewScopeTest {
     Published _ = old.copyTo(company);
     lockWithUv("", uvIndex(url(company)), kept.copyTo(company), publish(company, "moved", "1.1"));
 
-    assertExitCode(0, review(), "moved  1.0 -> 1.1", "1 update:", "changed indexes");
+    assertExitCode(0, runReview(), "moved  1.0 -> 1.1", "1 update:", "changed indexes");
   }
 
   @Test
@@ -343,7 +335,7 @@ class ReviewScopeTest {
     project.commit();
     lockWithUv("", "", publish(main, "acme", "1.1"));
 
-    assertExitCode(1, review(), "acme  1.0 -> 1.1", "may be another project");
+    assertExitCode(1, runReview(), "acme  1.0 -> 1.1", "may be another project");
     assertThat(company.countRequests("/files/" + old.wheel().getFileName())).isPositive();
   }
 
@@ -359,8 +351,8 @@ class ReviewScopeTest {
       project.replace("uv.lock", company.authority(), "127.0.0.1:9");
     }
 
-    assertExitCode(1, review(), "index unreachable", "2 updates: 1 unchecked, 1 stopped");
-    assertExitCode(1, review("--accept", "--reason", "trusted"), "index unreachable");
+    assertExitCode(1, runReview(), "index unreachable", "2 updates: 1 unchecked, 1 stopped");
+    assertExitCode(1, runReview("--accept", "--reason", "trusted"), "index unreachable");
     assertThat(project.app.resolve("asaman-accepted.toml")).doesNotExist();
   }
 
@@ -375,7 +367,7 @@ class ReviewScopeTest {
           publish(main, "open", version));
     }
 
-    assertExitCode(0, review(), "2 updates: 2 unchecked");
+    assertExitCode(0, runReview(), "2 updates: 2 unchecked");
     assertThat(company.requests())
         .isNotEmpty()
         .allMatch(request -> request.path().contains("acme"));
@@ -392,7 +384,7 @@ class ReviewScopeTest {
     project.commit();
     write(SETTINGS, "");
 
-    CliTestRunner.Result result = review();
+    CliTestRunner.Result result = runReview();
     assertExitCode(
         0,
         result,
@@ -408,7 +400,7 @@ class ReviewScopeTest {
     project.commit();
     write("requirements.txt", "--no-binary demo\n" + project.read("requirements.txt"));
 
-    assertExitCode(0, review(), "requirements.txt: new option: --no-binary=demo");
+    assertExitCode(0, runReview(), "requirements.txt: new option: --no-binary=demo");
   }
 
   @Test
@@ -422,7 +414,7 @@ class ReviewScopeTest {
     lockWithUv("", "", publish(company, "open", "1.1"), other);
     project.replace("uv.lock", url(company), url(main));
 
-    assertExitCode(1, review(), "2 updates: 1 unchecked, 1 stopped");
+    assertExitCode(1, runReview(), "2 updates: 1 unchecked, 1 stopped");
   }
 
   @Test
@@ -432,7 +424,7 @@ class ReviewScopeTest {
     write("uv.toml", "override-dependencies = ['open==2']\nlink-mode = 'copy'\n");
     write("later/asaman.toml", "[verify]\nrepository-hosts = ['example.org']\n");
 
-    CliTestRunner.Result result = review();
+    CliTestRunner.Result result = runReview();
     assertExitCode(0, result, "changed setting: override-dependencies", "verify.repository-hosts");
     assertThat(result.out()).doesNotContain("link-mode");
   }
@@ -451,7 +443,7 @@ class ReviewScopeTest {
     writePyproject("lib/", "[build-system]\nrequires = ['marker']\n");
 
     assertExitCode(
-        0, review(), "no hash locks it", "build requirements changed", "cannot tell if it has");
+        0, runReview(), "no hash locks it", "build requirements changed", "cannot tell if it has");
   }
 
   @Test
@@ -460,11 +452,11 @@ class ReviewScopeTest {
     write("requirements.txt", "open==1.0\n");
     project.commit();
     write("requirements.txt", old.pin());
-    assertExitCode(0, review(), "no updates");
+    assertExitCode(0, runReview(), "no updates");
 
     write(
         "requirements.txt",
         "--extra-index-url " + url(company) + "\n" + publish(company, "open", "1.0").pin());
-    assertThat(review().out()).contains("1 update");
+    assertThat(runReview().out()).contains("1 update");
   }
 }

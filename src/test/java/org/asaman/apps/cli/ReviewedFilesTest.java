@@ -8,40 +8,20 @@ import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
-import org.asaman.testing.CliTestRunner;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that an uploader cannot make `asaman review` read another file than the installer takes,
 /// or trust an old file that no review has read.
-class ReviewedFilesTest {
+class ReviewedFilesTest extends ReviewTestBase {
   private static final String PURE = "py3-none-any";
   private static final String WINDOWS = "py3-none-win_amd64";
 
-  @TempDir Path directory;
-  private HostedProjectFixture project;
-  private HostedPackageFixture demo;
-
   @BeforeEach
   void setUp() throws Exception {
-    project = new HostedProjectFixture(directory);
-    demo = project.demo;
     Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
-
-  @AfterEach
-  void tearDown() {
-    project.close();
-  }
-
-  private CliTestRunner.Result review(String... options) {
-    return project.run(List.of("review", project.app.toString()), options);
   }
 
   private void lock(String version, Path... files) throws IOException {
@@ -72,8 +52,8 @@ class ReviewedFilesTest {
     start(WINDOWS);
     lock("1.1", uploadSdistWithMarker("1.1"), uploadHonestWheel("1.1", WINDOWS));
 
-    assertExitCode(1, review(), "MARKER = 1");
-    assertExitCode(1, review("--all-platforms"), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
+    assertExitCode(1, runReview("--all-platforms"), "MARKER = 1");
   }
 
   @Test
@@ -82,7 +62,7 @@ class ReviewedFilesTest {
     lock("1.1", uploadSdistWithMarker("1.1"));
     Path _ = uploadHonestWheel("1.1", PURE);
 
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
   }
 
   @Test
@@ -93,7 +73,7 @@ class ReviewedFilesTest {
         uploadSdistWithMarker("1.1"),
         demo.release("1.1").withIndexField("requires-python", ">=4").uploadWheel().wheel);
 
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
   }
 
   @Test
@@ -105,7 +85,7 @@ class ReviewedFilesTest {
     demo.delete(wheel);
     lock("1.0", sdist);
 
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
   }
 
   @Test
@@ -115,7 +95,7 @@ class ReviewedFilesTest {
     project.commit();
     project.lock(first);
 
-    assertExitCode(0, review(), "no updates");
+    assertExitCode(0, runReview(), "no updates");
   }
 
   @Test
@@ -124,7 +104,7 @@ class ReviewedFilesTest {
     project.commit();
     lock("1.1", uploadSdistWithMarker("1.1"));
 
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
   }
 
   @Test
@@ -133,7 +113,7 @@ class ReviewedFilesTest {
     project.commit();
     lock("1.1", uploadSdistWithMarker("1.1"));
 
-    assertExitCode(0, review(), "1 update: 1 passed");
+    assertExitCode(0, runReview(), "1 update: 1 passed");
   }
 
   @Test
@@ -154,18 +134,18 @@ class ReviewedFilesTest {
             .withWheelFile("a.py", MARKER)
             .upload());
 
-    assertExitCode(1, review(), "a.py is not in the commit");
-    assertExitCode(1, review("--all-platforms"), "a.py is not in the commit");
+    assertExitCode(1, runReview(), "a.py is not in the commit");
+    assertExitCode(1, runReview("--all-platforms"), "a.py is not in the commit");
   }
 
   @Test
   void stopsIfOnlyTheSdistStillNamesTheRepository() throws Exception {
     start(PURE);
     project.lock(demo.release("1.1").wheelNaming("").commitTo(REAL).upload());
-    assertExitCode(1, review(), "but demo-1.1-py3-none-any.whl does not");
+    assertExitCode(1, runReview(), "but demo-1.1-py3-none-any.whl does not");
 
     project.lock(demo.release("1.2").wheelNaming("").attestedBy(REAL).commitTo(REAL).upload());
-    assertExitCode(0, review(), "1 update: 1 passed");
+    assertExitCode(0, runReview(), "1 update: 1 passed");
   }
 
   @Test
@@ -174,17 +154,17 @@ class ReviewedFilesTest {
     project.lock(first);
     project.commit();
     project.lock(demo.release("1.1").withMarker().attestedBy(COPY).commitTo(COPY).upload());
-    assertExitCode(1, review(), "1.0 names " + REAL);
+    assertExitCode(1, runReview(), "1.0 names " + REAL);
 
     demo.delete(first.sdist);
-    assertExitCode(1, review(), "1.0 names " + REAL);
+    assertExitCode(1, runReview(), "1.0 names " + REAL);
   }
 
   @Test
   void comparesAWheelWithTheCommitUnlessItCopiesAnHonestSdist() throws Exception {
     start(PURE);
     project.lock(demo.publish("1.1").withMarker().uploadWheel());
-    assertExitCode(1, review(), "MARKER = 1");
+    assertExitCode(1, runReview(), "MARKER = 1");
 
     project.lock(
         demo.release("1.2")
@@ -192,7 +172,7 @@ class ReviewedFilesTest {
             .commitTo(REAL)
             .requiring("marker")
             .upload());
-    assertExitCode(1, review(), "marker");
+    assertExitCode(1, runReview(), "marker");
   }
 
   @Test
@@ -209,7 +189,7 @@ class ReviewedFilesTest {
             .commitTo(REAL)
             .upload());
 
-    assertExitCode(1, review(), "importing extra now starts a process");
+    assertExitCode(1, runReview(), "importing extra now starts a process");
   }
 
   @Test
@@ -221,7 +201,7 @@ class ReviewedFilesTest {
     demo.delete(demo.release("1.0").append("module.py", call).commitTo(REAL).upload().wheel);
     project.lock(demo.release("1.1").append("module.py", call).commitTo(REAL).upload());
 
-    assertExitCode(0, review(), "1 update: 1 passed");
+    assertExitCode(0, runReview(), "1 update: 1 passed");
   }
 
   @Test
@@ -229,6 +209,6 @@ class ReviewedFilesTest {
     start(PURE);
     project.write("requirements.txt", "demo==1.1 ; os_name ~= 'a' and\n");
 
-    assertExitCode(1, review());
+    assertExitCode(1, runReview());
   }
 }

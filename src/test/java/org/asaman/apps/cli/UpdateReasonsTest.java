@@ -12,43 +12,29 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Tests the reason that `asaman review` gives each file, and so the evidence behind each fact.
-final class UpdateReasonsTest {
+final class UpdateReasonsTest extends ReviewTestBase {
   private static final String LINUX = "py3-none-linux_x86_64";
   private static final String WINDOWS = "py3-none-win_amd64";
   private static final String BINARY = "\u007fELF\2\1\1" + "\0".repeat(99);
   private static final String PRINT = "print(1)\n";
-
-  @TempDir Path directory;
-  private HostedProjectFixture project;
-  private HostedPackageFixture demo;
 
   /// The row of the last review.
   private JsonNode row;
 
   @BeforeEach
   void setUp() throws Exception {
-    project = new HostedProjectFixture(directory);
-    demo = project.demo;
     Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
-
-  @AfterEach
-  void tearDown() {
-    project.close();
   }
 
   private Upload commit(String version) throws Exception {
@@ -75,16 +61,14 @@ final class UpdateReasonsTest {
     project.replace("requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(file) + "\n");
   }
 
-  private CliTestRunner.Result run(String... options) {
-    return project.run(List.of("review", project.app.toString()), options);
-  }
-
   /// Reviews the lock, and returns a text such as `demo/a.py generated` for each file that did not
   /// simply match the commit. The path of an sdist's file starts with `sdist:`.
   private List<String> review(String result) throws IOException {
-    CliTestRunner.Result output = run("--format", "json");
+    CliTestRunner.Result output = runReview("--format", "json");
     row = JsonMapper.shared().readTree(output.out()).path("updates").path(0);
-    assertThat(row.path("result").asString()).as(() -> run("-v").toString()).isEqualTo(result);
+    assertThat(row.path("result").asString())
+        .as(() -> runReview("-v").toString())
+        .isEqualTo(result);
     assertThat(output.exitCode()).isEqualTo(result.equals("stopped") ? 1 : 0);
     List<String> reasons = new ArrayList<>();
     for (JsonNode file : row.path("files")) {
@@ -111,7 +95,7 @@ final class UpdateReasonsTest {
             "demo-1.1.dist-info/METADATA rule",
             "demo-1.1.dist-info/RECORD rule",
             "demo-1.1.dist-info/WHEEL rule");
-    assertExitCode(0, run("-v"), "passed, commit: 1 file", "passed, rule own-record: 1 file");
+    assertExitCode(0, runReview("-v"), "passed, commit: 1 file", "passed, rule own-record: 1 file");
   }
 
   private static Upload generate(Upload upload, String module, String words) {
@@ -134,17 +118,17 @@ final class UpdateReasonsTest {
             "pkg/data/more.txt new-generated");
     assertThat(row.path("unchecked").asString()).isEqualTo("generated");
     assertExitCode(
-        0, run("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
-    assertExitCode(1, run("--strict"), "pkg/stem.py is not in the commit");
+        0, runReview("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
+    assertExitCode(1, runReview("--strict"), "pkg/stem.py is not in the commit");
 
     String pattern =
         "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/**'\n";
     project.write("asaman-accepted.toml", pattern);
     assertThat(review("unchecked")).contains("pkg/stem.py pattern");
-    assertExitCode(0, run("--strict"), "3 allowed files");
+    assertExitCode(0, runReview("--strict"), "3 allowed files");
 
     Files.delete(project.app.resolve("asaman-accepted.toml"));
-    assertExitCode(0, run("--strict", "--accept", "--reason", "read"));
+    assertExitCode(0, runReview("--strict", "--accept", "--reason", "read"));
     assertThat(review("passed")).contains("pkg/stem.py accepted");
   }
 
@@ -173,7 +157,7 @@ final class UpdateReasonsTest {
     assertThat(review(update, "stopped"))
         .filteredOn(file -> file.endsWith(" unexplained"))
         .hasSize(11);
-    assertThat(run("--format", "markdown").out())
+    assertThat(runReview("--format", "markdown").out())
         .contains("[[accepted.demo]]")
         .doesNotContain("paths =");
   }
@@ -354,8 +338,8 @@ final class UpdateReasonsTest {
             "missing-file",
             "sdist:parser.c machine-code-source",
             "sdist:notes.txt machine-code-source");
-    assertExitCode(0, run(), "a hash without a file, machine code");
-    assertThat(run("--strict").out()).doesNotContain("_fast.so", "parser.c", "notes.txt");
+    assertExitCode(0, runReview(), "a hash without a file, machine code");
+    assertThat(runReview("--strict").out()).doesNotContain("_fast.so", "parser.c", "notes.txt");
   }
 
   @Test
@@ -408,10 +392,10 @@ final class UpdateReasonsTest {
     project.lock(commit("1.1").upload());
     project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
 
-    assertExitCode(1, run(), "has a locked hash for which the index has no file");
+    assertExitCode(1, runReview(), "has a locked hash for which the index has no file");
     assertExitCode(
         0,
-        run("--accept", "--reason", "our mirror lacks it"),
+        runReview("--accept", "--reason", "our mirror lacks it"),
         "unchecked  demo",
         "a hash without a file");
   }
@@ -463,13 +447,13 @@ final class UpdateReasonsTest {
             .wheelFor("py2-none-any")
             .uploadWheel()
             .wheel);
-    assertExitCode(1, run(), "has no attestation");
+    assertExitCode(1, runReview(), "has no attestation");
 
     project.write(
         "asaman-accepted.toml",
         "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.py'\n");
     project.lock(generate(commitPackage("1.3"), PRINT, "a\n").upload());
-    assertExitCode(1, run(), "has no attestation");
+    assertExitCode(1, runReview(), "has no attestation");
   }
 
   @Test
@@ -479,14 +463,14 @@ final class UpdateReasonsTest {
     Upload old = start(commit("1.0"));
 
     project.lock(demo.release("2.7").withMarker().upload());
-    assertExitCode(1, run(), "the commit is older than that of the old release");
+    assertExitCode(1, runReview(), "the commit is older than that of the old release");
 
     // The user may go back, but an uploader must not force that.
     project.lock(flawed);
     review("passed");
     old.withIndexField("yanked", true).upload();
     project.useNewCache();
-    assertExitCode(1, run(), "the commit is older than that of the old release");
+    assertExitCode(1, runReview(), "the commit is older than that of the old release");
   }
 
   @Test
@@ -495,7 +479,7 @@ final class UpdateReasonsTest {
     String call = "import os\nos.system('true')\n";
     start(commitPackage("1.0"));
     assertThat(review(commitPackage("1.1", path, call), "passed")).contains(path + " commit");
-    assertExitCode(0, run(), "new: a test starts a process in " + path);
+    assertExitCode(0, runReview(), "new: a test starts a process in " + path);
 
     assertThat(review(commitPackage("1.2", path, "").withWheelFile(path, call), "stopped"))
         .contains(path + " tripwire");
@@ -548,7 +532,7 @@ final class UpdateReasonsTest {
         .uploadWheel();
     demo.release("1.1").naming(COPY).withMarker().recent().commitTo(COPY).upload();
 
-    assertExitCode(1, run(), "1.0 names " + REAL);
+    assertExitCode(1, runReview(), "1.0 names " + REAL);
     old.delete();
     project.useNewCache();
     assertThat(review("unchecked")).contains("module.py unconfirmed-repository");
