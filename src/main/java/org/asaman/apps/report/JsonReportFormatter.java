@@ -15,6 +15,7 @@ import org.asaman.proof.compare.diff.ChangedFiles;
 import org.asaman.proof.reproducibility.NondeterminismFinding;
 import org.asaman.proof.reproducibility.NondeterminismFindingFormatter;
 import org.asaman.proof.reproducibility.WheelReproducibilityResult;
+import org.asaman.proof.service.ReleaseComparer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -75,24 +76,19 @@ public final class JsonReportFormatter {
   }
 
   /// Returns the JSON report of `asaman diff` when at least one argument is `NAME==VERSION`.
-  ///
-  /// @param notes the `note:` messages that explain which two files were compared
   public static String formatReleaseDiffReport(
-      String programVersion,
-      String leftName,
-      String rightName,
-      List<String> notes,
-      ChangedFiles changes) {
+      String programVersion, ReleaseComparer.Result result) {
+    ChangedFiles changes = result.changes();
     ArchiveComparisonResult comparison =
         new ArchiveComparisonResult(
-            leftName,
-            rightName,
+            result.leftName(),
+            result.rightName(),
             changes.leftDigest(),
             changes.rightDigest(),
             changes.grade(),
             changes.files().stream().map(ChangedFile::toDifference).toList());
     Map<String, Object> document = createDiffDocument(programVersion, comparison, List.of());
-    document.put("notes", notes);
+    document.put("notes", result.notes());
     document.put("files", changes.files().stream().map(ChangedFileJson::new).toList());
     return serialize(document);
   }

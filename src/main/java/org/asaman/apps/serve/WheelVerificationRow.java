@@ -4,8 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.result.DistributionFileId;
@@ -123,18 +121,15 @@ public record WheelVerificationRow(
   /// Returns the verification summary, followed by the result of comparing the release with its Git
   /// repository, if available.
   public String formatDetails() {
-    return Stream.concat(
-            Stream.of(summary),
-            repositoryResult
-                .map(checkResult ->
-                    checkResult.label()
-                        + ": "
-                        + (checkResult.status() == GitRepositoryCheckResult.Status.VERIFIED
-                            ? checkResult.source().orElseThrow().repositoryUrl()
-                            : checkResult.summary()))
-                .stream())
-        .filter(text -> !text.isEmpty())
-        .collect(Collectors.joining("; "));
+    if (repositoryResult.isEmpty()) {
+      return summary;
+    }
+    GitRepositoryCheckResult check = repositoryResult.get();
+    String detail =
+        check.status() == GitRepositoryCheckResult.Status.VERIFIED
+            ? check.source().orElseThrow().repositoryUrl()
+            : check.summary();
+    return (summary.isEmpty() ? "" : summary + "; ") + check.label() + ": " + detail;
   }
 
   /// Returns the result of comparing the release with its Git repository, or empty if that

@@ -1,6 +1,5 @@
 package org.asaman.sync.describe;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,10 +18,12 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.evidence.WheelBuildInputInventory;
 import org.asaman.sync.plan.PlannedWheel;
@@ -143,11 +144,10 @@ public record BuildInventory(
   }
 
   private static List<Path> filesBelow(Path folder) {
-    try (Stream<Path> files = Files.walk(folder.toRealPath())) {
-      return files.filter(Files::isRegularFile).toList();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(folder, e);
-    }
+    return ExceptionTranslator.read(folder, () -> DirectoryLister.walk(folder.toRealPath()))
+        .stream()
+        .filter(Files::isRegularFile)
+        .toList();
   }
 
   private static List<WheelBuildInputInventory> describe(PlannedWheel planned, SyncPlan plan) {

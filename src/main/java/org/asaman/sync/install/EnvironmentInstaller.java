@@ -74,16 +74,15 @@ record EnvironmentInstaller(
     Path findLinks = host.store().createTempFolder("install");
     StringBuilder lines = new StringBuilder();
     for (WheelFile wheel : wheels) {
-      hasher.read(wheel).sha256ByPath().keySet().stream()
-          .filter(WheelPath::mayReplaceInterpreter)
-          .findFirst()
-          .ifPresent(member -> {
-            throw AsamanException.outdated(
-                wheel.file(),
-                "the wheel would replace the environment's Python",
-                List.of(member),
-                Hint.of("do not install the wheel, and find out who added this file to it"));
-          });
+      for (String member : hasher.read(wheel).sha256ByPath().keySet()) {
+        if (WheelPath.mayReplaceInterpreter(member)) {
+          throw AsamanException.outdated(
+              wheel.file(),
+              "the wheel would replace the environment's Python",
+              List.of(member),
+              Hint.of("do not install the wheel, and find out who added this file to it"));
+        }
+      }
       try {
         Files.copy(wheel.file(), findLinks.resolve(wheel.fileName()));
       } catch (IOException e) {

@@ -229,19 +229,12 @@ final class ExtraneousPackages {
 
   private List<Requirement> requirements(
       VirtualEnvironment environment, Release release, Set<String> extras) {
-    List<Requirement> requirements = new ArrayList<>();
-    for (String line :
-        PackageMetadataHeaders.parse(readMetadata(environment, release, "METADATA").getBytes(UTF_8))
-            .values("Requires-Dist")) {
-      try {
-        Optional.of(Requirement.parse(line.strip()))
-            .filter(requirement -> requirement.appliesTo(markers, extras))
-            .ifPresent(requirements::add);
-      } catch (IllegalArgumentException _) {
-        // Skip an invalid requirement, which no installer could use either.
-      }
-    }
-    return requirements;
+    byte[] metadata = readMetadata(environment, release, "METADATA").getBytes(UTF_8);
+    // Skip an invalid requirement, which no installer could use either.
+    return PackageMetadataHeaders.parse(metadata).values("Requires-Dist").stream()
+        .flatMap(line -> Requirement.tryParse(line.strip()).stream())
+        .filter(requirement -> requirement.isKnownToApply(markers, extras))
+        .toList();
   }
 
   private static String readMetadata(VirtualEnvironment environment, Release release, String file) {

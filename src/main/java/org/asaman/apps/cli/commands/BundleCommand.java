@@ -131,13 +131,9 @@ public final class BundleCommand extends AbstractCliCommand {
                             bundleFile));
     if (!commonOptions.quiet) {
       double megabytes = digestsByPath.values().stream().mapToLong(Digest::size).sum() / 1e6;
+      String fileCount = ProblemFormatter.pluralize(digestsByPath.size(), "file");
       console.printLine(
-          String.format(
-              Locale.ROOT,
-              "%s: %s, %.1f MB",
-              bundleFile,
-              ProblemFormatter.pluralize(digestsByPath.size(), "file"),
-              megabytes));
+          String.format(Locale.ROOT, "%s: %s, %.1f MB", bundleFile, fileCount, megabytes));
     }
     return ExitCode.OK;
   }

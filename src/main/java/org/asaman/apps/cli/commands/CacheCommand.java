@@ -222,11 +222,7 @@ public final class CacheCommand extends AbstractCliCommand {
     sizes.forEach((section, size) -> {
       if (size.count() > 0) {
         console.printLine(
-            String.format(
-                Locale.ROOT,
-                "%9s  %s",
-                formatSize(size.bytes()),
-                SECTION_DESCRIPTIONS.get(section)));
+            "%9s  %s".formatted(formatSize(size.bytes()), SECTION_DESCRIPTIONS.get(section)));
       }
     });
   }

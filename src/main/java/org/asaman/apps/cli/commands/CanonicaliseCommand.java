@@ -142,12 +142,14 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     try {
       Path workDirectory = Files.createTempDirectory("asaman-");
       try {
-        NormalizedArchive normalizedArchive =
-            normalizeCopy(
-                file,
-                copyToWorkDirectory(file, workDirectory, inPlace),
-                workDirectory,
-                entryTimestampSeconds);
+        Path copy = copyToWorkDirectory(file, workDirectory, inPlace);
+        NormalizedArchive normalizedArchive;
+        try {
+          normalizedArchive = createNormalizedArchive(copy, workDirectory, entryTimestampSeconds);
+        } catch (AsamanException e) {
+          throw new AsamanException(
+              withOriginalPath(e.problem(), copy.toString(), file.toString()), e);
+        }
         boolean changed = !normalizedArchive.changes().isEmpty();
         if (outputDirectory.isPresent() || (inPlace && changed)) {
           writeOutput(normalizedArchive.file(), file);
@@ -179,15 +181,6 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
       long _ = Files.copy(in, copy);
     }
     return copy;
-  }
-
-  private static NormalizedArchive normalizeCopy(
-      Path file, Path copy, Path workDirectory, long epochSeconds) {
-    try {
-      return createNormalizedArchive(copy, workDirectory, epochSeconds);
-    } catch (AsamanException e) {
-      throw new AsamanException(withOriginalPath(e.problem(), copy.toString(), file.toString()), e);
-    }
   }
 
   private static NormalizedArchive createNormalizedArchive(

@@ -164,13 +164,7 @@ public final class DiffCommand extends AbstractCliCommand {
     }
     reportWriter.writeReports(
         console,
-        () ->
-            JsonReportFormatter.formatReleaseDiffReport(
-                AsamanVersion.nameAndVersion(),
-                result.leftName(),
-                result.rightName(),
-                result.notes(),
-                result.changes()));
+        () -> JsonReportFormatter.formatReleaseDiffReport(AsamanVersion.nameAndVersion(), result));
     return result.changes().grade();
   }
 

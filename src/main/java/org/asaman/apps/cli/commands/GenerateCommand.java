@@ -132,12 +132,8 @@ public final class GenerateCommand extends AbstractCliCommand {
         requirementsFiles.size() > 1,
         "`asaman-generate` accepts only one requirements file, except with `--check`",
         Hint.of("run the command once for each file"));
-    printSummary(
-        createWriter()
-            .write(
-                requirementsFiles.getFirst(),
-                savedSelection -> resolveSelection(requirementsFiles.getFirst(), savedSelection)),
-        "");
+    Path input = requirementsFiles.getFirst();
+    printSummary(createWriter().write(input, saved -> resolveSelection(input, saved)), "");
     return ExitCode.OK;
   }
 
@@ -171,13 +167,10 @@ public final class GenerateCommand extends AbstractCliCommand {
     List<Problem> problems = new ArrayList<>();
     for (Path input : inputs) {
       try {
+        String command = formatRegenerateCommand(input);
         printSummary(
             createWriter()
-                .check(
-                    input,
-                    savedSelection -> resolveSelection(input, savedSelection),
-                    skipHashCheck,
-                    formatRegenerateCommand(input)),
+                .check(input, saved -> resolveSelection(input, saved), skipHashCheck, command),
             skipHashCheck ? "up to date, hashes not checked: " : "up to date: ");
       } catch (AsamanException e) {
         problems.add(e.problem());
@@ -211,16 +204,13 @@ public final class GenerateCommand extends AbstractCliCommand {
 
   private void printSummary(VerifiedFileWriter.Generated generatedFile, String statusPrefix) {
     VerifiedFile file = generatedFile.content();
+    String published =
+        file.published().stream().map(Release::displayName).collect(Collectors.joining(", "));
     console.printLine(
         generatedFile.path()
             + (": " + statusPrefix + ProblemFormatter.pluralize(file.lines().size(), "requirement"))
             + (", " + ProblemFormatter.pluralize(file.hashes(), "wheel"))
-            + (file.published().isEmpty()
-                ? ""
-                : "; not built from source: "
-                    + file.published().stream()
-                        .map(Release::displayName)
-                        .collect(Collectors.joining(", "))));
+            + (published.isEmpty() ? "" : "; not built from source: " + published));
   }
 
   /// Returns the shell command that regenerates an outdated file: the current command without

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.SyncChangeFormatter;
 import org.asaman.engine.event.ProgressListener;
@@ -182,13 +182,9 @@ public final class LockCommand extends AbstractCliCommand {
       SyncChangeFormatter.formatChanges(changes, true).forEach(console::status);
       SyncChangeFormatter.formatLockDiff(lockResult.changes()).forEach(console::status);
       if (!droppedOptions.isEmpty() && !request.packages().isSynced()) {
+        String options = String.join(" ", droppedOptions);
         console.warning(
-            Message.of(
-                    "the build lock "
-                        + lockFile
-                        + " no longer includes `"
-                        + String.join(" ", droppedOptions)
-                        + "`")
+            Message.of("the build lock " + lockFile + " no longer includes `" + options + "`")
                 .withCause("`asaman lock` does not remember these options from earlier runs")
                 .withHints(Hint.of("pass them again, or use `asaman sync`, which saves them")));
       }
@@ -219,13 +215,12 @@ public final class LockCommand extends AbstractCliCommand {
   }
 
   private void printSummary(MultiTargetBuildLock lock, String prefix) {
-    console.printLine(
-        prefix
-            + lock.locks().stream()
-                .map(targetLock ->
-                    formatCounts(targetLock)
-                        + (lock.locks().size() > 1 ? " for Python " + targetLock.target() : ""))
-                .collect(Collectors.joining("; ")));
+    StringJoiner summary = new StringJoiner("; ", prefix, "");
+    for (BuildLock target : lock.locks()) {
+      summary.add(
+          formatCounts(target) + (lock.locks().size() > 1 ? " for Python " + target.target() : ""));
+    }
+    console.printLine(summary.toString());
   }
 
   private String formatCounts(BuildLock lock) {

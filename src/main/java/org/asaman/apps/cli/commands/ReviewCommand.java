@@ -16,7 +16,6 @@ import org.asaman.apps.cli.commands.ProjectReviews.ProjectReview;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
-import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerifyCommandLine;
 import org.asaman.engine.event.ProgressEvent;
@@ -101,7 +100,6 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
   @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
-  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   private final Supplier<VerifyTargets> lockFiles = new Lazy<>(this::findLockFiles);
@@ -164,8 +162,7 @@ public final class ReviewCommand extends AbstractCliCommand {
   @Override
   public Integer call() throws InterruptedException {
     commonOptions.checkUsage();
-    reportPrinter.checkUsage(reportWriter);
-    reportWriter.prepare(console);
+    reportPrinter.prepare(console);
     acceptOptions.checkUsage(List.of());
     List<Path> roots =
         files.isEmpty()
@@ -269,7 +266,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     VerificationReport report =
         VerificationReport.ofReview(
             verification, reviews.listUncheckable(), config.settingsFile(), command);
-    reportPrinter.print(report, console, commonOptions, reportWriter);
+    reportPrinter.print(report, console, commonOptions);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 

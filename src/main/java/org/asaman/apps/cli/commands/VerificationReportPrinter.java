@@ -13,6 +13,7 @@ import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerificationReportTextPrinter;
 import org.asaman.apps.report.VerificationSarifFormatter;
 import org.asaman.formats.problem.Hint;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Prints the verification report as text, JSON, Markdown or SARIF, as selected by `--format`.
@@ -35,20 +36,20 @@ final class VerificationReportPrinter {
       description = "The output format: text (the default), json, markdown or sarif.")
   ReportFormat format = ReportFormat.TEXT;
 
-  void checkUsage(ReportFileWriter reportWriter) {
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
+
+  /// Validates the options. Call this before the command prints anything.
+  void prepare(Console console) {
     throwUsageIf(
         format != ReportFormat.TEXT
             && format != ReportFormat.JSON
             && reportWriter.writesJsonToStdout(),
         "`--json -` and `--format " + format + "` both write to standard output",
         Hint.of("pass a file name to `--json`"));
+    reportWriter.prepare(console);
   }
 
-  void print(
-      VerificationReport report,
-      Console console,
-      CommonCommandOptions commonOptions,
-      ReportFileWriter reportWriter) {
+  void print(VerificationReport report, Console console, CommonCommandOptions commonOptions) {
     if (format != ReportFormat.TEXT) {
       console.reserveStdout();
     }

@@ -165,7 +165,6 @@ public class VerifyCommand extends AbstractCliCommand {
   Optional<String> since = Optional.empty();
 
   @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
-  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
   @Mixin AttestationSigningOptions signingOptions = new AttestationSigningOptions();
 
@@ -293,8 +292,7 @@ public class VerifyCommand extends AbstractCliCommand {
   public Integer call() throws InterruptedException {
     commonOptions.checkUsage();
     checkConflictingOptions();
-    reportPrinter.checkUsage(reportWriter);
-    reportWriter.prepare(console);
+    reportPrinter.prepare(console);
     throwUsageIf(maxBuildAttempts < 1, "`--tries` must be at least 1, but is " + maxBuildAttempts);
     Optional<VerificationResultLabel> requiredResult = parseRequiredResult();
     checkRequirementsExist();
@@ -621,39 +619,39 @@ public class VerifyCommand extends AbstractCliCommand {
         AcceptedFindingsStore.read(resolvedTargets, plan.projectFile(), plan.options().policy())
             .createProjectPolicies(resolvedTargets)
             .evaluate(result.verification());
-    VerificationFixSuggester.createWarnings(
-            VerificationReport.of(
-                verification, List.of(), plan.config().settingsFile(), describeCommandLine(plan)))
+    VerificationFixSuggester.createWarnings(createReport(plan, verification, List.of()))
         .forEach(console::warning);
     return verification;
   }
 
   private void printReport(VerificationPlan plan, VerificationRunResult verification) {
-    reportPrinter.print(
-        VerificationReport.of(
-            verification,
-            plan.localWheels().isPresent()
-                ? List.of()
-                : ObsoleteAllowlistEntry.findAll(
-                    plan.config().verify(), verification, plan.targets().dependencyFiles()),
-            plan.config().settingsFile(),
-            describeCommandLine(plan)),
-        console,
-        commonOptions,
-        reportWriter);
+    List<ObsoleteAllowlistEntry> obsoleteEntries =
+        plan.localWheels().isPresent()
+            ? List.of()
+            : ObsoleteAllowlistEntry.findAll(
+                plan.config().verify(), verification, plan.targets().dependencyFiles());
+    reportPrinter.print(createReport(plan, verification, obsoleteEntries), console, commonOptions);
   }
 
-  private VerifyCommandLine describeCommandLine(VerificationPlan plan) {
+  private VerificationReport createReport(
+      VerificationPlan plan,
+      VerificationRunResult verification,
+      List<ObsoleteAllowlistEntry> obsoleteEntries) {
     List<VirtualEnvironment> environments = plan.targets().environments();
-    return new VerifyCommandLine(
-        VerifyCommandLine.Subcommand.VERIFY,
-        repeatableArguments().withTargets(targets),
-        environments.size() == 1 ? Optional.of(environments.getFirst().root()) : Optional.empty(),
-        console.isSyncedProject(),
-        _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()),
-        plan.baseline().isEmpty()
-            ? List.of()
-            : repeatableArguments().forDiff(plan.targets().dependencyFiles()));
+    VerifyCommandLine command =
+        new VerifyCommandLine(
+            VerifyCommandLine.Subcommand.VERIFY,
+            repeatableArguments().withTargets(targets),
+            environments.size() == 1
+                ? Optional.of(environments.getFirst().root())
+                : Optional.empty(),
+            console.isSyncedProject(),
+            _ -> AcceptedFindingsStore.resolveFindingsFile(plan.projectFile()),
+            plan.baseline().isEmpty()
+                ? List.of()
+                : repeatableArguments().forDiff(plan.targets().dependencyFiles()));
+    return VerificationReport.of(
+        verification, obsoleteEntries, plan.config().settingsFile(), command);
   }
 
   private VerifyTargets parseTargets() {
@@ -681,7 +679,7 @@ public class VerifyCommand extends AbstractCliCommand {
                 Map.entry("--machine-code", machineCodeOption.enabled),
                 Map.entry("--accept", acceptOptions.enabled),
                 Map.entry("--sign", signingOptions.keyFile.isPresent()),
-                Map.entry("--html", reportWriter.htmlFile.isPresent()),
+                Map.entry("--html", reportPrinter.reportWriter.htmlFile.isPresent()),
                 Map.entry("--recipes", recipeDirectory.isPresent()))
             .filter(Map.Entry::getValue)
             .map(Map.Entry::getKey)
