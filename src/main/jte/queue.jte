@@ -1,6 +1,6 @@
 @import java.util.List
-@import org.asaman.apps.serve.WheelVerificationRow
-@param List<WheelVerificationRow> wheels
+@import org.asaman.apps.serve.StoredWheelVerification
+@param List<StoredWheelVerification> wheels
 @param long waiting
 
 @template.layout(title = "Queue", place = "queue", content = @`

@@ -1,12 +1,12 @@
 @import java.util.List
-@import org.asaman.apps.serve.WheelVerificationRow
-@param List<WheelVerificationRow> wheels
+@import org.asaman.apps.serve.StoredWheelVerification
+@param List<StoredWheelVerification> wheels
 @param boolean withNames = true
 
 <table class="wheels">
 <thead><tr>@if(withNames)<th scope="col">Package</th>@endif<th scope="col">Version</th><th scope="col">Result</th><th scope="col">Why</th><th scope="col" class="number">When (UTC)</th></tr></thead>
 <tbody>
-@for(WheelVerificationRow wheel : wheels)
+@for(StoredWheelVerification wheel : wheels)
 <tr class="${wheel.statusLabel()}">
 @if(withNames)<th scope="row"><a href="/project/${wheel.project()}">${wheel.project()}</a></th>@endif
 <td class="of">@if(wheel.isDone())<a href="/wheel/${wheel.sha256()}">${wheel.version()}</a>@else${wheel.version()}@endif</td>

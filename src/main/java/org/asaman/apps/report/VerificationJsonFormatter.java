@@ -169,24 +169,24 @@ public final class VerificationJsonFormatter {
     }
 
     private static List<String> listFindingPaths(VerificationCheckResult outcome) {
-      return outcome.findingsWithoutNotes().stream().map(VerificationFinding::path).toList();
+      return outcome.majorFindings().stream().map(VerificationFinding::path).toList();
     }
   }
 
   /// The JSON form of a finding, with an excerpt of its file.
   ///
   /// @param line the source line number, if the finding is about new behavior in an updated package
-  record NoteJson(
+  record FindingSummaryJson(
       String member,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> line,
       String what,
       List<DiffPreviewSelector.Line> preview) {
-    static NoteJson of(VerificationFinding note) {
-      return new NoteJson(
-          note.path(),
-          note.newBehavior().map(behavior -> behavior.line()),
-          VerificationMessageFormatter.describeFinding(note),
-          DiffPreviewSelector.selectLines(note, DiffPreviewSelector.MAX_LINES_IN_JSON));
+    static FindingSummaryJson of(VerificationFinding finding) {
+      return new FindingSummaryJson(
+          finding.path(),
+          finding.newBehavior().map(behavior -> behavior.line()),
+          VerificationMessageFormatter.describeFinding(finding),
+          DiffPreviewSelector.selectLines(finding, DiffPreviewSelector.MAX_LINES_IN_JSON));
     }
   }
 
@@ -195,15 +195,15 @@ public final class VerificationJsonFormatter {
       Optional<String> previous,
       Optional<String> unchecked,
       List<String> causes,
-      List<NoteJson> members,
-      List<NoteJson> notes) {
+      List<FindingSummaryJson> members,
+      List<FindingSummaryJson> notes) {
     static UpdateJson of(UpdateCheckResult update) {
       return new UpdateJson(
           update.previous().map(Version::toString),
           update.obstacle().map(problem -> problem.reason().toString()),
           update.changes().problems().stream().map(problem -> problem.reason().toString()).toList(),
-          update.changes().blockingFindings().stream().map(NoteJson::of).toList(),
-          update.changes().notes().stream().map(NoteJson::of).toList());
+          update.changes().blockingFindings().stream().map(FindingSummaryJson::of).toList(),
+          update.changes().minorFindings().stream().map(FindingSummaryJson::of).toList());
     }
   }
 
@@ -286,8 +286,8 @@ public final class VerificationJsonFormatter {
   record WheelEntryJson(
       @JsonUnwrapped WheelVerificationResultJson wheel,
       VerificationResultLabel outcome,
-      List<NoteJson> notes,
-      List<NoteJson> news,
+      List<FindingSummaryJson> notes,
+      List<FindingSummaryJson> news,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpdateJson> update,
       List<AcceptedFindingJson> accepted,
       UnacceptedFindingsJson open,
@@ -302,8 +302,8 @@ public final class VerificationJsonFormatter {
       return new WheelEntryJson(
           WheelVerificationResultJson.of(result),
           result.wheelComparison().label(),
-          result.notes().stream().map(NoteJson::of).toList(),
-          result.publication().newCapabilities().stream().map(NoteJson::of).toList(),
+          result.minorFindings().stream().map(FindingSummaryJson::of).toList(),
+          result.publication().newCapabilities().stream().map(FindingSummaryJson::of).toList(),
           result.update().map(UpdateJson::of),
           wheel
               .acceptedViolations()

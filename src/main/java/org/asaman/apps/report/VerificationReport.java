@@ -296,7 +296,7 @@ public record VerificationReport(
             lines.add("published by " + publisher + ", as the index says (not verified)"));
     wheel.builderResults().map(TrustedBuilderResults::toString).ifPresent(lines::add);
     lines.addAll(wheel.wheelComparison().remarks());
-    for (VerificationFinding note : wheel.notes()) {
+    for (VerificationFinding note : wheel.minorFindings()) {
       lines.add("note: " + VerificationFindingFormatter.formatHeadline(note));
       VerificationFindingFormatter.formatPreview(
               note, DiffSideLabels.forWheel(wheel), DiffPreviewSelector.MAX_LINES_IN_JSON)
@@ -313,7 +313,7 @@ public record VerificationReport(
         file.filename(),
         DiffSideLabels.forWheel(wheel).withReference(referenceLabel),
         lines,
-        entry.wheelDecision().remainingResult().findingsWithoutNotes());
+        entry.wheelDecision().remainingResult().majorFindings());
   }
 
   private static ComparisonDetail describeRepositoryComparison(WheelsWithSameFindings group) {

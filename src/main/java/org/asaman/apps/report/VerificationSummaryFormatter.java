@@ -406,13 +406,16 @@ record VerificationSummaryFormatter(
   }
 
   private void addNoteCount() {
-    Set<List<String>> filesWithNotes = new HashSet<>();
+    Set<List<String>> filesWithMinorFindings = new HashSet<>();
     for (WheelVerificationResult wheel : run.results()) {
-      wheel.notes().forEach(note -> filesWithNotes.add(List.of(wheel.displayName(), note.path())));
+      wheel
+          .minorFindings()
+          .forEach(
+              finding -> filesWithMinorFindings.add(List.of(wheel.displayName(), finding.path())));
     }
     addWheelCountLine(
-        allResults().filter(wheel -> !wheel.notes().isEmpty()).count(),
-        pluralize(filesWithNotes.size(), "note")
+        allResults().filter(wheel -> !wheel.minorFindings().isEmpty()).count(),
+        pluralize(filesWithMinorFindings.size(), "note")
             + " on %s: differences that look harmless, or checks that did not run",
         Hint.of(
             command.has("--verbose")

@@ -148,7 +148,7 @@ public record WheelsWithSameFindings(
     VerificationPolicyDecision<WheelToSdistComparisonResult> decision =
         groupWheels.getFirst().wheelDecision();
     List<VerificationFinding> findings =
-        new ArrayList<>(decision.remainingResult().findingsWithoutNotes());
+        new ArrayList<>(decision.remainingResult().majorFindings());
     decision.violations().unacceptedViolations().stream()
         .filter(violation -> violation.check() == AcceptedFinding.Check.UPDATE)
         .forEach(violation -> violation.finding().ifPresent(findings::add));
@@ -198,7 +198,7 @@ public record WheelsWithSameFindings(
     return comparison.explanation().isEmpty()
         && (comparison instanceof QuickVerificationResult
             || comparison.matchLevel() == WheelMatchLevel.DIFFERS)
-        && comparison.findingsWithoutNotes().indexOf(finding) == 0
+        && comparison.majorFindings().indexOf(finding) == 0
         && !VerificationFinding.isProvenExceptBundledLibraries(comparison.findings());
   }
 
@@ -264,7 +264,7 @@ public record WheelsWithSameFindings(
     // like a difference in machine code.
     List<VerificationFinding> candidates =
         findings.isEmpty() && repositoryResult().isEmpty()
-            ? firstResult().effectiveWheelComparison().findingsWithoutNotes()
+            ? firstResult().effectiveWheelComparison().majorFindings()
             : findings;
     return candidates.isEmpty()
         ? VerificationFinding.of(FindingType.MACHINE_CODE, "")
@@ -278,7 +278,7 @@ public record WheelsWithSameFindings(
                 VerificationResultLabel.REPOSITORY_DIFFERS)
             .contains(resultLabel)
         || (resultLabel == VerificationResultLabel.UNKNOWN
-            && !firstResult().effectiveWheelComparison().findingsWithoutNotes().isEmpty());
+            && !firstResult().effectiveWheelComparison().majorFindings().isEmpty());
   }
 
   WheelVerificationResult firstResult() {

@@ -18,14 +18,14 @@ public interface BuildAndVerifyJobExecutor {
   /// are none.
   List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency);
 
-  WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException;
+  WheelVerificationResult verify(StoredWheelVerification wheel) throws InterruptedException;
 
   /// Builds a wheel from an sdist into `outputDirectory`, and returns the wheel's path.
-  Path build(WheelVerificationRow sdist, Path outputDirectory) throws InterruptedException;
+  Path build(StoredWheelVerification sdist, Path outputDirectory) throws InterruptedException;
 
   /// Compares an sdist with its Git repository. Returns empty if the server is not configured to
   /// check repositories.
-  default Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow sdist)
+  default Optional<GitRepositoryCheckResult> compareWithRepository(StoredWheelVerification sdist)
       throws InterruptedException {
     return Optional.empty();
   }

@@ -18,7 +18,9 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
   /// @param workerId the worker that ran the check; the result is discarded if another worker has
   ///   since taken over the job
   void saveResult(
-      WheelVerificationRow wheel, String workerId, Optional<GitRepositoryCheckResult> checkResult) {
+      StoredWheelVerification wheel,
+      String workerId,
+      Optional<GitRepositoryCheckResult> checkResult) {
     String json = checkResult.map(GitRepositoryCheckResultJson::serializeWithoutDiffs).orElse("");
     database.update(
         "update wheel set repository = :json where sha256 = :sha256 and worker = :worker",
@@ -33,7 +35,7 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
 
   /// Schedules another attempt at a wheel's Git repository check, for example after a network
   /// error.
-  void scheduleRetry(WheelVerificationRow wheel) {
+  void scheduleRetry(StoredWheelVerification wheel) {
     long dueEpochSeconds = Instant.now().plus(RETRY_DELAY).getEpochSecond();
     database.update(
         REQUEUE_SQL_PREFIX + "sha256 = :sha256",

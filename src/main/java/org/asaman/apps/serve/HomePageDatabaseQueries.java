@@ -18,17 +18,17 @@ record HomePageDatabaseQueries(WheelVerificationDatabase database, boolean selec
 
   /// Returns the wheels whose verification or Git repository check found a difference or was
   /// inconclusive, most severe first.
-  List<WheelVerificationRow> findNonMatching() {
+  List<StoredWheelVerification> findNonMatching() {
     return select(
         "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"
             + " order by result = 'differs' desc, unexplained desc, changed desc, filename");
   }
 
-  List<WheelVerificationRow> findRecentlyFinished(int limit) {
+  List<StoredWheelVerification> findRecentlyFinished(int limit) {
     return select("state in ('done', 'built') order by changed desc, filename limit " + limit);
   }
 
-  private List<WheelVerificationRow> select(String condition) {
+  private List<StoredWheelVerification> select(String condition) {
     return database.select(
         REQUESTED_FILTER_SQL + condition, Map.of("requested", selectsRequestedWheels));
   }

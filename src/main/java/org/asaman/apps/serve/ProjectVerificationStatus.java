@@ -9,17 +9,18 @@ import org.asaman.proof.result.WheelMatchLevel;
 /// The verification status of all wheels of one project.
 ///
 /// @param wheels the project's wheels, newest version first
-public record ProjectVerificationStatus(String name, List<WheelVerificationRow> wheels) {
+public record ProjectVerificationStatus(String name, List<StoredWheelVerification> wheels) {
   private static final String MATCHES_SOURCE_SUFFIX = " matches its source";
 
-  static ProjectVerificationStatus of(String name, List<WheelVerificationRow> wheels) {
+  static ProjectVerificationStatus of(String name, List<StoredWheelVerification> wheels) {
     return new ProjectVerificationStatus(
         name,
         wheels.stream()
             .sorted(
-                Comparator.comparing((WheelVerificationRow wheel) -> Version.parse(wheel.version()))
+                Comparator.comparing(
+                        (StoredWheelVerification wheel) -> Version.parse(wheel.version()))
                     .reversed()
-                    .thenComparing(WheelVerificationRow::filename))
+                    .thenComparing(StoredWheelVerification::filename))
             .toList());
   }
 
@@ -32,12 +33,12 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
   /// Returns the project's verification status as one line, such as "2.4 matches its source" or
   /// "not verified yet".
   public String formatSummary() {
-    List<WheelVerificationRow> wheelsWithResult =
+    List<StoredWheelVerification> wheelsWithResult =
         wheels.stream().filter(wheel -> wheel.result().isPresent()).toList();
     if (wheelsWithResult.isEmpty()) {
       return "not verified yet";
     }
-    WheelVerificationRow newest =
+    StoredWheelVerification newest =
         wheelsWithResult.stream()
             .filter(wheel -> wheel.version().equals(wheelsWithResult.getFirst().version()))
             // Pick the worst result. UNKNOWN ranks lowest, because the wheel may just be for
@@ -57,7 +58,7 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
               .map(repositoryResult -> ": " + repositoryResult.label())
               .orElse(MATCHES_SOURCE_SUFFIX);
     }
-    Optional<WheelVerificationRow> lastMatchingWheel =
+    Optional<StoredWheelVerification> lastMatchingWheel =
         wheelsWithResult.stream()
             .filter(wheel ->
                 wheel.result().equals(Optional.of(WheelMatchLevel.MATCH))

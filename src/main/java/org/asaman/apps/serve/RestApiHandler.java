@@ -114,7 +114,7 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
   }
 
   private void sendProjectWheels(ServerRequest request, ServerResponse response) {
-    List<WheelVerificationRow> projectWheels =
+    List<StoredWheelVerification> projectWheels =
         ProjectName.tryParse(request.path().pathParameters().get("name"))
             .map(name -> database.findByProject(name.value()))
             .orElse(List.of());
@@ -249,9 +249,9 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     response.send(json);
   }
 
-  private static String toJson(List<WheelVerificationRow> wheels) {
+  private static String toJson(List<StoredWheelVerification> wheels) {
     ArrayNode jsonArray = JsonMapper.shared().createArrayNode();
-    for (WheelVerificationRow wheel : wheels) {
+    for (StoredWheelVerification wheel : wheels) {
       ObjectNode wheelJson = jsonArray.addObject();
       wheelJson.put("sha256", wheel.sha256());
       wheelJson.put("project", wheel.project());

@@ -54,7 +54,7 @@ record ServerEventLogger(
     logSink.accept(createEvent("unproven").put("file", filename).put("why", reason).toString());
   }
 
-  void logResult(WheelVerificationRow wheel, String result, String summary) {
+  void logResult(StoredWheelVerification wheel, String result, String summary) {
     logSink.accept(
         createEvent("result")
             .put("file", wheel.filename())

@@ -13,8 +13,8 @@ public record ServerHomePageModel(
     Map<WheelMatchLevel, Long> resultCounts,
     long pendingCount,
     List<DailyTotal> dailyTotals,
-    List<WheelVerificationRow> flaggedWheels,
-    List<WheelVerificationRow> recentWheels,
+    List<StoredWheelVerification> flaggedWheels,
+    List<StoredWheelVerification> recentWheels,
     UnverifiedWheelServingPolicy policy) {
   private static final int CHART_WIDTH = 600;
   private static final int CHART_HEIGHT = 80;

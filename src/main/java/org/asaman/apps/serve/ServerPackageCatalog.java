@@ -56,7 +56,7 @@ final class ServerPackageCatalog {
   /// @param responseCache the HTML and JSON responses already rendered for this project
   record ProjectListing(
       IndexProjectPage project,
-      Map<String, WheelVerificationRow> wheelsBySha256,
+      Map<String, StoredWheelVerification> wheelsBySha256,
       Map<DistributionFile, String> unverifiedReasons,
       Map<String, SimpleIndexResponseBody> responseCache) {}
 
@@ -169,11 +169,11 @@ final class ServerPackageCatalog {
   }
 
   private ProjectListing buildListing(IndexProjectPage upstreamPage) {
-    Map<String, WheelVerificationRow> wheelsBySha256 = new HashMap<>();
+    Map<String, StoredWheelVerification> wheelsBySha256 = new HashMap<>();
     database
         .findByProject(upstreamPage.name().value())
         .forEach(wheel -> wheelsBySha256.put(wheel.sha256(), wheel));
-    Map<String, WheelVerificationRow> wheelsByFilename = new HashMap<>();
+    Map<String, StoredWheelVerification> wheelsByFilename = new HashMap<>();
     wheelsBySha256.values().forEach(wheel -> wheelsByFilename.put(wheel.filename(), wheel));
     List<DistributionFile> filesWithHashes =
         upstreamPage.files().stream()
@@ -270,7 +270,7 @@ final class ServerPackageCatalog {
     // A locally built wheel was never published, so use the database entry of its sdist.
     boolean isLocallyBuilt =
         file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL);
-    Optional<WheelVerificationRow> existingEntry =
+    Optional<StoredWheelVerification> existingEntry =
         isLocallyBuilt
             ? listing.wheelsBySha256().values().stream()
                 .filter(wheel ->

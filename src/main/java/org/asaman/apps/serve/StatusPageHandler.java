@@ -118,7 +118,7 @@ record StatusPageHandler(
   private ServerHomePageModel buildHomePageModel(
       ServerRequest request, boolean selectsRequestedWheels) {
     HomePageDatabaseQueries queries = new HomePageDatabaseQueries(database, selectsRequestedWheels);
-    List<WheelVerificationRow> flaggedWheels =
+    List<StoredWheelVerification> flaggedWheels =
         queries.findNonMatching().stream().filter(this::shouldFlag).toList();
     return new ServerHomePageModel(
         ServerBaseUrl.of(request).simpleIndexUrl(),
@@ -133,7 +133,7 @@ record StatusPageHandler(
   }
 
   /// Returns true if the home page should highlight the wheel as having failed verification.
-  private boolean shouldFlag(WheelVerificationRow wheel) {
+  private boolean shouldFlag(StoredWheelVerification wheel) {
     // Under the WARN policy, a wheel is not flagged merely because it could not be rebuilt.
     return wheel
         .toVerificationResult()
@@ -161,7 +161,7 @@ record StatusPageHandler(
 
   private void sendProjectPage(ServerRequest request, ServerResponse response) {
     String name = ProjectName.normalize(request.path().pathParameters().get("name"));
-    List<WheelVerificationRow> projectWheels = database.findByProject(name);
+    List<StoredWheelVerification> projectWheels = database.findByProject(name);
     if (projectWheels.isEmpty()) {
       sendNoticePage(
           response,
@@ -212,7 +212,7 @@ record StatusPageHandler(
   /// Sends an Atom feed of the latest wheels that differ from their source.
   private void sendAtomFeed(ServerRequest request, ServerResponse response) {
     String baseUrl = ServerBaseUrl.of(request).url() + "/";
-    List<WheelVerificationRow> differingWheels =
+    List<StoredWheelVerification> differingWheels =
         database.findByResult(WheelMatchLevel.DIFFERS, MAX_RECENT_WHEELS);
     String entries =
         differingWheels.stream()
@@ -241,7 +241,7 @@ record StatusPageHandler(
             .formatted(
                 baseUrl,
                 differingWheels.stream()
-                    .map(WheelVerificationRow::changedAt)
+                    .map(StoredWheelVerification::changedAt)
                     .findFirst()
                     .orElse(Instant.EPOCH),
                 entries));

@@ -27,7 +27,7 @@ record UnverifiedWheelAndSdistFinder(
   /// Maps each unverified file of the project to an explanation for the user, such as "not verified
   /// yet".
   Map<DistributionFile, String> findUnverifiedReasons(
-      IndexProjectPage project, Map<String, WheelVerificationRow> wheelsBySha256) {
+      IndexProjectPage project, Map<String, StoredWheelVerification> wheelsBySha256) {
     ProjectName name = project.name();
     Map<DistributionFile, String> reasonsByFile = new HashMap<>();
     Map<Version, String> reasonsByVersion = new HashMap<>();
@@ -60,7 +60,7 @@ record UnverifiedWheelAndSdistFinder(
   }
 
   /// Returns a wheel's verification result, or empty if there is none yet.
-  Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
+  Optional<WheelVerificationResult> loadResult(StoredWheelVerification wheel) {
     // The full report is needed only if the configuration accepts individual findings for this
     // project.
     Optional<WheelVerificationResult> briefResult = wheel.toVerificationResult();
@@ -77,7 +77,7 @@ record UnverifiedWheelAndSdistFinder(
 
   /// Returns the reason why a wheel does not pass verification, or an empty string if the wheel
   /// passes.
-  private String describeWheelFailure(Optional<WheelVerificationRow> row) {
+  private String describeWheelFailure(Optional<StoredWheelVerification> row) {
     return row.flatMap(this::loadResult)
         .map(policy::evaluate)
         .map(wheel ->
@@ -91,7 +91,7 @@ record UnverifiedWheelAndSdistFinder(
   /// empty string if the sdist passed or the check is disabled. A wheel that this server built is
   /// only as trustworthy as the sdists of its version.
   private String describeSdistFailure(
-      Optional<Version> version, Collection<WheelVerificationRow> projectFiles) {
+      Optional<Version> version, Collection<StoredWheelVerification> projectFiles) {
     if (!policy.requiresRepository()) {
       return "";
     }

@@ -56,14 +56,14 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
         && row.getString("result").equals(WheelMatchLevel.EQUIVALENT.toString());
   }
 
-  WheelVerificationRow mapRow(ResultSet row, StatementContext context) throws SQLException {
+  StoredWheelVerification mapRow(ResultSet row, StatementContext context) throws SQLException {
     String result = row.getString("result");
-    return new WheelVerificationRow(
+    return new StoredWheelVerification(
         row.getString("sha256"),
         row.getString("project"),
         row.getString("version"),
         row.getString("filename"),
-        WheelVerificationRow.JobState.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
+        StoredWheelVerification.JobState.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
         row.getInt("attempts"),
         result.isEmpty() ? Optional.empty() : Optional.of(parseMatchLevel(result)),
         readSummary(row),

@@ -74,7 +74,7 @@ final class VerificationWorkerPool implements AutoCloseable {
   private void runWorker(String workerId) {
     try {
       while (!isClosed) {
-        Optional<WheelVerificationRow> nextWheel = claimNextWheel(workerId);
+        Optional<StoredWheelVerification> nextWheel = claimNextWheel(workerId);
         if (nextWheel.isPresent()) {
           verify(nextWheel.get(), workerId);
         } else {
@@ -88,8 +88,8 @@ final class VerificationWorkerPool implements AutoCloseable {
 
   /// Assigns the next queued wheel to the worker and returns that wheel. Returns empty if no wheel
   /// is ready or the database is unavailable.
-  private Optional<WheelVerificationRow> claimNextWheel(String workerId) {
-    List<WheelVerificationRow> claimedWheels = new ArrayList<>();
+  private Optional<StoredWheelVerification> claimNextWheel(String workerId) {
+    List<StoredWheelVerification> claimedWheels = new ArrayList<>();
     boolean _ = tryDatabaseUpdate(() -> database.claimNext(workerId).ifPresent(claimedWheels::add));
     return claimedWheels.stream().findFirst();
   }
@@ -113,7 +113,7 @@ final class VerificationWorkerPool implements AutoCloseable {
     }
   }
 
-  private void verify(WheelVerificationRow wheel, String workerId) throws InterruptedException {
+  private void verify(StoredWheelVerification wheel, String workerId) throws InterruptedException {
     String failureReason;
     boolean isTransient;
     try {
@@ -165,7 +165,7 @@ final class VerificationWorkerPool implements AutoCloseable {
   /// Creates the result for a file that could not be verified, with the status `unknown` and the
   /// given reason.
   private static WheelVerificationResult createUnknownResult(
-      WheelVerificationRow wheel, String failureReason) {
+      StoredWheelVerification wheel, String failureReason) {
     // Omit the file name and hash if the name is not a valid wheel name. An index may list such
     // files.
     return WheelVerificationResult.unknown(
@@ -175,7 +175,7 @@ final class VerificationWorkerPool implements AutoCloseable {
         failureReason);
   }
 
-  private void build(WheelVerificationRow sdist, String workerId) throws InterruptedException {
+  private void build(StoredWheelVerification sdist, String workerId) throws InterruptedException {
     try (ScratchFolder scratchDirectory = cache.createScratchFolder("serve")) {
       Path wheel = jobExecutor.build(sdist, scratchDirectory.path());
       byte[] content = WheelVerificationDatabase.readWheelFile(wheel);
@@ -186,12 +186,12 @@ final class VerificationWorkerPool implements AutoCloseable {
           () ->
               database.saveBuiltWheel(
                   sdist, workerId, String.valueOf(wheel.getFileName()), content));
-      log.logResult(sdist, WheelVerificationRow.JobState.BUILT.toString(), "");
+      log.logResult(sdist, StoredWheelVerification.JobState.BUILT.toString(), "");
     }
   }
 
   private void saveVerificationResult(
-      WheelVerificationRow wheel, String workerId, WheelVerificationResult report)
+      StoredWheelVerification wheel, String workerId, WheelVerificationResult report)
       throws InterruptedException {
     WheelMatchLevel result = report.matchLevel();
     Optional<QuickVerificationResult> quickCheck =
@@ -217,7 +217,7 @@ final class VerificationWorkerPool implements AutoCloseable {
   }
 
   private void finishJob(
-      WheelVerificationRow wheel,
+      StoredWheelVerification wheel,
       String workerId,
       Optional<GitRepositoryCheckResult> repositoryResult,
       Runnable saveResult)

@@ -185,7 +185,7 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// Atomically assigns the next queued wheel to the worker and returns that wheel, or empty if no
   /// wheel is ready.
-  public Optional<WheelVerificationRow> claimNext(String workerId) {
+  public Optional<StoredWheelVerification> claimNext(String workerId) {
     // Only idle workers call this method. A wheel that is still assigned to the caller was
     // therefore abandoned, and can be claimed again.
     return writer.queryFirst(
@@ -220,7 +220,7 @@ where state = 'done' and report not like '%"not-proven"%'
   /// Saves a wheel's verification result and marks the job as done, unless the job was cancelled or
   /// another worker took it over.
   public void saveResult(
-      WheelVerificationRow wheel,
+      StoredWheelVerification wheel,
       String workerId,
       WheelToSdistComparisonResult outcome,
       String summary,
@@ -234,7 +234,7 @@ where state = 'done' and report not like '%"not-proven"%'
         """,
         Map.of(
             "result", outcome.matchLevel().toString(),
-            "noted", outcome.passesWithNotes(),
+            "noted", outcome.passesWithMinorFindings(),
             "weaker", outcome.causes().contains(VerificationResultCause.OTHER_INSTRUCTIONS),
             "summary", sanitizeSummary(summary),
             "unexplained", quickCheckFailed,
@@ -253,18 +253,18 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// Requeues a wheel after a failed attempt, to be retried once `delay` has passed.
   public void retryLater(
-      WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
+      StoredWheelVerification wheel, String workerId, Duration delay, String reason) {
     requeue(wheel, workerId, delay, reason, 0);
   }
 
   /// Puts a wheel back in the queue without using up one of its retries. This is meant for failures
   /// of the server itself, such as a missing sandbox.
-  void postpone(WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
+  void postpone(StoredWheelVerification wheel, String workerId, Duration delay, String reason) {
     requeue(wheel, workerId, delay, reason, 1);
   }
 
   private void requeue(
-      WheelVerificationRow wheel,
+      StoredWheelVerification wheel,
       String workerId,
       Duration delay,
       String reason,
@@ -309,7 +309,7 @@ where state = 'done' and report not like '%"not-proven"%'
   /// Stores the wheel that a worker built from an sdist, unless the job was cancelled or another
   /// worker took it over.
   void saveBuiltWheel(
-      WheelVerificationRow sdist, String workerId, String filename, byte[] content) {
+      StoredWheelVerification sdist, String workerId, String filename, byte[] content) {
     String sha256 = sdist.sha256();
     writer.runInTransaction(() -> {
       int updatedRows =
@@ -370,7 +370,7 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// Looks up an sdist by its hash. Returns empty unless the server has built a wheel from that
   /// sdist.
-  public Optional<WheelVerificationRow> findBuiltSdist(String sha256) {
+  public Optional<StoredWheelVerification> findBuiltSdist(String sha256) {
     return select("sha256 = :sha256 and state = 'built'", Map.of("sha256", sha256)).stream()
         .findFirst();
   }
@@ -491,19 +491,19 @@ where state = 'done' and report not like '%"not-proven"%'
         > 0;
   }
 
-  public List<WheelVerificationRow> findByProject(String project) {
+  public List<StoredWheelVerification> findByProject(String project) {
     return select("project = :project", Map.of("project", project));
   }
 
   /// Returns the files whose verification or build has finished, most recent first.
-  public List<WheelVerificationRow> findRecentlyFinished(int limit) {
+  public List<StoredWheelVerification> findRecentlyFinished(int limit) {
     return select(
         "state in ('done', 'built') order by changed desc, filename limit :most",
         Map.of("most", limit));
   }
 
   /// Returns the wheels with the given verification result, most recently changed first.
-  public List<WheelVerificationRow> findByResult(WheelMatchLevel result, int limit) {
+  public List<StoredWheelVerification> findByResult(WheelMatchLevel result, int limit) {
     return select(
         resultMapper.buildResultColumnSql()
             + " = :result order by changed desc, filename limit :most",
@@ -511,14 +511,14 @@ where state = 'done' and report not like '%"not-proven"%'
   }
 
   /// Returns the running wheels, followed by the queued wheels in processing order.
-  public List<WheelVerificationRow> findPending(int limit) {
+  public List<StoredWheelVerification> findPending(int limit) {
     return select(
         "state in ('queued', 'running')"
             + " order by state desc, priority desc, due, changed, filename limit :most",
         Map.of("most", limit));
   }
 
-  List<WheelVerificationRow> select(String condition, Map<String, ?> parameters) {
+  List<StoredWheelVerification> select(String condition, Map<String, ?> parameters) {
     return reader.queryList(
         "select " + COLUMNS + " from wheel where " + condition, parameters, resultMapper::mapRow);
   }

@@ -14,7 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.wheel.WheelNormalizationNote;
+import org.asaman.formats.wheel.WheelNormalization;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -199,7 +199,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       Optional<String> asOfReason,
       List<String> undated,
       String rawSha256,
-      List<WheelNormalizationNote> changes,
+      List<WheelNormalization> changes,
       List<String> remarks,
       Optional<String> built,
       List<String> stripped) {}

@@ -29,6 +29,11 @@ public final class ArchiveFileExtensions {
     return matcher.matches() ? "sdist." + matcher.group(1).toLowerCase(Locale.ROOT) : "sdist";
   }
 
+  /// Returns true for a wheel with the platform tag `any`, which installs on every platform.
+  public static boolean isPureWheel(String fileName) {
+    return fileName.endsWith("-any.whl");
+  }
+
   public static boolean isWheel(String fileName) {
     return isArchive(fileName) && fileName.toLowerCase(Locale.ROOT).endsWith(".whl");
   }

@@ -29,7 +29,7 @@ import org.asaman.formats.problem.AsamanException;
 /// SBOM files in the wheel are normalized too, because they contain build times and paths.
 ///
 /// @param changes the differences from the original wheel; empty if both are byte-identical
-public record CanonicalWheel(Path file, Digest digest, List<WheelNormalizationNote> changes) {
+public record CanonicalWheel(Path file, Digest digest, List<WheelNormalization> changes) {
 
   /// Repacks a wheel deterministically into `folder`, under the same file name. The new file
   /// appears atomically, and only the current user can read it.
@@ -69,7 +69,7 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelNormalizationNo
         CanonicalZipWriter.write(
             tempFile, createZipItems(wheel, replacements, recordContent), epochSecond);
         Digest digest = Digest.ofFile(tempFile);
-        List<WheelNormalizationNote> changes =
+        List<WheelNormalization> changes =
             WheelRepackDiff.between(wheel, tempFile, sboms, recordContent);
         Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         return new CanonicalWheel(file, digest, changes);

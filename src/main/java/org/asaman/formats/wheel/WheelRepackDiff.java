@@ -37,7 +37,7 @@ final class WheelRepackDiff {
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
-  private final List<WheelNormalizationNote> changes = new ArrayList<>();
+  private final List<WheelNormalization> changes = new ArrayList<>();
 
   private WheelRepackDiff() {}
 
@@ -46,7 +46,7 @@ final class WheelRepackDiff {
 
   /// Returns the changes from `wheel` to `canonicalFile`, or an empty list if they are
   /// byte-identical.
-  static List<WheelNormalizationNote> between(
+  static List<WheelNormalization> between(
       ValidatedWheel wheel,
       Path canonicalFile,
       SortedMap<String, CanonicalSbom> sboms,
@@ -84,7 +84,7 @@ final class WheelRepackDiff {
   }
 
   private void add(String id, String description) {
-    changes.add(new WheelNormalizationNote(id, description));
+    changes.add(new WheelNormalization(id, description));
   }
 
   /// Reports whether repacking the wheel reordered its files, dropped folder entries or dropped

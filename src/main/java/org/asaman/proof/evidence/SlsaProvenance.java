@@ -46,7 +46,7 @@ public record SlsaProvenance(
     JsonNode buildParameters,
     int rulesVersion,
     Optional<PublishedWheelComparison> comparison) {
-  private static final String RESULT_IGNORING_NOTES_KEY = "without-inert-files";
+  private static final String RESULT_IGNORING_MINOR_FINDINGS_KEY = "without-inert-files";
   static final String PREDICATE_TYPE = "https://slsa.dev/provenance/v1";
 
   /// The kind of build that an attestation describes: an ordinary build, or the rebuild of a
@@ -184,7 +184,8 @@ public record SlsaProvenance(
     comparison.minorDifferences().forEach(text -> annotations.withArrayProperty("notes").add(text));
     comparison
         .lenientResult()
-        .ifPresent(result -> annotations.put(RESULT_IGNORING_NOTES_KEY, result.toString()));
+        .ifPresent(
+            result -> annotations.put(RESULT_IGNORING_MINOR_FINDINGS_KEY, result.toString()));
     comparison
         .repositoryCheck()
         .map(GitComparisonResultSerializer::toProperties)
@@ -361,7 +362,8 @@ public record SlsaProvenance(
         sha256,
         result.orElseThrow(),
         stringAt(byproduct, "/annotations/what"),
-        parseMatchLevel(byproduct.at("/annotations/" + RESULT_IGNORING_NOTES_KEY).asString("")),
+        parseMatchLevel(
+            byproduct.at("/annotations/" + RESULT_IGNORING_MINOR_FINDINGS_KEY).asString("")),
         List.of(),
         byproduct.at("/annotations/" + VerificationResultCause.OTHER_INSTRUCTIONS).asBoolean(false),
         byproduct.at("/annotations/rules").asInt(0),

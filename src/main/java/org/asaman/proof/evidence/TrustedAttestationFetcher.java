@@ -67,7 +67,7 @@ public record TrustedAttestationFetcher(
         trustConfig,
         requiredMatchLevel,
         false,
-        VerificationStrictness.NOTES_FAIL,
+        VerificationStrictness.MINOR_FINDINGS_FAIL,
         indexClient,
         attestationSink,
         ConcurrentHashMap.newKeySet(),
@@ -283,7 +283,7 @@ public record TrustedAttestationFetcher(
     requireTrustedAndRelevant(builder, attestation, query);
     WheelMatchLevel result = WheelMatchLevel.MATCH;
     String description = "";
-    boolean mayHaveNotes = false;
+    boolean mayHaveMinorFindings = false;
     List<VerificationResultCause> causes = new ArrayList<>();
     Optional<TrustedBuilderResults.AttestationStoreFile> differingWheel = Optional.empty();
     if (attestation.comparison().isPresent()) {
@@ -304,10 +304,10 @@ public record TrustedAttestationFetcher(
       rejectUnless(
           !dependsOnRules || strictness.trustsRulesVersion(comparison.rulesVersion()),
           AttestationRejectionReason.OLD_RULES);
-      mayHaveNotes =
+      mayHaveMinorFindings =
           attestedLevel != comparison.result()
               || (dependsOnRules
-                  && !VerificationStrictness.NOTES_FAIL.trustsRulesVersion(
+                  && !VerificationStrictness.MINOR_FINDINGS_FAIL.trustsRulesVersion(
                       comparison.rulesVersion()));
       result =
           acceptsEquivalentMachineCode
@@ -341,7 +341,7 @@ public record TrustedAttestationFetcher(
         builder.name(),
         Optional.of(result),
         description,
-        attestation.sdistSha256().isPresent() && !mayHaveNotes
+        attestation.sdistSha256().isPresent() && !mayHaveMinorFindings
             ? Optional.of(attestationFile)
             : Optional.empty(),
         differingWheel,

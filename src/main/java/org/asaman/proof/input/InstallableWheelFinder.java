@@ -394,10 +394,6 @@ public record InstallableWheelFinder(
     return hashedFile;
   }
 
-  public InstallableWheelFinder withIndex(PackageIndexClient index) {
-    return new InstallableWheelFinder(store, index, nameMatcher, wheelFilter, includesAllPlatforms);
-  }
-
   InstallableWheelFinder withAllPlatforms(boolean enabled) {
     return new InstallableWheelFinder(store, indexClient, nameMatcher, wheelFilter, enabled);
   }

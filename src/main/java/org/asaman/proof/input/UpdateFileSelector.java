@@ -14,6 +14,7 @@ import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -96,7 +97,7 @@ public record UpdateFileSelector(
     if (otherNames.isEmpty()
         || (otherWheels == OtherWheels.SAMPLE
             && hasPlatformWheel
-            && otherNames.stream().noneMatch(name -> name.endsWith("-any.whl")))) {
+            && otherNames.stream().noneMatch(name -> ArchiveFileExtensions.isPureWheel(name)))) {
       return own;
     }
     WheelSelection all = selectWheels(update, /* onAnyPlatform= */ true);
@@ -114,7 +115,7 @@ public record UpdateFileSelector(
     // whose machine code differs in every build.
     Optional<String> lastName =
         otherNames.stream()
-            .filter(name -> !name.endsWith("-any.whl"))
+            .filter(name -> !ArchiveFileExtensions.isPureWheel(name))
             .max(Comparator.naturalOrder())
             .filter(_ -> otherWheels == OtherWheels.SECOND_PLATFORM);
     return own.add(

@@ -38,8 +38,8 @@ public final class DiffPreviewSelector {
   /// Returns up to `maxLines` preview lines: a diff for a changed file, or code lines for an added
   /// file.
   public static List<Line> selectLines(VerificationFinding finding, int maxLines) {
-    if (finding.isNote()) {
-      return selectLines(finding.escalateNote(), maxLines);
+    if (finding.isMinor()) {
+      return selectLines(finding.escalateMinor(), maxLines);
     }
     if (finding.newBehavior().isPresent()) {
       return List.of(new Line(true, finding.newBehavior().get().code()));

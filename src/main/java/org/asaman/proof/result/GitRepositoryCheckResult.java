@@ -267,13 +267,13 @@ public record GitRepositoryCheckResult(
   }
 
   public List<VerificationFinding> mismatchFindings() {
-    return findingsWithoutNotes().stream()
+    return majorFindings().stream()
         .filter(finding -> finding.type() != FindingType.NOT_CHECKED)
         .toList();
   }
 
   public List<VerificationFinding> uncheckedFileFindings() {
-    return findingsWithoutNotes().stream()
+    return majorFindings().stream()
         .filter(finding -> finding.type() == FindingType.NOT_CHECKED)
         .toList();
   }

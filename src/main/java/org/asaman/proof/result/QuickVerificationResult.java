@@ -53,7 +53,7 @@ public record QuickVerificationResult(
   /// Returns true if the wheel has at most harmless differences from the sdist. The content of
   /// machine code is not checked.
   public boolean isExplainedBySdist() {
-    return findings.stream().allMatch(VerificationFinding::isNote);
+    return findings.stream().allMatch(VerificationFinding::isMinor);
   }
 
   @Override
@@ -67,7 +67,7 @@ public record QuickVerificationResult(
   public String summary() {
     return isExplainedBySdist()
         ? ""
-        : VerificationMessageFormatter.summarizeWorstFinding(findingsWithoutNotes());
+        : VerificationMessageFormatter.summarizeWorstFinding(majorFindings());
   }
 
   @Override

@@ -8,12 +8,12 @@ import org.asaman.formats.problem.Message;
 ///
 /// @param summary a one-line description for reports and signed attestations
 /// @param timestampsCopied true if the wheels match except for file timestamps
-/// @param passesWithNotes true if the wheel passes despite harmless differences
+/// @param passesWithMinorFindings true if the wheel passes despite harmless differences
 public record RebuildCheckResult(
     WheelMatchLevel matchLevel,
     String summary,
     boolean timestampsCopied,
-    boolean passesWithNotes,
+    boolean passesWithMinorFindings,
     List<VerificationResultCause> causes,
     List<String> remarks,
     List<VerificationFinding> findings,
@@ -38,13 +38,14 @@ public record RebuildCheckResult(
 
   @Override
   public RebuildCheckResult withFindings(List<VerificationFinding> newFindings) {
-    // Keep `passesWithNotes` instead of deriving it from the findings, because `asaman serve` lists
+    // Keep `passesWithMinorFindings` instead of deriving it from the findings, because `asaman
+    // serve` lists
     // results without their findings.
     return new RebuildCheckResult(
         matchLevel,
         summary,
         timestampsCopied,
-        passesWithNotes,
+        passesWithMinorFindings,
         causes,
         remarks,
         newFindings,

@@ -15,11 +15,11 @@ public sealed interface VerificationCheckResult
   /// Returns all findings, including minor findings, with the most serious first.
   List<VerificationFinding> findings();
 
-  default List<VerificationFinding> notes() {
-    return findings().stream().filter(VerificationFinding::isNote).toList();
+  default List<VerificationFinding> minorFindings() {
+    return findings().stream().filter(VerificationFinding::isMinor).toList();
   }
 
-  default List<VerificationFinding> findingsWithoutNotes() {
-    return findings().stream().filter(finding -> !finding.isNote()).toList();
+  default List<VerificationFinding> majorFindings() {
+    return findings().stream().filter(finding -> !finding.isMinor()).toList();
   }
 }

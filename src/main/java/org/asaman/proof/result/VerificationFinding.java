@@ -72,11 +72,11 @@ public record VerificationFinding(
 
   /// Returns a copy downgraded to a minor finding, which fails verification only under strict
   /// settings.
-  public VerificationFinding asNote() {
+  public VerificationFinding asMinor() {
     return withTypeAndCategory(type, FindingCategory.INERT);
   }
 
-  public boolean isNote() {
+  public boolean isMinor() {
     return category == FindingCategory.INERT;
   }
 
@@ -87,8 +87,8 @@ public record VerificationFinding(
 
   /// Converts a minor finding into a finding that fails verification. Returns any other finding
   /// unchanged.
-  public VerificationFinding escalateNote() {
-    if (!isNote()) {
+  public VerificationFinding escalateMinor() {
+    if (!isMinor()) {
       return this;
     }
     FindingCategory fallbackCategory =
@@ -106,7 +106,7 @@ public record VerificationFinding(
   /// so that rebuild attempts can be ranked more precisely.
   public VerificationFinding normalizeForRanking() {
     // The copy is only for ranking, and must never appear in the final result.
-    return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
+    return isMinor() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
         ? withTypeAndCategory(type, type.category())
         : this;
   }
@@ -114,7 +114,7 @@ public record VerificationFinding(
   /// Returns a copy of this finding with the given type.
   public VerificationFinding withType(FindingType newType) {
     // A minor finding stays minor. Any other finding gets the new type's default category.
-    return withTypeAndCategory(newType, isNote() ? category : newType.category());
+    return withTypeAndCategory(newType, isMinor() ? category : newType.category());
   }
 
   private VerificationFinding withTypeAndCategory(

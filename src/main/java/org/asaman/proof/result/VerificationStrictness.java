@@ -7,7 +7,7 @@ import java.util.List;
 public enum VerificationStrictness {
   DEFAULT(0),
   /// Fails verification even for harmless differences, which by default are only reported.
-  NOTES_FAIL(8),
+  MINOR_FINDINGS_FAIL(8),
   /// The `--strict` mode, which fails even on differences that look harmless, such as equivalent
   /// machine code with different instructions.
   STRICT(12);
@@ -32,10 +32,10 @@ public enum VerificationStrictness {
     WheelVerificationResult escalatedResult =
         this == DEFAULT
             ? originalResult
-            : originalResult.mapFindings(VerificationStrictness::escalateNotes);
+            : originalResult.mapFindings(VerificationStrictness::escalateMinorFindings);
     WheelToSdistComparisonResult comparison = escalatedResult.wheelComparison();
     WheelMatchLevel matchLevel =
-        computeEffectiveMatchLevel(comparison.matchLevel(), comparison.passesWithNotes());
+        computeEffectiveMatchLevel(comparison.matchLevel(), comparison.passesWithMinorFindings());
     return matchLevel == comparison.matchLevel()
         ? escalatedResult
         : escalatedResult.withWheelComparison(
@@ -49,11 +49,12 @@ public enum VerificationStrictness {
                 comparison.findings()));
   }
 
-  private static List<VerificationFinding> escalateNotes(List<VerificationFinding> findings) {
-    return findings.stream().noneMatch(VerificationFinding::isNote)
+  private static List<VerificationFinding> escalateMinorFindings(
+      List<VerificationFinding> findings) {
+    return findings.stream().noneMatch(VerificationFinding::isMinor)
         ? findings
         : findings.stream()
-            .map(VerificationFinding::escalateNote)
+            .map(VerificationFinding::escalateMinor)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
   }
@@ -67,7 +68,8 @@ public enum VerificationStrictness {
   ///
   /// @param rulesVersion the version of asaman's verification rules that produced the result
   public boolean trustsRulesVersion(int rulesVersion) {
-    // Results from before version 8 may omit the minor findings that `NOTES_FAIL` needs. `STRICT`
+    // Results from before version 8 may omit the minor findings that `MINOR_FINDINGS_FAIL` needs.
+    // `STRICT`
     // needs
     // version 12, because a malicious release could evade the older rules.
     return rulesVersion >= minRulesVersion;

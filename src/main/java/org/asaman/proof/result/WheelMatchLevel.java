@@ -34,7 +34,7 @@ public enum WheelMatchLevel {
             .orElse(REPACKED);
     return worstLevel == REPACKED
             && byteMatchStatus != ByteForByteMatchStatus.NO
-            && findings.stream().noneMatch(VerificationFinding::isNote)
+            && findings.stream().noneMatch(VerificationFinding::isMinor)
         ? MATCH
         : worstLevel;
   }

@@ -26,7 +26,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
             matchLevel,
             summary,
             false,
-            passesWithNotes(matchLevel, findings),
+            passesWithMinorFindings(matchLevel, findings),
             causes,
             remarks,
             findings,
@@ -69,7 +69,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
     return of(
         matchLevel,
         VerificationMessageFormatter.addNotesPrefix(
-            passesWithNotes(matchLevel, findings),
+            passesWithMinorFindings(matchLevel, findings),
             VerificationMessageFormatter.formatSummary(matchLevel, findings, remarks, causes)),
         causes,
         remarks,
@@ -102,13 +102,13 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
             findings);
   }
 
-  private static boolean passesWithNotes(
+  private static boolean passesWithMinorFindings(
       WheelMatchLevel matchLevel, List<VerificationFinding> findings) {
     return matchLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
-        && findings.stream().anyMatch(VerificationFinding::isNote);
+        && findings.stream().anyMatch(VerificationFinding::isMinor);
   }
 
-  default boolean passesWithNotes() {
+  default boolean passesWithMinorFindings() {
     return false;
   }
 

@@ -115,9 +115,10 @@ public record WheelVerificationResult(
 
   /// Returns the informational findings from both the wheel-to-sdist and the sdist-to-commit
   /// comparison.
-  public List<VerificationFinding> notes() {
+  public List<VerificationFinding> minorFindings() {
     return Stream.concat(
-            effectiveWheelComparison().notes().stream(), commitComparison.notes().stream())
+            effectiveWheelComparison().minorFindings().stream(),
+            commitComparison.minorFindings().stream())
         .toList();
   }
 
@@ -146,7 +147,8 @@ public record WheelVerificationResult(
     }
     String summary =
         VerificationMessageFormatter.addNotesPrefix(
-            wheelComparison.passesWithNotes(), VerificationMessageFormatter.OTHER_COMPILER_SUMMARY);
+            wheelComparison.passesWithMinorFindings(),
+            VerificationMessageFormatter.OTHER_COMPILER_SUMMARY);
     List<VerificationFinding> findings =
         wheelComparison.findings().stream()
             .map(VerificationFinding::withoutMachineCodeProof)
@@ -156,7 +158,7 @@ public record WheelVerificationResult(
             WheelMatchLevel.COMPILED,
             summary,
             false,
-            wheelComparison.passesWithNotes(),
+            wheelComparison.passesWithMinorFindings(),
             wheelComparison.causes().stream()
                 .filter(cause -> cause != VerificationResultCause.OTHER_INSTRUCTIONS)
                 .toList(),

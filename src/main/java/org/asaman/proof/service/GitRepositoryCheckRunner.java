@@ -111,7 +111,7 @@ final class GitRepositoryCheckRunner {
                       VerificationFinding.of(FindingType.BROKEN_SDIST, buildComparer.fileName()));
               case VerificationNotRunResult _
                   when !sdistCheckResult.hasCause(VerificationResultCause.NO_SDIST) ->
-                  buildComparer.createNotBuiltNote("the wheel was not rebuilt");
+                  buildComparer.createNotBuiltFinding("the wheel was not rebuilt");
               case VerificationNotRunResult _, RebuildCheckResult _ ->
                   buildComparer.compare(sdistCheckResult.localRebuild());
             });

@@ -64,7 +64,8 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
             .collect(Collectors.toSet());
     List<VerificationFinding> findings =
         quickCheck.findings().stream()
-            .map(finding -> isBuildOutput(finding, packageDirectories) ? finding.asNote() : finding)
+            .map(
+                finding -> isBuildOutput(finding, packageDirectories) ? finding.asMinor() : finding)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
     QuickVerificationResult updatedQuickCheck =

@@ -29,7 +29,7 @@ public record VerificationAttestationWriter(
     List<WheelVerificationResult> results,
     List<WheelWithBuildRecord> locallyBuiltWheels,
     DiskCacheStore store) {
-  private static final int MAX_NOTES = 100;
+  private static final int MAX_MINOR_FINDINGS = 100;
 
   /// Writes attestations for the wheels that were rebuilt, either locally or by trusted builders.
   public void writeTo(AttestationDirectory attestationDirectory) {
@@ -42,7 +42,8 @@ public record VerificationAttestationWriter(
       WheelVerificationResult wheelResult, AttestationDirectory attestationDirectory) {
     Optional<TrustedBuilderResults> builderResults = wheelResult.builderResults();
     DistributionFileId artifact = wheelResult.artifact();
-    WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);
+    WheelVerificationResult strictResult =
+        VerificationStrictness.MINOR_FINDINGS_FAIL.apply(wheelResult);
     LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
     Optional<WheelWithBuildRecord> locallyBuiltWheel = findLocallyBuiltWheel(wheelResult);
     builderResults.ifPresent(
@@ -60,11 +61,11 @@ public record VerificationAttestationWriter(
               strictResult.summary(),
               Optional.of(wheelResult.matchLevel())
                   .filter(result -> result != strictResult.matchLevel()),
-              wheelResult.notes().stream()
-                  .limit(MAX_NOTES)
-                  .map(note ->
+              wheelResult.minorFindings().stream()
+                  .limit(MAX_MINOR_FINDINGS)
+                  .map(finding ->
                       DisplayTextSanitizer.truncate(
-                          VerificationMessageFormatter.describeWithPath(note), 500))
+                          VerificationMessageFormatter.describeWithPath(finding), 500))
                   .toList(),
               wheelResult.hasCause(VerificationResultCause.OTHER_INSTRUCTIONS),
               FindingType.RULES_VERSION,

@@ -223,7 +223,7 @@ record WheelRebuildResultProvider(
     // Knowing which files differ from the sdist helps the rebuild to avoid needless build attempts.
     Set<String> unexplainedPaths =
         quickCheck.stream()
-            .flatMap(outcome -> outcome.findingsWithoutNotes().stream())
+            .flatMap(outcome -> outcome.majorFindings().stream())
             .map(VerificationFinding::path)
             .collect(Collectors.toSet());
     WheelVerificationResult result =

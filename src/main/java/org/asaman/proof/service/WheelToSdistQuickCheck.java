@@ -192,7 +192,7 @@ final class WheelToSdistQuickCheck {
                     Message.of(mismatchMessage),
                     List.of(),
                     List.of(mismatchMessage))
-                .withFindings(result.wheelComparison().findingsWithoutNotes()))
+                .withFindings(result.wheelComparison().majorFindings()))
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 

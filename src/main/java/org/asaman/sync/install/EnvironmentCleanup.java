@@ -34,11 +34,11 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
       Path info = environment.distInfoDirectory(release);
       boolean complete =
           Files.exists(info.resolve("METADATA"))
-              && !environment.listRecordedFiles(release).isEmpty();
+              && !environment.listInstalledFiles(release).isEmpty();
       if (!complete
           && (planned.test(release.name())
               || manifest.files().contains(info.getFileName() + "/METADATA"))) {
-        manifest.begin(List.of(), environment.listRecordedFiles(release));
+        manifest.begin(List.of(), environment.listInstalledFiles(release));
         broken.add(info);
       }
     }

@@ -164,7 +164,7 @@ final class InstallManifest {
     packages.values().stream()
         .flatMap(Set::stream)
         .map(installed::get)
-        .forEach(release -> files.addAll(environment.listRecordedFiles(release)));
+        .forEach(release -> files.addAll(environment.listInstalledFiles(release)));
     save();
   }
 

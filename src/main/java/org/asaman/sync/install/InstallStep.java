@@ -138,11 +138,11 @@ public final class InstallStep {
             .ifPresent(log.console()::onEvent);
       }
       log.memory()
-          .recordChecked(
+          .trackChecked(
               venv.folder(), venv.folder().resolve(VirtualEnvironment.MANIFEST_FILE_NAME));
       venv.tool().stream()
           .flatMap(tool -> tool.files(venv.folder()))
-          .forEach(log.memory()::recordWrite);
+          .forEach(log.memory()::trackWrite);
       return report;
     } catch (AsamanException e) {
       environment = readEnvironment();
@@ -314,7 +314,7 @@ public final class InstallStep {
     List<String> files = new ArrayList<>();
     environment.releases().stream()
         .filter(release -> removed.contains(release) || replaced.contains(release.name()))
-        .forEach(release -> files.addAll(environment.listRecordedFiles(release)));
+        .forEach(release -> files.addAll(environment.listInstalledFiles(release)));
     wheels.forEach(wheel ->
         files.addAll(InstalledWheelComparer.listFilesToInstall(environment, hasher.read(wheel))));
     manifest.begin(
@@ -340,7 +340,7 @@ public final class InstallStep {
     manifest.begin(
         List.of(),
         LocalPackages.installed(environment, folders).stream()
-            .flatMap(release -> environment.listRecordedFiles(release).stream())
+            .flatMap(release -> environment.listInstalledFiles(release).stream())
             .toList());
     Map<Path, Instant> before = readInstallTimes();
     installer.installLocal(
@@ -377,8 +377,8 @@ public final class InstallStep {
   private VirtualEnvironment readEnvironment() {
     // The installed files are hard links into uv's cache, so deleting that changes their ctime.
     planner.resources().store().awaitAsyncDeletions();
-    log.memory().recordWrite(venv.folder());
-    log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
+    log.memory().trackWrite(venv.folder());
+    log.memory().trackWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
     return VirtualEnvironment.of(venv.folder());
   }
 

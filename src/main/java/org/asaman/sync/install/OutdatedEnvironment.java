@@ -95,7 +95,7 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
   private List<String> listForeignFiles(VirtualEnvironment venv) {
     Set<String> installed =
         venv.releases().stream()
-            .flatMap(release -> venv.listRecordedFiles(release).stream())
+            .flatMap(release -> venv.listInstalledFiles(release).stream())
             .collect(Collectors.toSet());
     // Take the environment's creation time from the `python` symlink. If `python` is a copy, it may
     // have the original's modification time, so use `pyvenv.cfg` instead.

@@ -60,7 +60,7 @@ public final class SyncLog implements ProgressListener {
   public void wrote(Path file, SyncChange change) {
     report(change);
     written.add(file);
-    memory.recordWrite(file);
+    memory.trackWrite(file);
   }
 
   /// Returns the files and folders that [#wrote] has reported.

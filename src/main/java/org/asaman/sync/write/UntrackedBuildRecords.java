@@ -68,7 +68,7 @@ record UntrackedBuildRecords(SyncPlan plan, TrackedFiles tracked, ProjectGit git
       // A read-only checkout keeps the record, which no command uses.
       if (record.toFile().delete()) {
         log.verbose("removed " + record + ", which describes the wheel of another commit");
-        log.memory().recordWrite(folder);
+        log.memory().trackWrite(folder);
       }
     }
   }

@@ -93,7 +93,7 @@ record WheelFolderUpdate(
         store.putValue(recoverableKey(wheel.digest()), wheel.fileName());
       }
     }
-    log.memory().recordWrite(output());
+    log.memory().trackWrite(output());
   }
 
   /// Throws if `--locked` forbids deleting or replacing these files, because git tracks one.

@@ -152,7 +152,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       boolean _ = StaleTempFileCleaner.removeAll(file.toAbsolutePath().resolveSibling(""));
     }
     if (StaleTempFileCleaner.removeAll(request.output())) {
-      log.memory().recordWrite(request.output());
+      log.memory().trackWrite(request.output());
     }
   }
 

@@ -70,7 +70,7 @@ final class VerificationFixSuggesterTest {
   @EnumSource(FindingType.class)
   void suggestsNoFixForFindingThatUserHasAccepted(FindingType findingType) {
     List<VerificationFinding> findings =
-        List.of(VerificationFinding.of(findingType, "tool.py").asNote().escalateNote());
+        List.of(VerificationFinding.of(findingType, "tool.py").asMinor().escalateMinor());
     assertThat(
             getHintsAfterAcceptingAll(
                 WheelVerificationResult.of(

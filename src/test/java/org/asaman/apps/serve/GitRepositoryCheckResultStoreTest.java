@@ -37,7 +37,7 @@ final class GitRepositoryCheckResultStoreTest {
 
   private static Collection<String> findRejectionReasons(
       WheelVerificationDatabase database, boolean isRepositoryRequired) {
-    WheelVerificationRow row = database.findByProject("tool").getFirst();
+    StoredWheelVerification row = database.findByProject("tool").getFirst();
     DistributionFile file =
         new DistributionFile(
             "tool-1.0-py3-none-any.whl",
@@ -59,7 +59,7 @@ final class GitRepositoryCheckResultStoreTest {
 
   private static void completeNextJob(
       WheelVerificationDatabase database, Optional<GitRepositoryCheckResult> outcome) {
-    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    StoredWheelVerification wheel = database.claimNext("a").orElseThrow();
     database.repositoryResultStore().saveResult(wheel, "a", outcome);
     database.saveResult(
         wheel, "a", WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");

@@ -93,7 +93,7 @@ final class PackageIndexServerTest {
     }
 
     @Override
-    public WheelVerificationResult verify(WheelVerificationRow wheel) {
+    public WheelVerificationResult verify(StoredWheelVerification wheel) {
       if (wheel.project().equals("foreign")) {
         return WheelVerificationResult.unknown(wheel.fileId(), "is for another system")
             .withQuickCheck(
@@ -118,7 +118,7 @@ final class PackageIndexServerTest {
     }
 
     @Override
-    public Path build(WheelVerificationRow source, Path outputDir) {
+    public Path build(StoredWheelVerification source, Path outputDir) {
       try {
         return Files.write(outputDir.resolve("tool-3.0-py3-none-any.whl"), CONTENT);
       } catch (IOException e) {

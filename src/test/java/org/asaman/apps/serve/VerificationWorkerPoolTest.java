@@ -28,12 +28,12 @@ final class VerificationWorkerPoolTest {
         }
 
         @Override
-        public WheelVerificationResult verify(WheelVerificationRow wheel) {
+        public WheelVerificationResult verify(StoredWheelVerification wheel) {
           throw new IllegalArgumentException(wheel.filename() + " is no name of a wheel");
         }
 
         @Override
-        public Path build(WheelVerificationRow source, Path outputDir) {
+        public Path build(StoredWheelVerification source, Path outputDir) {
           throw new IllegalStateException();
         }
       };

@@ -62,9 +62,9 @@ abstract class WheelVerificationDatabaseTest {
     enqueueWheel(1, 0);
     enqueueWheel(3, 1);
     enqueueWheel(3, 9);
-    assertThat(database.claimNext("a")).map(WheelVerificationRow::version).contains("1.3");
-    assertThat(database.claimNext("b")).map(WheelVerificationRow::version).contains("1.2");
-    assertThat(database.claimNext("c")).map(WheelVerificationRow::version).contains("1.1");
+    assertThat(database.claimNext("a")).map(StoredWheelVerification::version).contains("1.3");
+    assertThat(database.claimNext("b")).map(StoredWheelVerification::version).contains("1.2");
+    assertThat(database.claimNext("c")).map(StoredWheelVerification::version).contains("1.1");
     assertThat(database.claimNext("d")).isEmpty();
   }
 
@@ -76,13 +76,13 @@ abstract class WheelVerificationDatabaseTest {
     assertThat(database.claimNext("a")).isPresent();
     database.saveHeartbeat("a");
     assertThat(database.claimNext("b")).isEmpty();
-    assertThat(database.claimNext("a")).map(WheelVerificationRow::attempts).contains(2);
+    assertThat(database.claimNext("a")).map(StoredWheelVerification::attempts).contains(2);
   }
 
   @Test
   void doesNotRequeueWheelWithStoredResult() {
     enqueueWheel(1, 0);
-    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    StoredWheelVerification wheel = database.claimNext("a").orElseThrow();
     database.saveResult(
         wheel,
         "a",
@@ -92,7 +92,7 @@ abstract class WheelVerificationDatabaseTest {
         "{}");
     enqueueWheel(1, 9);
     assertThat(database.claimNext("a")).isEmpty();
-    WheelVerificationRow storedRow = database.findByProject("tool").getFirst();
+    StoredWheelVerification storedRow = database.findByProject("tool").getFirst();
     assertThat(storedRow.result()).contains(WheelMatchLevel.DIFFERS);
     assertThat(storedRow.summary()).hasSize(1000);
     assertThat(database.findReportJson(fakeSha256(1))).contains("{}");
@@ -103,7 +103,7 @@ abstract class WheelVerificationDatabaseTest {
   @Test
   void ignoresResultOfCancelledJob() {
     enqueueWheel(1, 0);
-    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    StoredWheelVerification wheel = database.claimNext("a").orElseThrow();
     assertThat(database.cancel(fakeSha256(1))).isTrue();
     assertThat(database.cancel(fakeSha256(1))).isFalse();
     database.saveResult(
@@ -117,14 +117,14 @@ abstract class WheelVerificationDatabaseTest {
   void retriesFailedJobAfterDelay() {
     enqueueWheel(1, 0);
     database.postpone(database.claimNext("a").orElseThrow(), "a", Duration.ZERO, "throttled");
-    WheelVerificationRow firstAttempt = database.claimNext("a").orElseThrow();
+    StoredWheelVerification firstAttempt = database.claimNext("a").orElseThrow();
     assertThat(firstAttempt.attempts()).isEqualTo(1);
     database.retryLater(firstAttempt, "a", Duration.ofMinutes(1), "no answer");
     assertThat(database.claimNext("a")).isEmpty();
     assertThat(database.countPending()).isOne();
     enqueueWheel(2, 0);
     database.retryLater(database.claimNext("a").orElseThrow(), "a", Duration.ZERO, "no answer");
-    assertThat(database.claimNext("a")).map(WheelVerificationRow::attempts).contains(2);
+    assertThat(database.claimNext("a")).map(StoredWheelVerification::attempts).contains(2);
   }
 
   @Test
@@ -138,7 +138,7 @@ abstract class WheelVerificationDatabaseTest {
       String name = "worker " + i;
       workers.add(() -> {
         List<String> claimedHashes = new ArrayList<>();
-        for (Optional<WheelVerificationRow> next = database.claimNext(name);
+        for (Optional<StoredWheelVerification> next = database.claimNext(name);
             next.isPresent();
             next = database.claimNext(name)) {
           claimedHashes.add(next.get().sha256());
@@ -177,7 +177,7 @@ abstract class WheelVerificationDatabaseTest {
   @Test
   void requeuesJobReleasedByWorker() {
     enqueueWheel(1, 0);
-    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    StoredWheelVerification wheel = database.claimNext("a").orElseThrow();
     assertThat(database.claimNext("b")).isEmpty();
     database.releaseClaimedWheels("a");
     assertThat(database.claimNext("b"))
@@ -190,7 +190,7 @@ abstract class WheelVerificationDatabaseTest {
   @Test
   void recordsWhichSdistEachWheelWasBuiltFrom() {
     database.enqueue(fakeSha256(1), "tool", "1.0", "tool-1.0.tar.gz", 0);
-    WheelVerificationRow source = database.claimNext("a").orElseThrow();
+    StoredWheelVerification source = database.claimNext("a").orElseThrow();
     byte[] wheel = {1, 0, 2};
     database.saveBuiltWheel(source, "another", "tool-1.0-py3-none-any.whl", wheel);
     assertThat(database.findBuiltWheels("tool")).isEmpty();
@@ -257,7 +257,7 @@ abstract class WheelVerificationDatabaseTest {
     database.historyStore().archiveOutdatedResults(FindingType.RULES_VERSION + 1);
 
     assertThat(database.findPending(9))
-        .map(WheelVerificationRow::version)
+        .map(StoredWheelVerification::version)
         .containsExactlyInAnyOrder("1.0", "1.1");
     assertThat(database.countByResult())
         .containsOnlyKeys(WheelMatchLevel.MATCH, WheelMatchLevel.DIFFERS);
@@ -290,10 +290,10 @@ abstract class WheelVerificationDatabaseTest {
     assertThat(new HomePageDatabaseQueries(database, true).countByResult())
         .isEqualTo(Map.of(WheelMatchLevel.UNKNOWN, 1L));
     assertThat(new HomePageDatabaseQueries(database, true).findNonMatching())
-        .map(WheelVerificationRow::quickCheckFailed)
+        .map(StoredWheelVerification::quickCheckFailed)
         .containsExactly(true);
     assertThat(new HomePageDatabaseQueries(database, false).findRecentlyFinished(9))
-        .map(WheelVerificationRow::version)
+        .map(StoredWheelVerification::version)
         .containsExactly("1.2");
   }
 
@@ -307,7 +307,7 @@ abstract class WheelVerificationDatabaseTest {
     enqueueAndComplete(3, WheelMatchLevel.COMPILED, VerificationResultCause.NOT_PROVEN);
     assertThat(database.countByResult()).isEqualTo(Map.of(WheelMatchLevel.COMPILED, 3L));
     assertThat(database.findByResult(WheelMatchLevel.COMPILED, 9))
-        .map(WheelVerificationRow::statusLabel)
+        .map(StoredWheelVerification::statusLabel)
         .hasSize(3)
         .containsOnly("compiled");
     assertThat(database.findReportJson(fakeSha256(1)).orElseThrow()).doesNotContain("equivalent");
@@ -315,15 +315,17 @@ abstract class WheelVerificationDatabaseTest {
 
     database = WheelVerificationDatabase.open(databaseLocation, true);
     assertThat(database.findByResult(WheelMatchLevel.EQUIVALENT, 9))
-        .map(WheelVerificationRow::version)
+        .map(StoredWheelVerification::version)
         .containsExactly("1.1");
-    assertThat(database.findPending(9)).map(WheelVerificationRow::version).containsExactly("1.2");
+    assertThat(database.findPending(9))
+        .map(StoredWheelVerification::version)
+        .containsExactly("1.2");
   }
 
   private void enqueueAndComplete(
       int number, WheelMatchLevel result, VerificationResultCause cause) {
     enqueueWheel(number, 0);
-    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    StoredWheelVerification wheel = database.claimNext("a").orElseThrow();
     WheelToSdistComparisonResult outcome =
         WheelToSdistComparisonResult.of(result, "", List.of(cause), List.of(), List.of());
     database.saveResult(
@@ -356,7 +358,7 @@ abstract class WheelVerificationDatabaseTest {
             "{}");
       }
       assertThat(oldDatabase.findByProject("tool"))
-          .noneMatch(WheelVerificationRow::passesWithNotes);
+          .noneMatch(StoredWheelVerification::passesWithMinorFindings);
     }
     int[] _ =
         Jdbi.create(
@@ -377,8 +379,8 @@ abstract class WheelVerificationDatabaseTest {
         WheelVerificationDatabase.open(databaseLocation, false)) {
       assertThat(migratedDatabase.findByProject("tool"))
           .hasSize(3)
-          .filteredOn(wheel -> !wheel.passesWithNotes())
-          .map(WheelVerificationRow::summary)
+          .filteredOn(wheel -> !wheel.passesWithMinorFindings())
+          .map(StoredWheelVerification::summary)
           .containsExactly("the same");
     }
   }

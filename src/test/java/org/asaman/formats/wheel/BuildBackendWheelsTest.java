@@ -28,7 +28,7 @@ class BuildBackendWheelsTest {
       CanonicalWheel canonicalWheel =
           CanonicalWheel.write(wheel, folder.resolve("out"), 1309379017);
 
-      assertThat(canonicalWheel.changes()).extracting(WheelNormalizationNote::id).contains("times");
+      assertThat(canonicalWheel.changes()).extracting(WheelNormalization::id).contains("times");
       assertThat(
               TestPythonScriptRunner.run(
                   WheelTestResources.text("upload_rules.py"), new byte[0], canonicalWheel.file()))

@@ -159,13 +159,13 @@ final class CanonicalSbomTest {
     assertThat(secondPass.changes()).isEmpty();
     assertThat(wheel.changes())
         .contains(
-            new WheelNormalizationNote(
+            new WheelNormalization(
                 "sbom",
                 "wrote the SBOM "
                     + SBOM_PATH
                     + " canonically: its time, paths of the build, its serial number, order and"
                     + " white space"),
-            new WheelNormalizationNote(
+            new WheelNormalization(
                 "record", "rewrote RECORD: lines sorted, hashes of rewritten files"));
     try (ValidatedWheel writtenWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       ZipMember member =

@@ -267,7 +267,7 @@ class CanonicalWheelTest {
 
     assertThat(wheel.changes())
         .contains(
-            new WheelNormalizationNote(
+            new WheelNormalization(
                 "signatures",
                 "left out 1 signature of the old RECORD: demo-1.0.dist-info/RECORD.jws"));
     assertThat(readMembers(wheel))

@@ -131,7 +131,7 @@ final class TrustedAttestationFetcherTest {
           .isTrue();
       assertThat(
               fetcher
-                  .withCheckOptions(false, VerificationStrictness.NOTES_FAIL)
+                  .withCheckOptions(false, VerificationStrictness.MINOR_FINDINGS_FAIL)
                   .collectBuilderResults(query)
                   .reachesQuorum())
           .isEqualTo(result == WheelMatchLevel.MATCH);

@@ -31,9 +31,9 @@ class StrictVerificationModeTest {
   private static final DistributionFileId WHEEL =
       new DistributionFileId("demo", "1.0", "demo-1.0-py3-none-any.whl", "0".repeat(64));
   private static final List<VerificationFinding> INFORMATIONAL_FINDINGS =
-      List.of(VerificationFinding.of(FindingType.ADDED_FILE, "demo/a.pyi").asNote());
+      List.of(VerificationFinding.of(FindingType.ADDED_FILE, "demo/a.pyi").asMinor());
 
-  static Stream<WheelVerificationResult> resultsWithNotes() {
+  static Stream<WheelVerificationResult> resultsWithMinorFindings() {
     WheelToSdistComparisonResult rebuildResult =
         WheelToSdistComparisonResult.of(
             WheelMatchLevel.REPACKED, List.of(), List.of(), INFORMATIONAL_FINDINGS);
@@ -88,7 +88,7 @@ class StrictVerificationModeTest {
   }
 
   @ParameterizedTest
-  @MethodSource("resultsWithNotes")
+  @MethodSource("resultsWithMinorFindings")
   void rejectsEvenHarmlessDifferencesInStrictMode(WheelVerificationResult wheel) {
     assertThat(passesPolicy(wheel, WheelMatchLevel.COMPILED, false)).isTrue();
     assertThat(passesPolicy(wheel, WheelMatchLevel.COMPILED, true)).isFalse();

@@ -26,7 +26,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.ValidatedWheel;
-import org.asaman.formats.wheel.WheelNormalizationNote;
+import org.asaman.formats.wheel.WheelNormalization;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -200,7 +200,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
       return new NormalizedArchive(
           canonicalWheel.file(),
           canonicalWheel.digest(),
-          canonicalWheel.changes().stream().map(WheelNormalizationNote::sentence).toList());
+          canonicalWheel.changes().stream().map(WheelNormalization::sentence).toList());
     }
   }
 

@@ -16,9 +16,9 @@ import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerificationReportTextPrinter;
 import org.asaman.apps.serve.BuildAndVerifyJobExecutor;
 import org.asaman.apps.serve.PackageIndexServer;
+import org.asaman.apps.serve.StoredWheelVerification;
 import org.asaman.apps.serve.UnverifiedWheelServingPolicy;
 import org.asaman.apps.serve.WheelVerificationDatabase;
-import org.asaman.apps.serve.WheelVerificationRow;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressEvent;
@@ -366,7 +366,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
 
   /// Verifies one wheel, writes a signed attestation and returns the result.
   @Override
-  public WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException {
+  public WheelVerificationResult verify(StoredWheelVerification wheel) throws InterruptedException {
     try (DiskCacheStore _ = openCacheHandle()) {
       boolean needsOnlyRepositoryCheck =
           policy.requiresRepository()
@@ -404,7 +404,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
     return DiskCacheStore.open(service.store().root());
   }
 
-  private DistributionFile findFileInIndex(WheelVerificationRow wheel) {
+  private DistributionFile findFileInIndex(StoredWheelVerification wheel) {
     return lookupSession.index().listFiles(ProjectName.of(wheel.project())).stream()
         .map(wheel::addHashIfMissing)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
@@ -417,7 +417,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   @Override
-  public Path build(WheelVerificationRow job, Path directory) throws InterruptedException {
+  public Path build(StoredWheelVerification job, Path directory) throws InterruptedException {
     try (DiskCacheStore _ = openCacheHandle()) {
       DistributionFile file = findFileInIndex(job);
       Digest sdistDigest =
@@ -455,7 +455,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   @Override
-  public Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow job)
+  public Optional<GitRepositoryCheckResult> compareWithRepository(StoredWheelVerification job)
       throws InterruptedException {
     if (!policy.requiresRepository()) {
       return Optional.empty();

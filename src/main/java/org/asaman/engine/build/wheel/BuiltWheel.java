@@ -13,7 +13,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelNormalizationNote;
+import org.asaman.formats.wheel.WheelNormalization;
 
 /// A validated wheel in the cache, with the inputs of its build. This record can also hold an sdist
 /// built from a project folder.
@@ -36,7 +36,7 @@ public record BuiltWheel(
     BuildBackendResponse.Built toolWheel,
     boolean pure,
     List<String> prebuiltBinaries,
-    List<WheelNormalizationNote> changes,
+    List<WheelNormalization> changes,
     List<RecordedBuildWarning> warnings,
     BuildAction action,
     boolean cached,

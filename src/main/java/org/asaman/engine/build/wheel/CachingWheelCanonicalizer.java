@@ -22,7 +22,7 @@ import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.formats.wheel.WheelNormalizationNote;
+import org.asaman.formats.wheel.WheelNormalization;
 
 /// Validates the wheels that backends build and rewrites them in canonical, reproducible form.
 /// Results are cached, so each wheel is processed only once.
@@ -38,7 +38,7 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
       String fileName,
       Digest digest,
       boolean pure,
-      List<WheelNormalizationNote> changes,
+      List<WheelNormalization> changes,
       List<String> remarks,
       List<String> compiled,
       List<String> copied) {

@@ -48,7 +48,7 @@ public final class RunInputs {
 
   /// Takes a new snapshot of `path` after asaman itself has written to it. Otherwise the next run
   /// would see a changed file.
-  public void recordWrite(Path path) {
+  public void trackWrite(Path path) {
     trees.put(path.toAbsolutePath().normalize(), TreeSnapshot.take(path));
   }
 
@@ -57,10 +57,10 @@ public final class RunInputs {
   /// missed the change, so this method disables caching of the command's result.
   ///
   /// @param ownFile a file whose changes are ignored, because asaman itself writes it
-  public void recordChecked(Path folder, Path ownFile) {
+  public void trackChecked(Path folder, Path ownFile) {
     Path key = folder.toAbsolutePath().normalize();
     Optional<TreeSnapshot> before = trees.getOrDefault(key, Optional.empty());
-    recordWrite(folder);
+    trackWrite(folder);
     Optional<TreeSnapshot> after = trees.getOrDefault(key, Optional.empty());
     Path expected = PathCanonicalizer.of(ownFile);
     if (before.isEmpty()
@@ -94,7 +94,7 @@ public final class RunInputs {
         // Store each file's state as the command first saw it, so that an edit during the run
         // invalidates the result.
         //
-        // The exceptions are the cache folder and the paths passed to `watch` or `recordWrite`. The
+        // The exceptions are the cache folder and the paths passed to `watch` or `trackWrite`. The
         // command itself may write there, so store their current state.
         SortedMap<Path, String> watchedFiles = probe.execute();
         watchedFiles.keySet().removeIf(isWatched.negate());

@@ -30,6 +30,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Version;
 
 /// Chooses the conda compilers and native libraries for building one Python package. Each Python
@@ -87,7 +88,7 @@ public record CondaDependencyResolver(
     List<String> wheels = files.stream().filter(name -> name.endsWith(".whl")).toList();
     return wheels.isEmpty() || !files.contains(source.sdist().fileName())
         ? Optional.empty()
-        : Optional.of(wheels.stream().anyMatch(name -> !name.endsWith("-any.whl")));
+        : Optional.of(wheels.stream().anyMatch(name -> !ArchiveFileExtensions.isPureWheel(name)));
   }
 
   /// Runs the conda solver repeatedly, until the solution has neither of these problems:

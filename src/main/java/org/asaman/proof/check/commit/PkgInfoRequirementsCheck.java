@@ -68,6 +68,6 @@ final class PkgInfoRequirementsCheck {
     return Optional.of(
         differs && headers.values("Dynamic").stream().noneMatch("Requires-Dist"::equalsIgnoreCase)
             ? finding
-            : finding.asNote());
+            : finding.asMinor());
   }
 }

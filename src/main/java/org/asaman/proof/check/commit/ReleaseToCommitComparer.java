@@ -103,7 +103,7 @@ public final class ReleaseToCommitComparer {
     }
     reportProjectMismatch(commit, project, collector.findings);
     if (!releaseFiles.isWheel()
-        && !collector.findings.sortedFindings().stream().allMatch(VerificationFinding::isNote)
+        && !collector.findings.sortedFindings().stream().allMatch(VerificationFinding::isMinor)
         && hasGeneratedBuildConfig(releaseFiles.files(), project)) {
       collector.reportGeneratedBuildConfig();
     }
@@ -132,10 +132,7 @@ public final class ReleaseToCommitComparer {
       FileTree sdist, StaticallyAnalyzedProject project) {
     FileTree commit = project.files();
     return StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
-            .noneMatch(path ->
-                sdist.hasFile(path)
-                    && commit.hasFile(path)
-                    && sdist.fingerprint(path).equalsIgnoringLineEndings(commit.fingerprint(path)))
+            .noneMatch(path -> sdist.hasSameLines(commit, path))
         && project
             .metadata()
             .name()

@@ -105,7 +105,7 @@ final class ReleaseToCommitDifferenceCollector {
                     Stream.concat(
                         allFindings.stream()
                             .filter(finding ->
-                                finding.isNote() || finding.type() == FindingType.NOT_CHECKED),
+                                finding.isMinor() || finding.type() == FindingType.NOT_CHECKED),
                         harmlessPaths.stream()
                             .map(path ->
                                 FindingCollector.attachFingerprint(

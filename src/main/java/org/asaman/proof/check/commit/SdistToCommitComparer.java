@@ -45,7 +45,7 @@ record SdistToCommitComparer(
             .flatMap(path -> Stream.of(path, path.replaceFirst("\\.mo$", ".po")))
             .toList());
     for (String path : sdist.paths()) {
-      if (!commit.hasFile(path) || !commit.fingerprint(path).equals(sdist.fingerprint(path))) {
+      if (!commit.hasSameFile(sdist, path)) {
         commit
             .findUnavailableSubmodule(path)
             .ifPresentOrElse(

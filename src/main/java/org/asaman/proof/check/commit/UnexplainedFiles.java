@@ -48,7 +48,7 @@ public record UnexplainedFiles(
         .forEach(path -> findings.put(path, createFinding(path, release, commit)));
     reportedFindings.stream()
         .filter(VerificationFinding::existsInPublished)
-        .forEach(finding -> findings.put(finding.path(), finding.escalateNote()));
+        .forEach(finding -> findings.put(finding.path(), finding.escalateMinor()));
     Set<String> omittedPaths = new TreeSet<>(commit.paths());
     omittedPaths.removeIf(release::hasFile);
     return new UnexplainedFiles(

@@ -112,7 +112,7 @@ public record WheelBuiltFromCommitCheck(
     } catch (AsamanException e) {
       // A commit that fails to build gives only a minor finding.
       e.rethrowIfTransient();
-      return createNotBuiltNote(ProblemFormatter.oneLine(e.problem()));
+      return createNotBuiltFinding(ProblemFormatter.oneLine(e.problem()));
     }
   }
 
@@ -191,9 +191,9 @@ public record WheelBuiltFromCommitCheck(
       throws InterruptedException {
     try {
       // Run the check only if needed, because it builds the commit again.
-      if (!findings.stream().allMatch(VerificationFinding::isNote)) {
+      if (!findings.stream().allMatch(VerificationFinding::isMinor)) {
         Predicate<VerificationFinding> isExplained = harmlessnessCheck.run();
-        findings.replaceAll(finding -> isExplained.test(finding) ? finding.asNote() : finding);
+        findings.replaceAll(finding -> isExplained.test(finding) ? finding.asMinor() : finding);
       }
     } catch (AsamanException e) {
       // If the extra build fails, the findings stay unchanged.
@@ -208,11 +208,11 @@ public record WheelBuiltFromCommitCheck(
   }
 
   /// Returns a list with one minor finding, which tells the user why the Git commit was not built.
-  public List<VerificationFinding> createNotBuiltNote(String reason) {
+  public List<VerificationFinding> createNotBuiltFinding(String reason) {
     return List.of(
         FindingCollector.createRemark(
                 FindingType.NOT_CHECKED, fileName, "no build of the commit confirms it: " + reason)
-            .asNote());
+            .asMinor());
   }
 
   private WheelWithBuildSettings resolveReleaseWheel(
@@ -264,7 +264,7 @@ public record WheelBuiltFromCommitCheck(
                           String.valueOf(builtSdist.getFileName()), store().putFile(builtSdist))),
                   project)
               .stream()
-              .filter(finding -> !finding.isNote())
+              .filter(finding -> !finding.isMinor())
               .map(VerificationFinding::path)
               .collect(Collectors.toSet());
       return finding -> !differingPaths.contains(finding.path());
@@ -304,7 +304,7 @@ public record WheelBuiltFromCommitCheck(
           !nondeterministicPaths.isEmpty()
               && (releaseWheel.builder().recipe().isEmpty()
                   || compare(LocalRebuildSummary.NONE).stream()
-                      .allMatch(VerificationFinding::isNote));
+                      .allMatch(VerificationFinding::isMinor));
       return finding -> isNondeterminismAccepted && nondeterministicPaths.contains(finding.path());
     }
   }
@@ -350,7 +350,7 @@ public record WheelBuiltFromCommitCheck(
             || (finding.isUnprovenMachineCode() && DistributionFileId.isSdist(fileName));
     return differs && !knownDifferences.isAlreadyAccepted(finding)
         ? commitFinding
-        : commitFinding.asNote();
+        : commitFinding.asMinor();
   }
 
   private DiskCacheStore store() {

@@ -8,6 +8,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.CachedWheelComparer;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
@@ -73,7 +74,8 @@ record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistB
             .store()
             .findBySha256(rebuiltWheel.sha256())
             .filter(_ ->
-                rebuiltWheel.filename().endsWith("-any.whl") || recipe.toolchain().isPresent());
+                ArchiveFileExtensions.isPureWheel(rebuiltWheel.filename())
+                    || recipe.toolchain().isPresent());
     ToolSelection exactBuildDependencies =
         recipe.pinBuildDependenciesByHash(Path.of(sdist.sdist().fileName()));
     return new WheelWithBuildSettings(

@@ -133,7 +133,7 @@ public final class WheelToSdistComparer {
         .withAmbiguousModule(
             new AmbiguousModuleFinder(source, origins).find().map(FindingCollector::sanitizeDetail))
         .withBuildHook(
-            findings.stream().allMatch(VerificationFinding::isNote)
+            findings.stream().allMatch(VerificationFinding::isMinor)
                 ? Optional.empty()
                 : source
                     .buildScripts()

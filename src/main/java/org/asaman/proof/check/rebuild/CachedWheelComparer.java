@@ -34,7 +34,7 @@ public final class CachedWheelComparer {
               cache, wheel, new SdistPathsByHash(Map.of()), source)
           .compare(rebuiltWheel).findings().stream()
               .filter(finding ->
-                  finding.isNote() || finding.category().matchLevel() != WheelMatchLevel.REPACKED)
+                  finding.isMinor() || finding.category().matchLevel() != WheelMatchLevel.REPACKED)
               .toList();
     }
   }

@@ -109,9 +109,7 @@ final class PublishedAndRebuiltWheels {
   }
 
   boolean hasSameLines(String path) {
-    return published.hasFile(path)
-        && rebuilt.hasFile(path)
-        && published.fingerprint(path).equalsIgnoringLineEndings(rebuilt.fingerprint(path));
+    return published.hasSameLines(rebuilt, path);
   }
 
   boolean differsInType(String path) {

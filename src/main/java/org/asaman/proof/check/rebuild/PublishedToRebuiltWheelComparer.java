@@ -171,7 +171,7 @@ record PublishedToRebuiltWheelComparer(
     }
     List<VerificationFinding> installedFileFindings =
         findings.stream()
-            .filter(finding -> finding.isFileOutsideDistInfo() && !finding.isNote())
+            .filter(finding -> finding.isFileOutsideDistInfo() && !finding.isMinor())
             .toList();
     if (installedFileFindings.isEmpty()) {
       return categories.stream().anyMatch(FindingCategory::isSevere)

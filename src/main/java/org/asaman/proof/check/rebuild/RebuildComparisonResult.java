@@ -158,9 +158,9 @@ record RebuildComparisonResult(
         differsRegardlessOfDependencies);
   }
 
-  RebuildComparisonResult withNotes(List<VerificationFinding> notes) {
-    return notes.isEmpty()
+  RebuildComparisonResult withMinorFindings(List<VerificationFinding> minorFindings) {
+    return minorFindings.isEmpty()
         ? this
-        : withSortedFindings(Stream.concat(findings.stream(), notes.stream()));
+        : withSortedFindings(Stream.concat(findings.stream(), minorFindings.stream()));
   }
 }

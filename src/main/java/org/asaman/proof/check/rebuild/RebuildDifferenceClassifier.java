@@ -159,7 +159,7 @@ record RebuildDifferenceClassifier(
     return findingType == FindingType.OTHER_COMPILER
         ? finding
         : wheels.addFingerprint(
-            explanation.isPresent() || wheels.isNeverLoaded(path) ? finding.asNote() : finding);
+            explanation.isPresent() || wheels.isNeverLoaded(path) ? finding.asMinor() : finding);
   }
 
   /// Classifies a cosmetic difference between the published and rebuilt wheels, such as reordered

@@ -90,7 +90,7 @@ final class RebuildMatchesDefaultPipBuildCheck {
                   .withMessageDetail(Optional.empty())
                   .withFingerprint(
                       finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()))
-                  .asNote())
+                  .asMinor())
           .toList();
     } catch (AsamanException e) {
       e.rethrowIfTransient();
@@ -99,7 +99,7 @@ final class RebuildMatchesDefaultPipBuildCheck {
                   FindingType.OTHER_RECIPE,
                   rebuiltWheel.fileName(),
                   ProblemFormatter.oneLine(e.problem()))
-              .asNote());
+              .asMinor());
     }
   }
 }

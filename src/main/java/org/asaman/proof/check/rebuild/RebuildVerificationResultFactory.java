@@ -91,7 +91,7 @@ record RebuildVerificationResultFactory(
     if (recipe.hermetic().isEmpty()) {
       comparison =
           enforcePinnedCompilers(comparison, remarks)
-              .withNotes(
+              .withMinorFindings(
                   RebuildMatchesDefaultPipBuildCheck.findDifferences(
                       context,
                       closestRebuild,
@@ -175,13 +175,13 @@ record RebuildVerificationResultFactory(
                 HermeticBuildDetector.findCandidateSettings(
                         targetLock, rebuiltName, true, Optional.empty())
                     .isEmpty())
-        ? comparison.withNotes(
+        ? comparison.withMinorFindings(
             List.of(
                 FindingCollector.createRemark(
                         FindingType.NOT_CHECKED,
                         machineCodeFinding.orElseThrow().path(),
                         "this hermetic release has no pins for its Python")
-                    .asNote()))
+                    .asMinor()))
         : comparison.withStrictMachineCodeCheck();
   }
 

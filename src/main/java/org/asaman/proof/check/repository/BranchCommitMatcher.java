@@ -76,7 +76,7 @@ public record BranchCommitMatcher(
   /// together with the version, such as a changelog. The final result still has every difference.
   private static Stream<VerificationFinding> findDifferences(Stream<VerificationFinding> findings) {
     return findings.filter(finding ->
-        !finding.isNote()
+        !finding.isMinor()
             && !AuxiliaryFiles.isOutsideWheels(finding.path())
             && (finding.path().contains("/")
                 || FileKind.of(finding.path()) != FileKind.DATA

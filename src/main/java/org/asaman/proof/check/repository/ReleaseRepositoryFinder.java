@@ -24,6 +24,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -70,7 +71,7 @@ public record ReleaseRepositoryFinder(
   private static boolean isSmall(DistributionFile file) {
     return file.size().isPresent()
         ? file.size().getAsLong() <= MAX_DOWNLOAD_BYTES
-        : !file.isWheel() || file.filename().endsWith("-any.whl");
+        : !file.isWheel() || ArchiveFileExtensions.isPureWheel(file.filename());
   }
 
   private Optional<Repository> find(ProjectName project, DistributionFile file) {

@@ -37,7 +37,7 @@ public final class ArchiveStructureFindingFactory {
             List.of(
                 new ArchiveDifference(
                     path, ArchiveDifference.Kind.MEMBER, "mode", "", "", diffLines)))
-        .asNote();
+        .asMinor();
   }
 
   /// Creates a finding for an empty directory that a published archive adds or omits.
@@ -56,7 +56,7 @@ public final class ArchiveStructureFindingFactory {
             && topLevelDirectory.matches("[^.]+/")
             && !isExpectedTopLevelDirectory.test(topLevelDirectory)
         ? finding
-        : finding.asNote();
+        : finding.asMinor();
   }
 
   /// Returns a finding for each pair of files in the wheel that would be installed to the same
@@ -80,7 +80,7 @@ public final class ArchiveStructureFindingFactory {
                     FindingCollector.sanitizeDetail(collision.earlierMember())));
     boolean hasSameContent = earlierFingerprint.equals(wheel.fingerprint(collision.laterMember()));
     return FindingCollector.attachFingerprint(
-        hasSameContent ? finding.asNote() : finding,
+        hasSameContent ? finding.asMinor() : finding,
         wheel,
         collision.laterMember(),
         Optional.of(earlierFingerprint));

@@ -70,7 +70,7 @@ public final class FindingCollector {
     findingsByPath.merge(
         finding.path(),
         finding,
-        (existingFinding, newFinding) -> existingFinding.isNote() ? newFinding : existingFinding);
+        (existingFinding, newFinding) -> existingFinding.isMinor() ? newFinding : existingFinding);
   }
 
   public void addMissingFile(FindingType findingType, String path) {
@@ -96,7 +96,7 @@ public final class FindingCollector {
     findingsByPath.computeIfPresent(
         pathInArchive,
         (_, finding) ->
-            NonRuntimeFileDetector.isNeverLoaded(trees, pathInTrees) ? finding.asNote() : finding);
+            NonRuntimeFileDetector.isNeverLoaded(trees, pathInTrees) ? finding.asMinor() : finding);
   }
 
   /// Applies `attachFingerprint` to each finding that still lacks a fingerprint (the hashes of the

@@ -66,7 +66,7 @@ public final class SuspiciousFileExcerptLoader {
       int maxBytes =
           Math.min(
               remainingBytes,
-              finding.isNote()
+              finding.isMinor()
                   ? MAX_INFORMATIONAL_EXCERPT_BYTES
                   : FileTextExcerpt.MAX_KIB_PER_FILE << 10);
       Optional<byte[]> excerptBytes = readExcerptBytes(finding, reader, maxBytes + 1);
@@ -81,7 +81,7 @@ public final class SuspiciousFileExcerptLoader {
       VerificationFinding finding, FilePrefixReader reader, int maxBytes) {
     // Only failing findings and informational findings about added files need an excerpt. An
     // informational finding about a changed file already shows a diff.
-    if (!finding.isMismatch() && !(finding.isNote() && !finding.existsInReference())) {
+    if (!finding.isMismatch() && !(finding.isMinor() && !finding.existsInReference())) {
       return Optional.empty();
     }
     // Skip binary files, detected by a NUL byte. Keep `.pth` files, because Python runs their other

@@ -128,7 +128,9 @@ public final class Tripwire {
   public Set<String> findUnreadableModules() {
     Set<String> paths = new TreeSet<>(behavior.get().unreadable);
     if (!paths.isEmpty()) {
-      oldRelease.get().ifPresent(old -> paths.removeIf(path -> isUnchanged(path, old.files())));
+      oldRelease
+          .get()
+          .ifPresent(old -> paths.removeIf(path -> files.hasSameLines(old.files(), path)));
     }
     return paths;
   }
@@ -139,7 +141,7 @@ public final class Tripwire {
     ReleaseBehavior current = behavior.get();
     Set<UpdateRemark.Kind> firstUses = EnumSet.noneOf(UpdateRemark.Kind.class);
     current.users.forEach((use, paths) -> {
-      if (paths.stream().noneMatch(path -> isUnchanged(path, old))) {
+      if (paths.stream().noneMatch(path -> files.hasSameLines(old, path))) {
         firstUses.add(use);
       }
     });
@@ -157,7 +159,7 @@ public final class Tripwire {
                 .filter(use -> firstUses.contains(use.getKey()))
                 .map(use -> new UpdateRemark(use.getKey(), use.getValue().getFirst())),
             current.unreadable.stream()
-                .filter(path -> !isUnchanged(path, old))
+                .filter(path -> !files.hasSameLines(old, path))
                 .map(path -> new UpdateRemark(UpdateRemark.Kind.UNREADABLE_MODULE, path)))
         .toList();
   }
@@ -169,16 +171,10 @@ public final class Tripwire {
     Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);
     for (int i = 0; i < paths.size() && !uses.containsAll(wanted); i++) {
       PackageModule.of(old, paths.get(i))
-          .filter(module -> !isUnchanged(module.path, old))
+          .filter(module -> !files.hasSameLines(old, module.path))
           .flatMap(PackageModule::parse)
           .ifPresent(tree -> uses.addAll(new ModuleMentions(tree).uses));
     }
     return uses;
-  }
-
-  private boolean isUnchanged(String path, FileTree old) {
-    return files.hasFile(path)
-        && old.hasFile(path)
-        && files.fingerprint(path).equalsIgnoringLineEndings(old.fingerprint(path));
   }
 }

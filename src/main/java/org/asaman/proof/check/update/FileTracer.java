@@ -125,7 +125,7 @@ final class FileTracer {
               .map(Trace::ofRule)
               .orElse(new Trace(Fact.EQUALS_COMMIT));
     }
-    if (finding.isNote() && WheelPath.isInDistInfo(path)) {
+    if (finding.isMinor() && WheelPath.isInDistInfo(path)) {
       return Trace.ofRule(METADATA_RULE_NAME);
     }
     if (source.stamps().explains(archive.files(), finding)) {
@@ -185,7 +185,7 @@ final class FileTracer {
   }
 
   boolean isNeverLoaded(VerificationFinding finding) {
-    return finding.isNote()
+    return finding.isMinor()
         ? !AssetKind.of(archive.files(), finding.path())
             .equals(Optional.of(AssetKind.STUB_WITH_CODE))
         : finding.type() != FindingType.SHARED_DESTINATION
@@ -234,7 +234,7 @@ final class FileTracer {
     return findings
         // Ordinary build tools change the mode of a file, and add empty directories.
         .filter(finding -> finding.type() != FindingType.EXECUTABLE_BIT)
-        .filter(finding -> !finding.isNote() || archive.files().hasFile(finding.path()))
+        .filter(finding -> !finding.isMinor() || archive.files().hasFile(finding.path()))
         .collect(
             Collectors.toMap(
                 VerificationFinding::path, finding -> finding, (first, _) -> first, TreeMap::new));
@@ -287,11 +287,7 @@ final class FileTracer {
       source
           .buildWheel()
           .map(SdistOrWheelWithGitBlobIds::files)
-          .ifPresent(built ->
-              markReproduced(path ->
-                  files.hasFile(path)
-                      && built.hasFile(path)
-                      && files.fingerprint(path).equals(built.fingerprint(path))));
+          .ifPresent(built -> markReproduced(path -> files.hasSameFile(built, path)));
     }
   }
 

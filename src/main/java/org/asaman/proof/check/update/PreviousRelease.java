@@ -376,11 +376,7 @@ final class PreviousRelease {
   /// Whether this release installs a file at `path` that is identical to the one in `newFiles`.
   /// Returns false if getting this release's wheel would need a build.
   boolean hasSameFile(FileTree newFiles, String path) {
-    return filesWithoutBuild
-        .get()
-        .filter(old -> old.hasFile(path) && newFiles.hasFile(path))
-        .filter(old -> old.fingerprint(path).equals(newFiles.fingerprint(path)))
-        .isPresent();
+    return filesWithoutBuild.get().filter(old -> old.hasSameFile(newFiles, path)).isPresent();
   }
 
   private Optional<FileTree> loadFilesWithoutBuild() {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -116,7 +117,7 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
   }
 
   private static boolean isPure(DistributionFile file) {
-    return file.filename().endsWith("-any.whl");
+    return ArchiveFileExtensions.isPureWheel(file.filename());
   }
 
   private static Stream<Requirement> parseMetadata(byte[] metadata) {

@@ -84,7 +84,7 @@ final class SdistEvidence {
                     .findUncommittedFiles((WheelFileTree) wheel.archive.files())
                     .stream()))
         .anyMatch(
-            finding -> !finding.isNote() && sdist().trace(finding.path()).fact() == Fact.DIFFERS);
+            finding -> !finding.isMinor() && sdist().trace(finding.path()).fact() == Fact.DIFFERS);
   }
 
   /// Whether some file of the sdist would stop the update, or need a build to pass.
@@ -123,7 +123,7 @@ final class SdistEvidence {
         differences
             .orElseThrow()
             .allFindings()
-            .filter(finding -> !finding.isNote() && finding.existsInPublished())
+            .filter(finding -> !finding.isMinor() && finding.existsInPublished())
             .map(VerificationFinding::path)
             .collect(Collectors.toSet());
     UnexplainedFiles unexplained = differences.orElseThrow().unexplainedFiles();
@@ -297,7 +297,7 @@ final class SdistEvidence {
         differences
             .get()
             .allFindings()
-            .filter(VerificationFinding::isNote)
+            .filter(VerificationFinding::isMinor)
             .map(VerificationFinding::path)
             .collect(Collectors.toSet());
     return sdist().findDifferences().keySet().stream()

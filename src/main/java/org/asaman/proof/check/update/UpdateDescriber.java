@@ -165,10 +165,7 @@ record UpdateDescriber(
         Stream.concat(old.paths().stream(), current.paths().stream())
             .distinct()
             .filter(path -> !path.startsWith(InstalledLayout.DIST_INFO))
-            .filter(path ->
-                !old.hasFile(path)
-                    || !current.hasFile(path)
-                    || !old.fingerprint(path).equalsIgnoringLineEndings(current.fingerprint(path)))
+            .filter(path -> !old.hasSameLines(current, path))
             .map(path -> ChangedLineCount.of(readText(old, path), readText(current, path)))
             .toList();
     return new UpdateDescription.Size(

@@ -219,6 +219,6 @@ final class UpdateEvidence {
     }
     // Report a file that was copied from the sdist under its sdist path, so that a decision made
     // for `asaman verify --repository` applies to it too.
-    return sdist.findFindingOfOriginal(finding.path()).orElse(finding.escalateNote());
+    return sdist.findFindingOfOriginal(finding.path()).orElse(finding.escalateMinor());
   }
 }

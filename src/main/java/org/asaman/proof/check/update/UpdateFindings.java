@@ -64,7 +64,7 @@ record UpdateFindings(
                 file.archive().equals(update.fileName())
                     && (finding.path().equals(file.path()) || finding.newBehavior().isPresent());
             (isInWheel ? inWheel : inSdist)
-                .add(file.outcome() == UpdateOutcome.STOPPED ? finding : finding.asNote());
+                .add(file.outcome() == UpdateOutcome.STOPPED ? finding : finding.asMinor());
           }
         });
     return Stream.concat(

@@ -49,7 +49,7 @@ final class LocalProjectInstallationVerifier {
     this.wheelhouse = wheelhouse;
     NavigableMap<String, String> installedPathsByWheelPath = new TreeMap<>();
     distInfo
-        .listRecordedFiles()
+        .listInstalledFiles()
         .forEach(path -> installedPathsByWheelPath.put(toWheelPath(path), path));
     StaticallyAnalyzedProject analyzedProject = project.analyzedProject();
     // Use a platform-specific wheel tag, so that the comparison allows the extension modules that

@@ -79,7 +79,7 @@ public record VenvDifferences(
       if (!strayFiles.isEmpty() && wheelComparers.containsKey(release)) {
         // Attribute stray files in this release's RECORD to the release: a different wheel with
         // more files may be installed.
-        Set<String> listedFiles = Set.copyOf(environment.listRecordedFiles(release));
+        Set<String> listedFiles = Set.copyOf(environment.listInstalledFiles(release));
         strayFiles.stream()
             .filter(finding -> listedFiles.contains(finding.path()))
             .forEach(findings::add);

@@ -195,7 +195,7 @@ public final class VenvFileVerifier {
   /// Returns the files that a package claims in its `RECORD`. Ignores false claims, such as a claim
   /// to `bin/python` or to another package's file.
   private List<String> listClaimedFiles(InstalledDistInfo distInfo) {
-    return distInfo.listRecordedFiles().stream()
+    return distInfo.listInstalledFiles().stream()
         .filter(path ->
             !ownersByPath.containsKey(path)
                 && importPath.includes(path)

@@ -82,6 +82,20 @@ public interface FileTree {
     return paths().contains(path);
   }
 
+  /// Returns true if both trees have a file at `path`, with identical content.
+  default boolean hasSameFile(FileTree other, String path) {
+    return hasFile(path)
+        && other.hasFile(path)
+        && fingerprint(path).equals(other.fingerprint(path));
+  }
+
+  /// Like [#hasSameFile], but text files may differ in their line endings (CRLF or LF).
+  default boolean hasSameLines(FileTree other, String path) {
+    return hasFile(path)
+        && other.hasFile(path)
+        && fingerprint(path).equalsIgnoringLineEndings(other.fingerprint(path));
+  }
+
   default boolean hasDirectory(String directory) {
     return !pathsUnder(directory).isEmpty();
   }

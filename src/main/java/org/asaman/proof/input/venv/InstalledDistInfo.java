@@ -83,7 +83,7 @@ public record InstalledDistInfo(
   }
 
   /// Returns the paths in the package's `RECORD` that exist as regular files.
-  public List<String> listRecordedFiles() {
+  public List<String> listInstalledFiles() {
     return readRecordEntries().stream()
         .map(this::toEnvironmentPath)
         .filter(files::isRegularFile)

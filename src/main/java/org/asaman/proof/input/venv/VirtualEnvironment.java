@@ -163,8 +163,8 @@ public final class VirtualEnvironment {
   }
 
   /// Returns the existing files that a release's `RECORD` lists, relative to `site-packages`.
-  public List<String> listRecordedFiles(Release release) {
-    return distInfo(release).listRecordedFiles().stream()
+  public List<String> listInstalledFiles(Release release) {
+    return distInfo(release).listInstalledFiles().stream()
         .map(this::relativizeToSitePackages)
         .toList();
   }

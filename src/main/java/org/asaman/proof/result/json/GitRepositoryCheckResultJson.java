@@ -42,13 +42,13 @@ public record GitRepositoryCheckResultJson(
         VerificationFindingJson.fromFindings(checkResult.mismatchFindings()),
         VerificationFindingJson.fromFindings(checkResult.uncheckedFileFindings()),
         checkResult.remarks(),
-        Optional.of(VerificationFindingJson.fromFindings(checkResult.notes())));
+        Optional.of(VerificationFindingJson.fromFindings(checkResult.minorFindings())));
   }
 
   GitRepositoryCheckResult toResult() {
     List<VerificationFinding> findings =
         new ArrayList<>(VerificationFindingJson.toFindings(List.of(members, unchecked)));
-    inert.orElse(List.of()).forEach(findingJson -> findings.add(findingJson.toFinding().asNote()));
+    inert.orElse(List.of()).forEach(findingJson -> findings.add(findingJson.toFinding().asMinor()));
     return new GitRepositoryCheckResult(
         url.map(repositoryUrl ->
             new SourceRevision(

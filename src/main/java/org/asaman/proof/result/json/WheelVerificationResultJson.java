@@ -90,10 +90,10 @@ public record WheelVerificationResultJson(
       return new QuickCheckJson(
           quickCheck.label(),
           quickCheck.summary(),
-          VerificationFindingJson.fromFindings(quickCheck.findingsWithoutNotes()),
+          VerificationFindingJson.fromFindings(quickCheck.majorFindings()),
           quickCheck.memberSources(),
           Optional.of(quickCheck.hasDynamicFileList() ? "open" : "exact"),
-          Optional.of(VerificationFindingJson.fromFindings(quickCheck.notes())));
+          Optional.of(VerificationFindingJson.fromFindings(quickCheck.minorFindings())));
     }
 
     QuickVerificationResult toResult() {
@@ -122,7 +122,7 @@ public record WheelVerificationResultJson(
         outcome.matchLevel(),
         outcome.summary(),
         outcome.timestampsCopied(),
-        Optional.of(outcome.passesWithNotes()),
+        Optional.of(outcome.passesWithMinorFindings()),
         Optional.of(!wheelResult.isAltered())
             .filter(_ ->
                 wheelResult.isAltered()

@@ -103,7 +103,7 @@ public record ObsoleteAllowlistEntry(
   private static boolean noLongerNeedsEntry(
       WheelVerificationResult wheel, VerificationConfig.AllowEntry allowEntry) {
     // Minor findings fail under `--strict`, so the allow entry may still be needed.
-    if (!wheel.notes().isEmpty()) {
+    if (!wheel.minorFindings().isEmpty()) {
       return false;
     }
     boolean quickCheckFailed =

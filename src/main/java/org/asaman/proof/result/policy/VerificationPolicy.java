@@ -69,7 +69,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return config.isEnabled(BooleanVerificationSetting.STRICT)
         ? VerificationStrictness.STRICT
         : requiredLevel != WheelMatchLevel.COMPILED
-            ? VerificationStrictness.NOTES_FAIL
+            ? VerificationStrictness.MINOR_FINDINGS_FAIL
             : VerificationStrictness.DEFAULT;
   }
 

@@ -45,8 +45,8 @@ public record WheelToSdistComparisonCache(DiskCacheStore store, String asamanVer
       WheelToVerify.Published wheel, QuickVerificationResult result) {
     CacheEntry entry =
         new CacheEntry(
-            VerificationFindingJson.fromFindings(result.findingsWithoutNotes()),
-            VerificationFindingJson.fromFindings(result.notes()),
+            VerificationFindingJson.fromFindings(result.majorFindings()),
+            VerificationFindingJson.fromFindings(result.minorFindings()),
             result.hasMachineCode(),
             result.hasDynamicFileList(),
             result.buildHook(),

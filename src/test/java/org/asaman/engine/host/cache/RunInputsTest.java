@@ -22,11 +22,11 @@ final class RunInputsTest {
     Files.writeString(folder.resolve("module.py"), "");
     try (DiskCacheStore store = DiskCacheStore.open(cache)) {
       RunInputs inputs = new RunInputs(store, Map.of());
-      inputs.recordWrite(folder);
+      inputs.trackWrite(folder);
       // The kernel advances file times only every few milliseconds.
       Thread.sleep(20);
       Files.writeString(folder.resolve(name), "MARKER = 1");
-      inputs.recordChecked(folder, folder.resolve("manifest.json"));
+      inputs.trackChecked(folder, folder.resolve("manifest.json"));
       assertThat(inputs.snapshot().isPresent()).isEqualTo(isCacheable);
     }
   }

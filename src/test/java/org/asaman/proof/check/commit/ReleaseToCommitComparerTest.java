@@ -614,7 +614,7 @@ class ReleaseToCommitComparerTest {
 
   private static boolean isAccepted(ComparisonResult outcome) {
     return outcome.obstacles().isEmpty()
-        && outcome.findings().stream().allMatch(VerificationFinding::isNote)
+        && outcome.findings().stream().allMatch(VerificationFinding::isMinor)
         && outcome.uncheckedFindings().isEmpty();
   }
 }

@@ -85,7 +85,7 @@ class WheelToSdistComparerTest {
   @Test
   void detectsTwoFilesInstalledToSamePath() throws IOException {
     wheelFiles.put("tool-1.0.data/purelib/tool/__init__.py", INJECTED_CODE);
-    assertThat(compare().findingsWithoutNotes())
+    assertThat(compare().majorFindings())
         .extracting(VerificationFinding::type)
         .containsExactlyInAnyOrder(FindingType.ADDED_FILE, FindingType.SHARED_DESTINATION);
   }
@@ -254,13 +254,13 @@ class WheelToSdistComparerTest {
   void reportsSdistModulesMissingFromWheel() throws IOException {
     List.of("safe.py", "sub/__init__.py", "tests/__init__.py")
         .forEach(path -> sdistFiles.put("src/tool/" + path, ""));
-    assertThat(compare().findingsWithoutNotes())
+    assertThat(compare().majorFindings())
         .extracting(VerificationFinding::path)
         .containsExactly("tool/safe.py", "tool/sub/__init__.py");
     sdistFiles.put(
         "pyproject.toml",
         HATCH_PYPROJECT + "[tool.hatch.build]\nexclude = ['**/safe.py', 'sub', 'tests']");
-    assertThat(compare().findingsWithoutNotes()).isEmpty();
+    assertThat(compare().majorFindings()).isEmpty();
   }
 
   @Test
@@ -290,7 +290,7 @@ class WheelToSdistComparerTest {
     String entryPoints = "[console_scripts]\ntool=tool:main\n";
     String validContent = BASE_METADATA + "Requires-Dist: a\n";
     wheelFiles.put(DIST_INFO_DIR + "METADATA", validContent);
-    assertThat(compare().findingsWithoutNotes())
+    assertThat(compare().majorFindings())
         .extracting(VerificationFinding::type)
         .containsExactly(FindingType.ENTRY_POINTS);
     addAndAssertAccepted(DIST_INFO_DIR + "entry_points.txt", entryPoints);
@@ -482,7 +482,7 @@ class WheelToSdistComparerTest {
     assertFinding(FindingType.UNEXPECTED_MACHINE_CODE, "json.abi3.so", FAKE_ELF_FILE);
 
     sdistFiles.put("pyproject.toml", settings);
-    assertThat(compare().findingsWithoutNotes()).isEmpty();
+    assertThat(compare().majorFindings()).isEmpty();
 
     sdistFiles.put("pyproject.toml", settings + "extension-layout = 'wrapped'");
     sdistFiles.put("src/fast/script.py", "pass\n");
@@ -499,7 +499,7 @@ class WheelToSdistComparerTest {
         "[build-system]\nbuild-backend = 'poetry.core.masonry.api'\n[tool.poetry]\nname = 'tool'\nversion = '1.0'\n"
             + "exclude = [{ path = 'src/tool/kept.py' }, 'src/tool/left.py']");
     sdistFiles.putAll(Map.of("src/tool/kept.py", "a = 1\n", "src/tool/left.py", "b = 1\n"));
-    assertThat(compare().findingsWithoutNotes())
+    assertThat(compare().majorFindings())
         .extracting(VerificationFinding::path)
         .containsExactly("tool/kept.py");
     addAndAssertAccepted("tool/kept.py", "a = 1\n");
@@ -619,7 +619,7 @@ class WheelToSdistComparerTest {
   /// the wheel for the rest of the test.
   private void addAndAssertAccepted(String path, String content) throws IOException {
     wheelFiles.put(path, content);
-    assertThat(compare().findingsWithoutNotes()).isEmpty();
+    assertThat(compare().majorFindings()).isEmpty();
   }
 
   /// Temporarily puts a file in the wheel, and asserts that the comparison reports exactly one
@@ -628,7 +628,7 @@ class WheelToSdistComparerTest {
       throws IOException {
     Map<String, String> originalFiles = Map.copyOf(wheelFiles);
     wheelFiles.put(path, content);
-    List<VerificationFinding> findings = compare().findingsWithoutNotes();
+    List<VerificationFinding> findings = compare().majorFindings();
     wheelFiles.clear();
     wheelFiles.putAll(originalFiles);
     assertThat(findings)

@@ -85,7 +85,7 @@ public final class PackageComparisonFixture {
               WheelArchiveProperties.read(rebuiltWheel),
               List.of())
           .stream()
-          .filter(finding -> finding.isNote() || finding.isMismatch())
+          .filter(finding -> finding.isMinor() || finding.isMismatch())
           .toList();
     }
   }

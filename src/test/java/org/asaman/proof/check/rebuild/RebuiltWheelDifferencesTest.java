@@ -253,7 +253,7 @@ class RebuiltWheelDifferencesTest {
       })
   void toleratesMetadataThatDiffersOnlyInFormatting(String oldText, String newText)
       throws IOException {
-    assertThat(compareEditedDistInfoFile("METADATA", FULL_METADATA, oldText, newText).isNote())
+    assertThat(compareEditedDistInfoFile("METADATA", FULL_METADATA, oldText, newText).isMinor())
         .isTrue();
   }
 
@@ -261,7 +261,7 @@ class RebuiltWheelDifferencesTest {
   void toleratesReorderedEntryPoints() throws IOException {
     assertThat(
             compareEditedDistInfoFile("entry_points.txt", "[g]\na=m\nb=m\n", "a=m\nb=m", "b=m\na=m")
-                .isNote())
+                .isMinor())
         .isTrue();
   }
 
@@ -273,7 +273,7 @@ class RebuiltWheelDifferencesTest {
                     "METADATA", FULL_METADATA, "Summary: s", "License: a\n  b\nAuthor: c"),
                 compareEditedDistInfoFile("METADATA", FULL_METADATA, "\n", "\r\n"),
                 compareEditedDistInfoFile("entry_points.txt", "[g]\na=m\n", "\n", "\r\n\r\n")))
-        .noneMatch(finding -> finding.isNote() || finding.isMismatch());
+        .noneMatch(finding -> finding.isMinor() || finding.isMismatch());
   }
 
   @Test

@@ -85,7 +85,8 @@ class VerificationGoldenFileTest {
         + (findings.isEmpty()
             ? "passes"
             : findings.stream()
-                .map(finding -> (finding.isNote() ? "note" : finding.type()) + " " + finding.path())
+                .map(
+                    finding -> (finding.isMinor() ? "note" : finding.type()) + " " + finding.path())
                 .sorted()
                 .collect(Collectors.joining(", ")))
         + "\n";

@@ -158,7 +158,7 @@ final class HonestUpdateTest {
             .withWheelFile("demo-1.1.data/data/share/man/man1/demo.1", ".TH DEMO 1\n")
             .withWheelFile("man/man1/demo.1", ".TH DEMO 1\n");
     assertThat(check(update, old)).isEqualTo("stopped: man/man1/demo.1");
-    assertThat(result.changes().findings()).filteredOn(VerificationFinding::isNote).hasSize(1);
+    assertThat(result.changes().findings()).filteredOn(VerificationFinding::isMinor).hasSize(1);
   }
 
   @Test

@@ -8,4 +8,4 @@ package org.asaman.formats.wheel;
 ///
 /// @param id a stable, machine-readable identifier, such as `order`
 /// @param sentence a human-readable description, without a full stop
-public record WheelNormalizationNote(String id, String sentence) {}
+public record WheelNormalization(String id, String sentence) {}

@@ -23,7 +23,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param isRequested whether a user asked for the file, for example by downloading it
 /// @param quickCheckFailed whether the wheel could not be rebuilt and also failed `verify --quick`
 /// @param strictFailureCauses additional reasons to fail the wheel under `--strict`
-public record WheelVerificationRow(
+public record StoredWheelVerification(
     String sha256,
     String project,
     String version,
@@ -35,7 +35,7 @@ public record WheelVerificationRow(
     Instant changedAt,
     boolean isRequested,
     boolean quickCheckFailed,
-    boolean passesWithNotes,
+    boolean passesWithMinorFindings,
     List<VerificationResultCause> strictFailureCauses,
     Optional<GitRepositoryCheckResult> repositoryResult) {
 
@@ -67,7 +67,7 @@ public record WheelVerificationRow(
                 result.get(),
                 summary,
                 false,
-                passesWithNotes,
+                passesWithMinorFindings,
                 strictFailureCauses,
                 List.of(),
                 List.of(),
