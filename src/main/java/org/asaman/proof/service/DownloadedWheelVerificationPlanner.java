@@ -135,8 +135,9 @@ record DownloadedWheelVerificationPlanner(
                 .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
     if (isLockedSdistMissing) {
       String sdist = "the source distribution locked in " + wheel.line().origin();
-      // The user may accept a "withdrawn" failure, so use it only if the user's settings chose the
-      // published wheel. Otherwise, an attacker could edit the build lock to substitute that wheel.
+      // The user may accept a "withdrawn" failure, so report that kind only if the user's settings
+      // chose the published wheel. Otherwise, an attacker could substitute that wheel by editing
+      // the build lock, the generated file that pins each wheel's origin.
       return wheel.isNamedInSettings()
           ? createPlanWithResult(WheelVerificationResult.ofWithdrawn(wheelId(), sdist))
           : createRejectionPlan("your index is missing " + sdist);

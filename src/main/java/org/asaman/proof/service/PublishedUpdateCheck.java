@@ -135,8 +135,8 @@ record PublishedUpdateCheck(
   }
 
   /// Returns a [PackageUpdate] for each wheel and sdist to check. The first one also lists the
-  /// release's skipped files. Platform-specific wheels come first, because the skipped wheels
-  /// matter only if such a wheel has no unverified machine code.
+  /// release's skipped files. Platform-specific wheels come first, because if the first wheel has
+  /// unverified machine code, the update cannot pass and the skipped wheels need no check.
   private List<PackageUpdate> listUpdates(
       DependencyToVerify dependency,
       UpdateFileSelector.Selection files,
@@ -155,8 +155,9 @@ record PublishedUpdateCheck(
     Comparator<WheelToVerify.Published> order =
         Comparator.comparing(wheel -> wheel.name().isForAnyPlatform());
     if (otherWheels == OtherWheels.SECOND_PLATFORM) {
-      // Put the newly selected wheel for another platform first. The wheels from the previous round
-      // are already known to contain no unverified machine code.
+      // `run` has already checked a sample of the wheels, found no unverified machine code, and is
+      // now retrying with one more wheel, for another platform. Put that wheel first, because only
+      // it can still have such code.
       order =
           order
               .thenComparing(wheel -> !finder.isForOtherPlatform(wheel))

@@ -86,8 +86,8 @@ public record ReleaseComparer(
         ChangedFileFinder.find(left.file(), right.file()));
   }
 
-  /// Returns the archive for `side`. For a release, `otherSide` must be a local file, and the most
-  /// similar wheel or sdist is downloaded.
+  /// Returns the archive for `side`. If `side` is a release on the index, `otherSide` must be a
+  /// local file, and this downloads the release's wheel or sdist that is most similar to that file.
   private static Archive resolve(
       Side side, Side otherSide, Function<Release, ReleaseFiles> fileLister) {
     return switch (side) {

@@ -72,9 +72,10 @@ public final class UpdateReviewService {
     this.listener = WheelBuildService.deduplicateMessages(listener);
   }
 
-  /// Checks each release that was added to the lock files since the baseline revision.
+  /// Checks each release that was added to the lock files since an earlier revision, such as the
+  /// base of a pull request.
   ///
-  /// @param lockFiles the files to review, which must specify the baseline to compare with
+  /// @param lockFiles the files to review, together with the earlier revision to compare them with
   /// @param locksOfChangedManifests the absolute paths of the lock files whose manifest, such as
   ///   `pyproject.toml`, declares new dependencies
   public Review review(

@@ -14,8 +14,8 @@ import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// The kind of content in a generated file. The file extension selects the expected format, and the
-/// content is then checked against that format.
+/// The kind of content in a generated file, which a release has but its git commit lacks. The file
+/// extension selects the expected format, and the content is then checked against that format.
 enum AssetKind {
   /// A type stub with nothing but declarations, or the metadata of a stub package.
   STUB,
@@ -153,8 +153,9 @@ enum AssetKind {
     return selector.isEmpty();
   }
 
-  /// Whether a file of this kind can do everything that one of kind `other` can. For example,
-  /// generated scripts may gain an image in an update, but generated images may not gain a script.
+  /// Whether a file of this kind can do everything that one of kind `other` can. For example, an
+  /// update may add an image to a directory of generated scripts, but not a script to a directory
+  /// of images.
   boolean covers(AssetKind other) {
     return this == other
         || switch (this) {

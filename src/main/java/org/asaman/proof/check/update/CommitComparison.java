@@ -176,9 +176,9 @@ record CommitComparison(
         .flatMap(source -> source.commit().map(id -> List.of(id, source.subdirectory())));
   }
 
-  /// Returns the error if the code host is down. A malicious uploader could provoke timeouts to
-  /// skip the check. So the error is ignored if a commit was already compared, or if the host
-  /// answers a second request.
+  /// Returns the error if the repository's host, such as GitHub, is down. A malicious uploader
+  /// could provoke timeouts to skip the check, so this returns empty if a commit was already
+  /// compared, or if the host answers a second request.
   Optional<RepositoryProblem> findOutage() {
     return result.problems().stream()
         .filter(RepositoryProblem::isUnanswered)

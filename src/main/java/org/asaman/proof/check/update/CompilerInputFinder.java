@@ -39,7 +39,8 @@ final class CompilerInputFinder {
   private final Supplier<Map<String, FileContentFingerprint>> oldMachineCode =
       new Lazy<>(this::findOldMachineCode);
 
-  /// @param tracer traces a wheel that has machine code, an sdist and a commit
+  /// @param tracer traces the files of the update's wheel. The wheel must have machine code, and
+  ///   its release must have an sdist and a commit
   /// @param previousSources compares the update's sdist with the previous release's sdist
   CompilerInputFinder(FileTracer tracer, PreviousRelease previous, PreviousFiles previousSources) {
     this.tracer = tracer;
@@ -69,10 +70,11 @@ final class CompilerInputFinder {
   }
 
   /// Returns the sdist files that differ from the commit and look like compiler inputs, such as
-  /// `.c` files. For a published wheel this guess is the only test: a build would prove nothing,
-  /// because the wheel may not have been compiled from this sdist.
+  /// `.c` files. For a published wheel, asaman runs no build to confirm this guess, because the
+  /// wheel may not have been compiled from this sdist.
   ///
-  /// @param reportedPaths the differing files, without those that the build seems not to use
+  /// @param reportedPaths the sdist files that differ from the commit, except those that seem
+  ///   unused
   Set<String> findLikelyInputs(Set<String> reportedPaths, UnexplainedFiles differences) {
     Set<String> inputs =
         new HashSet<>(
@@ -85,7 +87,8 @@ final class CompilerInputFinder {
     return inputs;
   }
 
-  /// Returns the added, changed and newly omitted files that only a build can prove harmless.
+  /// Returns the candidates for [#findByBuilding]: the files that the sdist adds, changes or newly
+  /// omits compared with its commit, and that only a build can prove harmless.
   ///
   /// @param findings the differences that nothing else explains
   List<VerificationFinding> findCandidates(
@@ -102,9 +105,9 @@ final class CompilerInputFinder {
         : candidates;
   }
 
-  /// Whether the finding is about the requirements in `PKG-INFO` or `requires.txt`. These files are
-  /// never reverted, because a backend reads the version number from them. The requirements of the
-  /// built wheel are checked separately.
+  /// Whether the finding is about the requirements in `PKG-INFO` or `requires.txt`.
+  /// [#findByBuilding] never reverts these files, because a build backend reads the version number
+  /// from them. The requirements of the built wheel are checked separately.
   private static boolean isRequirementList(VerificationFinding finding) {
     return !finding.path().endsWith("/entry_points.txt")
         && finding.differences().stream()
@@ -149,8 +152,9 @@ final class CompilerInputFinder {
   /// Builds the sdist with the `candidates` reverted to the commit, and returns the candidates that
   /// may affect the machine code.
   ///
-  /// The first build reverts even the differences that the previous sdist had too. An attacker
-  /// could plant an unused file in one release, and activate it in the next.
+  /// This may take two builds. The first also reverts the differences that the previous sdist
+  /// already had, because an attacker could plant an unused file in one release, and activate it in
+  /// the next.
   List<VerificationFinding> findByBuilding(
       List<VerificationFinding> candidates,
       UnexplainedFiles differences,
@@ -168,9 +172,9 @@ final class CompilerInputFinder {
     }
     if (needsUncommittedFiles(result.get(), builder)) {
       candidates = candidates.stream().filter(finding -> !mayKeep(finding)).toList();
-      // Take documents and installed files from the previous sdist, because a backend may fail
-      // without them. Any other old file could be a build script, and using it would hide a change
-      // that takes effect in the next update.
+      // If the commit lacks a document or an installed file, build with the previous sdist's copy,
+      // because the backend may fail without it. Any other old file could be a build script, and
+      // using it would hide a change that takes effect in the next update.
       substitutes.putAll(
           findOldFiles(path -> AuxiliaryFiles.isDocument(path) || isInstalledInPackage(path)));
     }
@@ -207,8 +211,9 @@ final class CompilerInputFinder {
   /// Whether the package's binaries can be built only with uncommitted files, such as a generated
   /// parser in the sdist. The caller then uses the previous sdist as the reference.
   ///
-  /// This builds the commit itself, because a failure in `result` is no proof. An uploader can
-  /// break the reverted build, for example by omitting a header that their added script writes.
+  /// `result` comes from building the sdist with its differences reverted. Even if that failed,
+  /// this method builds the commit too, because an uploader can cause the failure, for example by
+  /// omitting a header that their added script writes.
   private boolean needsUncommittedFiles(
       ComparisonBuild.Result result, RevertedSourceBuilder builder) throws InterruptedException {
     return switch (result) {

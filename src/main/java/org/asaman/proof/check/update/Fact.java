@@ -23,15 +23,18 @@ enum Fact {
 
   // Facts that may apply to any file.
 
+  /// The `Tripwire` found new dangerous behavior in the file, such as starting a process on import.
   SETS_OFF_TRIPWIRE,
   /// The file results from applying the user's patch to a committed file.
   PATCHED,
   /// The file runs when Python starts, as a `.pth` file does, and the old release had no startup
   /// file with this content.
   NEW_STARTUP_FILE,
-  /// The file is a new or changed module that the tripwire could not parse or fully analyze.
+  /// The file is a new or changed module that the `Tripwire`, which scans for dangerous behavior,
+  /// could not parse or fully analyze.
   UNREADABLE_MODULE,
-  /// Only the uploader has declared the repository, so a match with its commit proves nothing.
+  /// Neither the user's settings nor a trusted earlier release names the repository. It may belong
+  /// to a malicious uploader, so a match with its commit proves nothing.
   UNCONFIRMED_REPOSITORY,
 
   // Facts that apply only to a file that differs from its source.
@@ -44,7 +47,7 @@ enum Fact {
   IN_UNREAD_SUBMODULE,
   /// No code of the package loads the file, as with a manual page.
   NEVER_LOADED,
-  /// The sdist adds this file to the commit, and it looks like a compiler input.
+  /// The file is in the sdist but not in the commit, and looks like a compiler input.
   ADDED_COMPILER_INPUT,
   /// The file is in the sdist, and is neither part of a package nor a build script or compiler
   /// input.
@@ -60,7 +63,7 @@ enum Fact {
   /// The old release had the same file, apart from the version number and commit ID, or both
   /// releases omit the file. For metadata: it declares no new requirement or entry point.
   EQUALS_OLD,
-  /// The commit has added, changed or deleted the file's source since the old release.
+  /// The file's source was added, changed or deleted in the repository since the old release.
   SOURCE_CHANGED,
   /// The old release's published wheel also had a binary that is not in its commit, or the package
   /// is new to the project.

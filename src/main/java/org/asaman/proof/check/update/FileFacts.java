@@ -7,7 +7,8 @@ import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The facts collected about one file of an update. [UpdatedFile] describes the other components.
+/// The facts collected about one file of an update. The components other than `facts` mean the same
+/// as in [UpdatedFile].
 record FileFacts(
     String archive,
     String path,

@@ -62,7 +62,7 @@ final class FileTracer {
 
   /// Where a file comes from.
   ///
-  /// @param finding present for [Fact#DIFFERS]
+  /// @param finding how the file differs from its source; present if `fact` is [Fact#DIFFERS]
   record Trace(Fact fact, Optional<String> rule, Optional<VerificationFinding> finding) {
     Trace(Fact fact) {
       this(fact, Optional.empty(), Optional.empty());

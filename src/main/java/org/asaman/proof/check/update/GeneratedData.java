@@ -23,11 +23,12 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// The generated files of a release, such as lookup tables, JavaScript bundles and type stubs. Such
 /// files change in every release, so an update may add or change files of the same kinds.
 ///
-/// The tests here catch only careless attacks, so a file that meets them is `unchecked`, not
-/// `passed`.
+/// This class's heuristics catch only careless attacks, so a file that they allow is `unchecked`,
+/// not `passed`.
 ///
 /// @param installed all files of the release
-/// @param kinds the kind of each generated file, which the release's commit lacks, by path
+/// @param kinds the kind of each generated file, by path. A file counts as generated if the
+///   release's commit lacks it
 /// @param pickleGlobals the classes and functions that the generated pickles load
 record GeneratedData(
     FileTree installed, SortedMap<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {

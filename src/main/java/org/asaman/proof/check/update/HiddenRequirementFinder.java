@@ -41,7 +41,8 @@ public final class HiddenRequirementFinder {
   /// A locked release that the project is about to install.
   ///
   /// @param file the locked sdist or published wheel
-  /// @param wheel empty if the wheel is stored elsewhere, or failed to build
+  /// @param wheel the local wheel file to read the requirements from; empty if the wheel is not on
+  ///   this machine, or failed to build
   /// @param isKnown true if the project already uses the release, so that it is not checked
   public record Dependency(
       Release release,
@@ -57,13 +58,14 @@ public final class HiddenRequirementFinder {
   /// A requirement that only the published metadata of `parent` has.
   private record HiddenRequirement(Dependency parent, Node required) {}
 
-  /// The analysis of one lock, which all its updates share.
+  /// The result of analyzing the requirements in one lock file. It is computed once for all
+  /// updates.
   ///
   /// @param unconfirmed the new packages that pass although no installed wheel requires them,
   ///   because they may be direct dependencies or may be required in a way that this class cannot
   ///   see
-  /// @param unrequired the new packages that no direct dependency or earlier package requires, even
-  ///   indirectly
+  /// @param unrequired the new packages that no direct dependency or previously used package
+  ///   requires, even indirectly
   /// @param orphans the `unrequired` packages that not even a hidden requirement leads to
   private record Analysis(
       List<HiddenRequirement> hidden,
@@ -79,7 +81,7 @@ public final class HiddenRequirementFinder {
 
   /// @param previousNames the packages that the project used before this lock file changed; empty
   ///   for a new project
-  /// @param environments the marker values of each target
+  /// @param environments the environment marker values of each target Python and platform
   public HiddenRequirementFinder(
       List<Dependency> dependencies,
       Set<ProjectName> previousNames,

@@ -6,15 +6,17 @@ import java.util.Optional;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// What the project's lock file and check comments say about earlier versions of a package. The
-/// package's uploader cannot change any of this.
+/// What the project's own files say about earlier versions of a package. The package's uploader
+/// cannot change any of this.
 ///
-/// @param replaced empty if the package is new to the project
+/// The data comes from the lock file and from check comments: lines such as `# checked:` in the
+/// requirements file that `asaman sync` generates, each with the result of checking one release.
+///
+/// @param replaced the release that the update replaces; empty if the package is new to the project
 /// @param pendingRepository the repository that an earlier sync saved for a new package, when it
 ///   could not finish the check because the code host was down
-/// @param writesComment whether asaman will save this update's repository in a check comment, such
-///   as `# checked:`. If not, the next update can get the repository only from this release's
-///   metadata
+/// @param writesComment whether asaman will save this update's repository in a check comment. If
+///   not, the next update can get the repository only from this release's metadata
 /// @param trustsOldSdist whether the new sdist may differ from its commit in the same ways as the
 ///   old sdist did. False if the project used a wheel of the old release, because its sdist was
 ///   then never checked
@@ -28,11 +30,12 @@ public record PackageHistory(
     this(replaced, pendingRepository, writesComment, /* trustsOldSdist= */ false);
   }
 
-  /// The release that the project has used so far. Only files with one of these hashes are treated
-  /// as part of it. If both lists are empty, the lock file has no hashes, and all its files are.
+  /// The release that the project has used so far. Only files with a hash in `sdistHashes` or
+  /// `wheelHashes` count as part of it. If the lock file has no hashes, both lists are empty, and
+  /// all the release's files count.
   ///
   /// @param wheels the project's own copies of the release's wheels
-  /// @param repository the repository URL in the release's check comment
+  /// @param repository the repository URL in the release's [check comment][PackageHistory]
   public record Replaced(
       Release release,
       List<Hash> sdistHashes,
@@ -45,7 +48,7 @@ public record PackageHistory(
     }
 
     /// Describes a release of which the project has only the hashes in its lock file: no wheels and
-    /// no check comment.
+    /// no [check comment][PackageHistory].
     public static Replaced ofLock(Release release, List<Hash> hashes) {
       return ofLock(release, hashes, hashes);
     }
@@ -56,7 +59,8 @@ public record PackageHistory(
     }
   }
 
-  /// What a release's check comment says about its repository.
+  /// What a release's check comment, such as `# checked:` in the generated requirements file, says
+  /// about its repository.
   public enum RepositoryEvidence {
     /// asaman compared the release with a commit in that repository.
     COMPARED,

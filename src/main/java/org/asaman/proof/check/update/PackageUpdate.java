@@ -16,7 +16,7 @@ import org.asaman.proof.input.SdistUse;
 /// @param lockedHashes all hashes that the lock has for the release, for any platform
 /// @param hiddenRequirements finds new packages that the index's metadata requires, but the wheel
 ///   does not
-/// @param otherFiles what else the lock can install for this release
+/// @param otherFiles the release's other files that the lock file allows an installer to use
 public record PackageUpdate(
     WheelName name,
     Path wheel,
@@ -27,8 +27,10 @@ public record PackageUpdate(
     UpdateBuild build,
     HiddenRequirementFinder hiddenRequirements,
     OtherFiles otherFiles) {
-  /// The time within which a malicious release is usually found and removed. A first sync checks
-  /// only younger releases, and a younger release is not trusted as the baseline for an update.
+  /// The time within which a malicious release is usually found and removed. A project's first sync
+  /// checks only releases younger than this. A release that precedes an update by less than this
+  /// may come from the same attacker, so it is not trusted for comparison unless the project has
+  /// locked its hashes.
   static final Duration REVIEW_PERIOD = Duration.ofDays(14);
 
   /// What is known about how the wheel relates to its sdist.

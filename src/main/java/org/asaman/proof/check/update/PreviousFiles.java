@@ -50,9 +50,9 @@ final class PreviousFiles {
       facts.add(Fact.SOURCE_CHANGED);
     }
     String path = current.findInstalledPath(finding.path()).orElse(null);
-    // Stop unless the old release is trustworthy. An uploader could make an old file look
-    // generated, by adding it to the old release shortly before the update, or by deleting the old
-    // sdist.
+    // Treat a file as generated only if the old release is trustworthy. An uploader could make an
+    // old file look generated, by adding it to the old release shortly before the update, or by
+    // deleting the old sdist.
     if (path == null
         || old().isEmpty()
         || !FileTracer.isAboutContent(finding)
@@ -172,8 +172,8 @@ final class PreviousFiles {
         before
             .findDifferences()
             .get(before.installed.originalPaths().getOrDefault(path, finding.path()));
-    // A finding without a file, such as "the commit is another project", has no source hash.
-    // Compare the hash of its reason instead.
+    // A finding that is not about a file, such as "the commit is another project", has no source
+    // file to hash. Compare the hash of the finding's reason instead.
     Function<FindingFingerprint, String> key =
         current.archive.files().hasFile(finding.path())
             ? FindingFingerprint::source

@@ -116,9 +116,9 @@ final class PreviousRelease {
     return replaced.filter(old -> old.hasHashes() || files().anyMatch(this::isSettled)).isPresent();
   }
 
-  /// Whether these repositories were declared before an attacker could have had the account: this
-  /// release [is settled][#isSettled], or a release from over two weeks before the update declares
-  /// them all.
+  /// Whether these repositories were declared before an attacker could have taken over the index
+  /// account: either this release cannot be forged (see [#isSettled]), or a release from over two
+  /// weeks before the update declares them all.
   boolean confirms(RepositoryClaims claims) {
     return isSettled()
         || findCutoff()
@@ -210,9 +210,9 @@ final class PreviousRelease {
     return findSdist().or(this::findPublishedWheel);
   }
 
-  /// Returns the repositories of this release, from the settings, the check comment or the
-  /// release's metadata. Returns empty if they are unknown, because the release was deleted from
-  /// the index and no check comment says whether it had one.
+  /// Returns the repositories of this release, from the settings, the release's metadata or its `#
+  /// checked:` comment in the generated requirements file. Returns empty if they are unknown,
+  /// because the release was deleted from the index and no such comment says whether it had one.
   Optional<RepositoryClaims> repositories() {
     return repositories.get();
   }
@@ -265,8 +265,9 @@ final class PreviousRelease {
         .orElse(RepositoryClaims.NONE);
   }
 
-  /// If the sdist was deleted, `claims` come from a wheel whose attestation was never checked. In
-  /// that case, returns only the last repository, which is the one in the wheel's metadata.
+  /// Drops a repository that only an unchecked attestation names. If the sdist was deleted,
+  /// `claims` come from a wheel whose attestation was never checked, so this keeps only the last
+  /// repository, which is the one in the wheel's metadata.
   private RepositoryClaims dropUncheckedAttestation(RepositoryClaims claims) {
     return claims.repositories().size() < 2 || hasSource()
         ? claims
@@ -384,8 +385,8 @@ final class PreviousRelease {
         .map(old -> old.toInstalledLayout(release()));
   }
 
-  /// Returns the files that the tripwire compares the update with: those of this release's wheel,
-  /// or else the packages in its sdist.
+  /// Returns the files that [Tripwire] compares the update with to find new behavior: those of this
+  /// release's wheel, or else the packages in its sdist.
   Optional<Tripwire.Baseline> toTripwireBaseline(FileTree newFiles) {
     return installedFiles()
         .map(FileTree.class::cast)

@@ -12,8 +12,8 @@ import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 
 /// Recognizes Python code in files that Python does not import, such as `.pyi` or `.js` files. Such
-/// code runs only if other code executes the file. The tests are heuristics, and miss obfuscated
-/// code.
+/// code runs only if other code executes the file. This class uses heuristics, which miss
+/// obfuscated code.
 final class PythonContent {
   /// Matches the names that may precede `(` in a harmless type stub: functions such as `TypeVar`,
   /// and keywords such as `if`.

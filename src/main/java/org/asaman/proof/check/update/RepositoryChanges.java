@@ -22,8 +22,8 @@ import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Decides which problems with an update's repository are new. Only new problems stop the update.
 ///
-/// @param writesComment whether asaman will save an outage in a check comment, so that a later run
-///   repeats the check
+/// @param writesComment whether asaman will save an outage in a comment in the generated
+///   requirements file, so that a later run repeats the check
 /// @param outage the error of the selected repository's host, if it did not answer
 record RepositoryChanges(
     Selection selection,
@@ -87,9 +87,9 @@ record RepositoryChanges(
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {
-      // The host is down, so only a change of repository can stop the update. If a check comment
-      // saves the outage, leave that to a later run, unless the repository came from the update's
-      // own metadata.
+      // The host is down, so only a change of repository can stop the update. If a later run will
+      // repeat the check (`writesComment`), let that run report the change, unless the repository
+      // came from the update's own metadata.
       return selection
           .change()
           .filter(_ -> !writesComment || selection.basis() == Basis.UPDATE)
@@ -153,8 +153,8 @@ record RepositoryChanges(
   }
 
   /// Returns the problem that stops an update which could not be compared with any commit. An
-  /// uploader can cause that on purpose, so it is usually excused only if the previous release had
-  /// no commit either.
+  /// uploader can prevent the comparison on purpose, so the problem is usually ignored only if the
+  /// previous release had no commit either.
   private Optional<RepositoryProblem> findEvasion() {
     RepositoryProblem problem = current.result().problems().getLast();
     return Optional.of(problem).filter(_ -> !isExcused(problem));

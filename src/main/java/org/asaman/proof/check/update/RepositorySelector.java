@@ -79,9 +79,9 @@ final class RepositorySelector {
         previous.version().isEmpty()
             ? new Selection(declared, Basis.UPDATE)
             : selectAfterPrevious(declared, resources.claimReader().readClaims(name, wheel));
-    // Stop if the update drops the repository that an earlier sync saved for this new package. Its
-    // previous release is no protection: that comes from the index, where the uploader can replace
-    // it.
+    // Stop the update if it no longer declares the repository that an earlier, unfinished check
+    // saved for this new package. Comparing with the previous release is not enough: for a new
+    // package, asaman picks that release from the index, where the uploader can replace it.
     return update
         .history()
         .pendingRepository()
@@ -182,9 +182,9 @@ final class RepositorySelector {
         .map(moved -> new Selection(moved, Basis.SAME_OWNER));
   }
 
-  /// Returns a problem if the update declares the package's first repository, and the project has
-  /// no check comments that could mark it as unconfirmed. The next update would trust that
-  /// repository, so the user must decide on it now.
+  /// Returns a problem if the update declares the package's first repository, and asaman will write
+  /// no comment in a generated requirements file to mark it as unconfirmed. The next update would
+  /// trust that repository, so the user must decide on it now.
   private Optional<RepositoryProblem> findFirstRepository(
       RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     return previous
@@ -195,8 +195,9 @@ final class RepositorySelector {
         .map(RepositoryProblem::ofUnconfirmedRepository);
   }
 
-  /// Returns a repository of the previous release that the update no longer declares, unless a
-  /// check comment will save it. The next update could not be compared with that repository.
+  /// Returns a repository of the previous release that the update no longer declares, so that the
+  /// next update could not be compared with it. Returns empty if asaman will save the repository in
+  /// a comment in the generated requirements file.
   private Optional<GitRemote> findDropped(RepositoryClaims expected, RepositoryClaims declared) {
     boolean wasAlreadyDropped =
         previous.evidence() == PackageHistory.RepositoryEvidence.NONE

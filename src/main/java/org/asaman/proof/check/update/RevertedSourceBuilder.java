@@ -32,8 +32,8 @@ record RevertedSourceBuilder(
   /// Builds the sdist with the files at `paths` reverted to their committed content. Returns empty
   /// if no build can run.
   ///
-  /// @param substitutes the content for those of `paths` that the commit lacks. A path that is in
-  ///   neither is deleted
+  /// @param substitutes the content for those of `paths` that the commit lacks. A path that is
+  ///   neither in the commit nor in this map is deleted
   Optional<ComparisonBuild.Result> buildWithout(
       Set<String> paths, UnexplainedFiles differences, Map<String, SourceTree.Entry> substitutes)
       throws InterruptedException {

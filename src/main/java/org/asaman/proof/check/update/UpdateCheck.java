@@ -263,9 +263,9 @@ public final class UpdateCheck {
         .collect(Collectors.toSet());
   }
 
-  /// Returns a [FileFacts] for each finding of the tripwire, except those that the user's patches
-  /// cause. It is separate from the other facts on that file, because the user must accept the
-  /// finding separately.
+  /// Returns a [FileFacts] for each dangerous new behavior that [Tripwire] finds, unless the user's
+  /// patches cause it. These are not merged with the file's other facts, because the user must
+  /// accept each such finding separately.
   private static List<FileFacts> describeNewBehavior(
       PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
     List<VerificationFinding> stops = tripwire.findStops(isCommitted);

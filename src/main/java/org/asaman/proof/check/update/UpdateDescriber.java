@@ -182,8 +182,8 @@ record UpdateDescriber(
   }
 
   private List<UpdateRemark> findNewAbilities(Optional<SdistOrWheelWithGitBlobIds> oldWheel) {
-    // Compare the remarks, which have only an entry point's name, so that an existing entry point
-    // with a new target is not reported.
+    // An [UpdateRemark] has an entry point's name but not its target. So comparing remarks does not
+    // report an existing entry point whose target has changed.
     List<UpdateRemark> old = oldWheel.map(UpdateDescriber::listAbilities).orElse(List.of());
     return listAbilities(tracer.archive).stream()
         .filter(ability ->
@@ -281,8 +281,9 @@ record UpdateDescriber(
         .flatMap(comparison -> comparison.result().source());
   }
 
-  /// Returns a diff against the previous release for each stopped file that is not in the commit. A
-  /// committed file needs none, because its finding already has a diff against the commit.
+  /// Returns a diff against the previous release for each file that stops the update and is not in
+  /// the commit. A committed file needs none, because its finding already has a diff against the
+  /// commit.
   private Map<String, List<ArchiveDifference>> computeDiffs(FileTree old) {
     Map<String, List<ArchiveDifference>> diffs = new HashMap<>();
     for (UpdatedFile file : verdicts) {

@@ -31,8 +31,8 @@ final class UpdateEvidence {
   private final boolean isRepositoryConfirmed;
   private final Map<String, VerificationFinding> startupFiles;
 
-  /// @param unreadableModules the installed paths of the changed modules that the tripwire could
-  ///   not read
+  /// @param unreadableModules the installed paths of the changed modules that the `Tripwire`, which
+  ///   scans for dangerous behavior, could not read
   UpdateEvidence(
       PackageUpdate update,
       FileTracer tracer,
@@ -75,8 +75,8 @@ final class UpdateEvidence {
       tracer.buildSource();
       files = describeFiles();
     }
-    // Build the old release too. If that reproduces an old file, the update's version of it must be
-    // reproducible as well, and cannot pass as generated.
+    // Build the old release too. If that build reproduces an old file, a build must also reproduce
+    // the update's version of it, which is then no longer tolerated as a generated file.
     if (files.stream().anyMatch(this::isGeneratedCodeOrData) && source.resources().canBuild()) {
       previousFiles.buildOldSource();
       files = describeFiles();
@@ -198,7 +198,8 @@ final class UpdateEvidence {
     return findings;
   }
 
-  /// Returns the finding in the form that a report shows, and that the user's decisions refer to.
+  /// Returns the finding in the form that a report shows, and that the user can accept in
+  /// `asaman-accepted.toml`.
   private VerificationFinding toReported(VerificationFinding finding, Set<Fact> facts) {
     String path = tracer.findInstalledPath(finding.path()).orElse("");
     if (finding.type() == FindingType.NOT_CHECKED
@@ -208,8 +209,8 @@ final class UpdateEvidence {
     }
     if (finding.type() == FindingType.NOT_CHECKED
         && WheelDeclarations.isDeclarationFile(tracer.archive, path)) {
-      // If a build script computes the declarations, the finding does not name them. Add the new
-      // ones.
+      // If a build script computes the requirements or entry points, the finding does not name
+      // them. Add those that the old release lacked.
       return finding
           .withType(FindingType.NOT_DECLARED_IN_COMMIT)
           .withMessageDetail(
@@ -217,8 +218,8 @@ final class UpdateEvidence {
                   FindingCollector.sanitizeDetail(
                       String.join(", ", previousFiles.findNewDeclarations(path)))));
     }
-    // Report a file that was copied from the sdist under its sdist path, so that a decision made
-    // for `asaman verify --repository` applies to it too.
+    // Report a file that was copied from the sdist under its sdist path, so that a finding which
+    // the user accepted for `asaman verify --repository` is accepted here too.
     return sdist.findFindingOfOriginal(finding.path()).orElse(finding.escalateMinor());
   }
 }

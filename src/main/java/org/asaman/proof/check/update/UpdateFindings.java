@@ -18,8 +18,8 @@ import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Lists the findings that the user must accept before an update passes: its stopped files, and
-/// anything that the old release had and the update lacks, such as an sdist or an attestation.
+/// Lists the findings that the user must accept before an update passes: the files that stop it,
+/// and anything that the old release had and the update lacks, such as an sdist or an attestation.
 ///
 /// @param files the verdicts on the update's files
 record UpdateFindings(
@@ -73,7 +73,8 @@ record UpdateFindings(
         .toList();
   }
 
-  /// Adds source excerpts to the findings. The tripwire's findings already quote their lines.
+  /// Adds source excerpts to the findings. The findings of the `Tripwire` scan already quote their
+  /// lines.
   private static Stream<VerificationFinding> attachExcerpts(
       List<VerificationFinding> findings, Supplier<FileTracer> archive) {
     List<VerificationFinding> others =

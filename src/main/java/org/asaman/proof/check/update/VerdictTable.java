@@ -37,8 +37,9 @@ import org.asaman.proof.result.UpdateReason;
 /// decides, and the last clause stops any remaining file. docs/concepts/updates.md has the same
 /// table for users.
 ///
-/// The policy later applies the user's decisions: a file passes if the user has accepted its exact
-/// content, and is unchecked if the user has accepted a pattern that matches its path.
+/// What the user has accepted in `asaman-accepted.toml` is applied later: a file passes if the user
+/// has accepted its exact content, and is unchecked if the user has accepted a pattern that matches
+/// its path.
 final class VerdictTable {
   static final List<Clause> CLAUSES =
       List.of(
@@ -71,7 +72,8 @@ final class VerdictTable {
           // clauses below do not treat them as generated.
           clause(UpdateReason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
-          // The file is unchecked, but so was its counterpart in the old release.
+          // asaman cannot check the file, but tolerates it because the old release had one like it,
+          // or because no code loads it.
           clause(
               UpdateReason.MACHINE_CODE_SOURCE,
               BESIDE_MACHINE_CODE,

@@ -11,8 +11,9 @@
 ///    [CompilerInputFinder] has [RevertedSourceBuilder] build it again without the uncommitted
 ///    changes.
 /// 4. [VerdictTable] decides on each file.
-/// 5. [UpdateFindings] lists the stopped files, and what stops the release as a whole, such as a
-///    lost attestation or a package that the [HiddenRequirementFinder] finds.
+/// 5. [UpdateFindings] lists what stops the update: single files, and problems of the whole
+///    release, such as a lost attestation or an unexpected dependency (see
+///    [HiddenRequirementFinder]).
 /// 6. [UpdateDescriber] summarizes what the update changes, for the report.
 ///
 /// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for `asaman
