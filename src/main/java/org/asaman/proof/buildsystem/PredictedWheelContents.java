@@ -74,9 +74,9 @@ public final class PredictedWheelContents {
     addFile(installedPath, sourcePath, ExpectedPresence.OPTIONAL);
   }
 
-  /// Predicts that the build copies the file at `sourcePath` into the wheel at `installedPath`.
-  /// Replaces an earlier file at that path only if the new `presence` is `ALWAYS` or is stricter
-  /// than the earlier one.
+  /// Predicts that the build copies the file at `sourcePath` into the wheel at `installedPath`. If
+  /// that path already has a prediction, replaces it only if `presence` is `ALWAYS` or is stricter
+  /// than the existing one.
   ///
   /// @param presence whether the file is required or optional in the wheel
   void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {

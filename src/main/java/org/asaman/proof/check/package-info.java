@@ -4,7 +4,8 @@
 /// - `quick` compares a wheel with its sdist, and `rebuild` compares it with its rebuild.
 /// - `repository` finds a release's commit, and `commit` compares the release with it.
 /// - `venv` checks installed files, and `update` looks for new risky behavior.
-/// - `tripwire` finds what the Python code of an update newly does.
+/// - `tripwire` analyzes an update's Python code for that behavior, such as starting a process on
+///   import.
 ///
 /// A comparison has two sides. The published side is what the uploader sent. The expected side is
 /// what the trusted source gives, and a finding calls it the reference.

@@ -170,8 +170,8 @@ public record AvailableWheelInventory(
   /// Validates a wheel and computes its hash. Checks that:
   /// - the file has a trusted owner, since other users of this machine could plant a wheel
   /// - the wheel's metadata matches its file name
-  /// - the wheel has the hash listed in its `*.build.json` file, if that file exists and the wheel
-  ///   needs it
+  /// - the wheel has the hash listed in its `*.build.json` file, if that file exists and
+  ///   [#needsNoBuildRecord] does not exempt the wheel
   private CheckedWheel validate(Path file, Path requirements, Release release, boolean foreign) {
     UnixFileOwnership.requireTrusted(file, requirements);
     GitLfsPointerDetector.rejectPointer(file);

@@ -61,8 +61,8 @@ final class BaselineLockFileReader {
     this.listener = listener;
   }
 
-  /// Extracts the baseline's version of `input` into a temporary directory, and applies `action` to
-  /// the real path of the current file and the extracted snapshot.
+  /// Extracts `input` from the merge base of `HEAD` and `--since` into a temporary directory. Calls
+  /// `action` with the current file's real path and the extracted snapshot.
   <T> T readAtMergeBase(
       InterpreterFilteredRequirements input,
       ProgressListener commitListener,

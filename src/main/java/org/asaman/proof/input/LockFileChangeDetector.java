@@ -70,7 +70,8 @@ public record LockFileChangeDetector(
     List<DependencyToVerify> candidates =
         listBaselineEntries(current.release())
             // Sort entries with hashes last, because `selectReplaced` picks the last of equal
-            // versions. An entry without hashes would make any file look previously allowed.
+            // versions. Picking an entry without hashes would make it seem that the old lock
+            // allowed every file.
             .sorted(Comparator.comparing(old -> !old.hashes().isEmpty()))
             .toList();
     Predicate<DependencyToVerify> isLocal =

@@ -30,9 +30,9 @@ import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 
-/// Finds the requirements that were added to lock files since a baseline, in any group or extra and
-/// for any Python or platform. Unlike `verify --since`, it does not treat an unchanged release as
-/// new when the settings change.
+/// Finds the requirements that were added to lock files since a baseline (an earlier git revision
+/// or file), in any group or extra and for any Python or platform. Unlike `verify --since`, it does
+/// not treat an unchanged release as new when the settings change.
 final class LockFileUpdateFinder {
   private final List<RequirementLine> earlierLines = new ArrayList<>();
   private final List<RequirementLine> gainedLines = new ArrayList<>();
@@ -72,8 +72,11 @@ final class LockFileUpdateFinder {
 
   /// Removes from `newLines` the requirements that merely moved from another file of the project.
   ///
-  /// Ignores `otherLines` for a release that is also in `ownLines`, the baseline of the compared
-  /// files. Otherwise an old entry in a second file could hide a change to the locked hashes.
+  /// A release that is in `ownLines` never counts as moved. Otherwise an old entry in a second file
+  /// could hide a change to the locked hashes.
+  ///
+  /// @param ownLines the earlier requirements of the files that `newLines` come from
+  /// @param otherLines the earlier requirements of the project's other files
   private List<RequirementLine> compareWithOtherFiles(
       List<RequirementLine> newLines,
       List<RequirementLine> ownLines,
@@ -228,8 +231,9 @@ final class LockFileUpdateFinder {
     return lines;
   }
 
-  /// Whether the earlier file has the same options as `input`, or uses only valid HTTP indexes.
-  /// `asaman review` skips any other file, so its releases must not be treated as already reviewed.
+  /// Whether the earlier file has the same options as `input`, or uses only valid HTTP indexes. If
+  /// neither holds, `asaman review` would have skipped that file, so its releases must not be
+  /// treated as already reviewed.
   private boolean hasUsableIndexes(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements input) {
     RequirementsFileOptions options = earlier.file().options();

@@ -24,10 +24,8 @@ import org.asaman.proof.result.DependencyToVerify;
 /// Finds the hashes that a project pins for a release, in its lock files or in their git history.
 ///
 /// `asaman diff` must compare exactly the locked files. An attacker can upload more files to the
-/// old or the new release, and comparing those could hide malicious code.
-///
-/// An uploader can add files to any release. A diff could then show a harmless file in place of the
-/// new one, or an old file that already has the new code.
+/// old or the new release to hide malicious code. A diff could then show a harmless file in place
+/// of the new one, or an old file that already has the new code.
 ///
 /// @param dependencyFiles the project's lock or requirements files
 public record LockedReleaseFinder(

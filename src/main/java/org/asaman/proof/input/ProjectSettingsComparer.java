@@ -77,8 +77,8 @@ public final class ProjectSettingsComparer {
     compareOtherSettings();
   }
 
-  /// Reports removed options and build settings, new seeds, and a changed `remote` table. Skips the
-  /// harmless changes that docs/concepts/review.md lists.
+  /// Reports removed options and build settings, new `--seed` packages, and a changed `remote`
+  /// table. Skips the harmless changes that docs/concepts/review.md lists.
   ///
   /// The record pattern stops compiling if [ProjectConfig] gains a component, so that a new setting
   /// cannot be forgotten here.

@@ -37,7 +37,7 @@ public final class ReleaseIndexFinder {
   /// @param client a client that queries only those indexes
   public record UpdateIndexes(PackageIndexClient client, Optional<IndexChange> change) {}
 
-  /// @param earlierIndexes the indexes that the project's settings configured at the baseline
+  /// @param earlierIndexes the indexes that the project's settings configured before the update
   public ReleaseIndexFinder(
       PackageIndexClient allIndexes,
       List<IndexUrl> earlierIndexes,
@@ -135,8 +135,9 @@ public final class ReleaseIndexFinder {
     return search(dependency, candidates.stream().distinct().toList());
   }
 
-  /// Returns the candidates that have the release, stopping once all locked hashes are found.
-  /// Otherwise throws if any candidate failed, because an installer might get the release from it.
+  /// Returns the indexes among `candidates` that have the release, stopping once all locked hashes
+  /// are found. If the search does not stop that way and an index could not be queried, throws,
+  /// because an installer might get the release from that index.
   private List<IndexUrl> search(DependencyToVerify dependency, List<IndexUrl> candidates) {
     List<IndexUrl> found = new ArrayList<>();
     Set<Hash> missingHashes = new HashSet<>(dependency.hashes());

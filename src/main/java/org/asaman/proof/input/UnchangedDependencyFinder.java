@@ -197,8 +197,8 @@ final class UnchangedDependencyFinder {
 
   private InterpreterFilteredRequirements readRequirements(
       LockFileBaseline.FileSnapshot snapshot, VerificationConfig settings) {
-    // The baseline's own settings add groups and extras here, so `commandLineSelection` must not
-    // include any from the current settings.
+    // Select the groups and extras by the earlier `settings`. For this to work,
+    // `commandLineSelection` must not include any that only the current settings select.
     GroupAndExtraSelection effectiveSelection =
         reader.commandLineSelection.withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),

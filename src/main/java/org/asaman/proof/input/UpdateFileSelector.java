@@ -38,9 +38,9 @@ public record UpdateFileSelector(
     /// release can have a hundred platform wheels, and downloading more would not help, because
     /// their machine code cannot be checked.
     SAMPLE,
-    /// Like [#SAMPLE], plus one wheel for another platform. If asaman cannot check that wheel's
-    /// machine code, the result cannot be `passed`, so the caller need not download the other
-    /// wheels.
+    /// Like [#SAMPLE], plus one wheel for another platform. Callers try this before [#ALL]: if
+    /// asaman cannot check that wheel's machine code, the update cannot be `passed`, so the other
+    /// wheels need not be downloaded.
     SECOND_PLATFORM,
     ALL
   }

@@ -12,8 +12,9 @@ import org.asaman.formats.problem.CodedReason;
 /// @param path the file path, with the version removed from `.dist-info` and `.data` directory
 ///   names so that it is stable across releases
 /// @param sha256 the hash of the published file, or of the requirements or entry points that
-///   differ; empty if absent
-/// @param source the hash of the content in the rebuilt wheel, sdist or commit; empty if absent
+///   differ; empty if the published archive lacks that content
+/// @param source the hash of the content in the rebuilt wheel, sdist or commit; empty if it is
+///   missing there
 /// @param legacySha256 the value that older asaman versions computed for `sha256`, from the
 ///   finding's message. It is needed to recognize findings that the user accepted with those
 ///   versions

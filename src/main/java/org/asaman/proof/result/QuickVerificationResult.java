@@ -13,7 +13,8 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// @param buildHook the build script or plugin that may generate files
 /// @param ambiguousModule a module in the sdist that may or may not belong in the wheel. Only
 ///   running the build can decide this
-/// @param failedRebuild present if the sdist failed to build, and this result replaces that failure
+/// @param failedRebuild the failed rebuild, if this comparison is used as a fallback because the
+///   sdist did not build
 public record QuickVerificationResult(
     List<VerificationFinding> findings,
     List<WheelFileOrigin> memberSources,

@@ -39,8 +39,7 @@ public record RebuildCheckResult(
   @Override
   public RebuildCheckResult withFindings(List<VerificationFinding> newFindings) {
     // Keep `passesWithMinorFindings` instead of deriving it from the findings, because `asaman
-    // serve` lists
-    // results without their findings.
+    // serve` lists results without their findings.
     return new RebuildCheckResult(
         matchLevel,
         summary,

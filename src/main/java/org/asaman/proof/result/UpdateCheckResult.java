@@ -15,8 +15,8 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 ///   minor finding for each file that differs from its source but is only reported as `unchecked`
 /// @param obstacle the problem, if any, that prevented a comparison with a trusted Git repository
 /// @param files the verdict on each file, before applying the findings that the user has accepted
-/// @param lostAttestation present if the previous release had an attestation and the new one has
-///   none
+/// @param lostAttestation a finding that reports the missing attestation, if the previous release
+///   had an attestation and the new one has none
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
 /// @param coversQuickCheck true if this result alone decides whether the wheel passes, overriding
 ///   the comparison of the wheel with its sdist

@@ -14,8 +14,8 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param hasNoDependencies true if the input is valid but lists no packages
 /// @param loosenedSettings the settings that are less strict than in the revision given with
 ///   `--since`
-/// @param wheelDirectory present if the run only compared a virtual environment with the wheels in
-///   this directory
+/// @param wheelDirectory the directory of wheels, if the run only compared a virtual environment
+///   with those wheels
 /// @param isQuickCheck true if the run compared files without building
 /// @param offline the checks that were skipped because they need the network; present only with
 ///   `--bundle`

@@ -69,9 +69,7 @@ public enum VerificationStrictness {
   /// @param rulesVersion the version of asaman's verification rules that produced the result
   public boolean trustsRulesVersion(int rulesVersion) {
     // Results from before version 8 may omit the minor findings that `MINOR_FINDINGS_FAIL` needs.
-    // `STRICT`
-    // needs
-    // version 12, because a malicious release could evade the older rules.
+    // `STRICT` needs version 12, because a malicious release could evade the older rules.
     return rulesVersion >= minRulesVersion;
   }
 }

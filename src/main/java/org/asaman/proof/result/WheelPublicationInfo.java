@@ -34,8 +34,7 @@ public record WheelPublicationInfo(
     ALTERED,
     /// The wheel belongs to the user's own release, which has not been uploaded yet.
     NOT_YET,
-    /// The lock file pins a wheel or sdist for this wheel, but that file was removed from the
-    /// index.
+    /// The lock file pins this wheel or its sdist, but that file was removed from the index.
     WITHDRAWN,
     NOT_ASKED
   }

@@ -246,8 +246,8 @@ public record WheelVerificationResult(
     return publication.status() == WheelPublicationInfo.Status.WITHDRAWN;
   }
 
-  /// Creates the failure for a wheel whose locked wheel or sdist, `lockedFile`, was removed from
-  /// the index.
+  /// Creates a failed result for `wheel`, because the index no longer lists `lockedFile`, the wheel
+  /// or sdist that the lock file pins.
   public static WheelVerificationResult ofWithdrawn(DistributionFileId wheel, String lockedFile) {
     return ofFailure(
             wheel,

@@ -153,7 +153,8 @@ public record GeneratedSourceFileVerifier(
     return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || WheelPath.isInDistInfo(path);
   }
 
-  /// Returns true if the release has the built file, or package metadata with the same meaning.
+  /// Returns true if the file at `path` is identical in the release and in `built`, the build's
+  /// output. A metadata file such as `PKG-INFO` needs only the same meaning.
   private boolean matchesRelease(FileTree built, String path) {
     FileTree published = releaseFiles.files();
     return (published.hasFile(path) && built.fingerprint(path).equals(published.fingerprint(path)))

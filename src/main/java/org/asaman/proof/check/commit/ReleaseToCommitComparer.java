@@ -58,7 +58,8 @@ public final class ReleaseToCommitComparer {
       Optional<String> declaredVersion,
       boolean declaresProject,
       UnexplainedFiles unexplainedFiles) {
-    /// Whether anything differs, including files that only seem to be unused.
+    /// Whether the release differs from the commit, even if only in files that are tolerated
+    /// because they seem to be unused.
     public boolean hasDifferences() {
       return !findings.isEmpty() || !unexplainedFiles.findings().isEmpty();
     }

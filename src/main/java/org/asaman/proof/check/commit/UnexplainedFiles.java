@@ -15,9 +15,9 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The differences between a release and its commit that no rule explains by the file's content.
-/// Unlike the reported findings, these include the files that are tolerated only because they seem
-/// to be unused.
+/// The files that differ between a release and its commit, and whose content no rule shows to be
+/// harmless. Unlike the reported findings, these include the files that are tolerated only because
+/// they seem to be unused.
 ///
 /// @param findings a finding for each file, link or empty directory that the release adds or
 ///   changes, by path. None is marked as minor

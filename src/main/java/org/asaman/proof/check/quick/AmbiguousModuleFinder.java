@@ -116,8 +116,8 @@ final class AmbiguousModuleFinder {
     return directories;
   }
 
-  /// If the wheel has several top-level packages, returns a module of one that the build settings
-  /// allow but do not call for.
+  /// If the wheel has several top-level packages, looks for one of which the build settings require
+  /// no file. Returns the sdist path of one of its modules.
   private Optional<String> findModuleOfExtraPackage() {
     Set<String> packages = listTopLevelNames();
     if (packages.size() < 2) {

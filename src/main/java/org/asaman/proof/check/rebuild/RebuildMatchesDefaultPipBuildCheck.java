@@ -25,8 +25,8 @@ final class RebuildMatchesDefaultPipBuildCheck {
   /// Builds the wheel with pip's default settings, and returns a minor finding for each installed
   /// file that differs from `rebuild`.
   ///
-  /// @param existingFindings the published wheel's differences from `rebuild`; machine code that
-  ///   only resembles `rebuild` need not equal the default build
+  /// @param existingFindings the published wheel's differences from `rebuild`. If a binary has an
+  ///   `OTHER_COMPILER` finding there, that finding is not repeated for the default build
   static List<VerificationFinding> findDifferences(
       WheelRebuildInputs context,
       WheelRebuildAttempt rebuild,

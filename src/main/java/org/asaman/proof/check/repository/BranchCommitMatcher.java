@@ -22,8 +22,8 @@ import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Searches the branches for a commit that equals a release except for its version number, ignoring
-/// the release's tag. The update check uses this if the tagged or closest commit does not match, as
-/// when a release job sets the version in a commit that is on no branch.
+/// the release's tag. The update check uses this if the tagged or most similar commit does not
+/// match, as when a release job sets the version in a commit that is on no branch.
 ///
 /// With the version number ignored, a release of outdated code would match an old commit. So the
 /// commit must not be older than the release that the update replaces.
@@ -42,8 +42,8 @@ public record BranchCommitMatcher(
 
   /// A commit on a branch, and how the release differs from it.
   ///
-  /// @param assumedTag the tag that the commit is assumed to have, so that its version number may
-  ///   differ
+  /// @param assumedTag a made-up release tag that was used in the comparison, because only a tagged
+  ///   commit may have another version number than the release
   public record Match(
       GitRepositoryCheckResult result, ComparisonResult differences, String assumedTag) {}
 
@@ -56,8 +56,8 @@ public record BranchCommitMatcher(
       return false;
     }
     boolean isTagged = result.source().flatMap(SourceRevision::tag).isPresent();
-    // An untagged release was already compared with the closest commit, so search again only if a
-    // file that may hold the version number differs.
+    // An untagged release was already compared with the most similar commit, so search again only
+    // if a file that may hold the version number differs.
     return isOnNoBranch(result)
         || findDifferences(result.findings().stream())
             .anyMatch(finding ->
@@ -110,9 +110,10 @@ public record BranchCommitMatcher(
     return Optional.empty();
   }
 
-  /// Whether `match` is a better commit than `original`. It must remove a difference, unless the
-  /// original is on no branch. Apart from build settings, the release may differ from it only by
-  /// added files, such as generated ones, that the original lacks too.
+  /// Whether the commit in `match` fits the release better than the one in `original`. A file that
+  /// differs in `original` must now match, unless the original commit is on no branch. Apart from
+  /// build settings, the only differences allowed are files that the release adds, such as
+  /// generated ones, and that `original` reports too.
   private boolean fitsBetter(GitRepositoryCheckResult match, GitRepositoryCheckResult original) {
     Set<String> originalPaths =
         findDifferences(original.findings().stream())
@@ -123,8 +124,9 @@ public record BranchCommitMatcher(
             .filter(finding -> !changesOnlyVersionLines(finding))
             .toList();
     List<String> paths = findings.stream().map(VerificationFinding::path).toList();
-    // Allow new differences in the build settings if this commit explains a source file. A
-    // publisher may build with edited settings, and commit them later with other changes.
+    // Allow new differences in the build settings if a source file that differed from the original
+    // commit matches this one. A publisher may build with edited settings, and commit them later
+    // with other changes.
     boolean fixesSource =
         originalPaths.stream().anyMatch(path -> !isBuildSettings(path) && !paths.contains(path));
     return findings.stream()

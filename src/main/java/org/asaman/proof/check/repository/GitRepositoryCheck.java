@@ -370,8 +370,8 @@ public final class GitRepositoryCheck {
         : checkInOrder(claims.repositories(), request, onAttestationIgnored);
   }
 
-  /// Checks the release against the first repository. Falls back to the second only if the first
-  /// comes from an attestation and does not contain the project.
+  /// Checks the release against the first repository in `claims`. Falls back to the second only if
+  /// the first comes from an attestation and does not contain the project.
   private GitRepositoryCheckResult checkInOrder(
       List<DeclaredSourceRepository> claims,
       CheckRequest request,

@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.Release;
 /// The release that an update replaces. An uploader can release old code under a new number, so the
 /// update's commit must not be older than this release's.
 ///
-/// @param commit supplies the ID of the commit that matches its files, if that is known
+/// @param commit supplies the ID of the commit that matches this release's files, if that is known
 public record ReleaseBaseline(
     Release release, Optional<Instant> uploadTime, Supplier<Optional<String>> commit) {
   /// Whether an update's commit is at least as new as the previous release's commit.

@@ -119,8 +119,8 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
             && findVersionVariableNames(text).containsAll(findVersionVariableNames(replacedText));
   }
 
-  /// Returns true if two Python files do nothing but state `version`, and `content` has each
-  /// variable that `replacedContent` has.
+  /// Returns true if two Python files do nothing but define the version number `version`, and
+  /// `content` assigns every variable that `replacedContent` assigns.
   public static boolean canReplace(byte[] content, byte[] replacedContent, Version version) {
     String code = FileContentClassifier.decodeLatin1(content).replaceAll("#.*", "");
     String replacedCode = FileContentClassifier.decodeLatin1(replacedContent).replaceAll("#.*", "");

@@ -7,6 +7,6 @@
 /// difference that no [HarmlessDifferenceRule] explains becomes a finding. Only the build settings
 /// on the expected side, such as the commit's, can permit a difference.
 ///
-/// In a quick check there is no build, so the rules decide what passes. After a build, a rule can
-/// only make a finding minor, which still fails a strict verification.
+/// `asaman verify --quick` builds nothing, so the rules decide what passes. After a build, a rule
+/// can only make a finding minor, which still fails a strict verification.
 package org.asaman.proof.check.rules;

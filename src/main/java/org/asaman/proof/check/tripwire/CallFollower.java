@@ -37,7 +37,8 @@ import org.asaman.proof.check.tripwire.PossibleValues.Value;
 /// In each method, `scope` is the scope of the calling code, and `offset` is the call's position in
 /// that code's source.
 final class CallFollower {
-  /// This limit is above Python's default recursion limit of 1,000.
+  /// The maximum depth of nested calls to follow. It exceeds Python's default recursion limit of
+  /// 1,000.
   private static final int MAX_CALL_DEPTH = 3000;
 
   /// The maximum depth of nested function calls to follow when [#isShallow] is true.
@@ -53,7 +54,7 @@ final class CallFollower {
   private static final int MAX_NEAR_DEPTH = 2;
   private static final int MAX_CALLS_WITH_TEXTS = 64;
 
-  /// Keywords whose values do not change what a process or a connection does.
+  /// Keyword arguments whose values do not change what a process or a connection does.
   private static final Set<String> INCIDENTAL_KEYWORDS =
       Set.of("stdout", "stderr", "encoding", "errors", "timeout");
 
@@ -84,9 +85,11 @@ final class CallFollower {
     int activeCalls;
 
     /// Whether this call can be skipped because earlier calls with similar arguments had no
-    /// effects. Following every combination of arguments would take exponential time. If `isNear`,
-    /// that is, close to the module's top-level code, any new object among the arguments prevents
-    /// skipping. Otherwise only a new [Name] or [Decoded] value does.
+    /// effects. Following every combination of arguments would take exponential time. A [Name] or
+    /// [Decoded] argument that no earlier call had prevents skipping.
+    ///
+    /// @param isNear true if the call is only a few levels below the module's top-level code. A new
+    ///   object of any type then prevents skipping
     boolean isFamiliar(
         Function function, List<PossibleValues> parameters, boolean isNear, int maxCalls) {
       boolean differs = isNear && seenObjects.add(function);
@@ -255,8 +258,8 @@ final class CallFollower {
   }
 
   PossibleValues call(PossibleValues callees, Arguments arguments, Scope scope, int offset) {
-    // A method carries the literals and decoded values of its object, so pass them on to the
-    // result.
+    // In a call such as `text.strip()`, the result depends on `text`. So pass that object's
+    // literals and decoded values on to the result.
     PossibleValues ownData = callees.data();
     PossibleValues result = ownData.or(arguments.all().data());
     if (ownData.objects().size() == callees.objects().size()) {
@@ -319,7 +322,8 @@ final class CallFollower {
   }
 
   /// Follows a call of a function that the package defines. Calls that differ only in their string
-  /// literals share one result, unless the function has effects or uses a literal as a name.
+  /// literals share one result, unless the function has effects or may use a literal as a name, as
+  /// in `getattr(os, name)`.
   private PossibleValues callFunction(Function function, Arguments arguments, int offset) {
     PackageModule module = function.closure().module;
     if (functionDepth == 0) {

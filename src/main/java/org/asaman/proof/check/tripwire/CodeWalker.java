@@ -36,7 +36,7 @@ final class CodeWalker {
   private static final int MIN_NUMBERS = 4;
   private static final int MAX_CONDITION_DEPTH = 4;
 
-  /// The limit for nested syntax, calls and imports together.
+  /// The maximum recursion depth, counting nested syntax nodes, calls and imports together.
   private static final int MAX_DEPTH = 30_000;
 
   private static final PossibleValues CONTEXT_MANAGER =
@@ -81,8 +81,8 @@ final class CodeWalker {
     simulator.steps++;
     PossibleValues values = evaluateNode(node, scope);
     depth--;
-    // Drop the marker for `TYPE_CHECKING`. The name itself is false at run time, but a value that
-    // is computed from it may be true.
+    // Drop `Scope.GUARD`, which stands for `TYPE_CHECKING`. That variable is false at run time, but
+    // a value that is computed from it may be true.
     return values.objects().contains(Scope.GUARD)
         ? values.filter(value -> !value.equals(Scope.GUARD))
         : values;

@@ -2,8 +2,8 @@ package org.asaman.proof.check.tripwire;
 
 import java.util.List;
 
-/// A call that starts a process, opens a connection or runs decoded code. A new one stops an
-/// update.
+/// A call that starts a process, opens a connection or runs decoded code. An update that adds such
+/// a call is stopped.
 ///
 /// @param path the file that has the call
 /// @param offset the index of the call in that file's source

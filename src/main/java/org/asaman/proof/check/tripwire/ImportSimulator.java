@@ -44,7 +44,7 @@ final class ImportSimulator {
   /// execution of decoded code.
   boolean visitsAllCode;
 
-  /// Whether the last phase of importing has begun, in which only test modules remain.
+  /// Whether the simulator has begun to import the test modules, which it does after all others.
   boolean importsTests;
 
   long steps;
@@ -261,8 +261,8 @@ final class ImportSimulator {
     return steps < stepLimit && steps < MAX_STEPS_PER_RELEASE;
   }
 
-  /// Marks the module, and the module being imported, as not fully analyzed, so that the report
-  /// lists them.
+  /// Marks `module`, and the module whose import is being simulated, as not fully analyzed, so that
+  /// the report lists them.
   void skipCodeOf(PackageModule module) {
     behavior.unreadable.add(module.path);
     behavior.unreadable.add(currentPath);

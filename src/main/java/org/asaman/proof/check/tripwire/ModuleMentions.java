@@ -35,7 +35,7 @@ final class ModuleMentions {
     addModules(UpdateRemark.Kind.FIRST_NATIVE_LIBRARY_USE, "ctypes _ctypes cffi _cffi_backend");
   }
 
-  /// Which of these the module uses: the network, subprocesses and native libraries.
+  /// The features that the module uses, out of the network, subprocesses and native libraries.
   final Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);
 
   /// Whether the module mentions a decoder such as `b64decode`, or a function such as `exec`.

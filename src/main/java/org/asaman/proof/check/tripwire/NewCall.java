@@ -7,7 +7,7 @@ import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 ///
 /// @param module the name of the module whose import makes the call
 /// @param place the line to report: the watched call, or else the statement that newly leads to it
-/// @param oldInputs the literals that reached an altered call in the old release
+/// @param oldInputs for [Change#ALTERED], the call's string literals in the old release
 record NewCall(
     Signature signature,
     Occurrence occurrence,

@@ -21,8 +21,8 @@ import org.asaman.proof.check.tripwire.ReleaseBehavior.Occurrence;
 final class NewCallFinder {
   private static final int MAX_INDIRECT_INPUTS = 8;
 
-  /// The placeholder inputs of a call that opens a local file. They cannot equal real inputs, which
-  /// always contain a letter or digit.
+  /// Replaces the string literals that identify a call, if the call opens a local file and not a
+  /// URL. It cannot equal real literals, which always contain a letter or digit.
   private static final List<String> LOCAL_FILE = List.of("/");
 
   /// The maximum number of new calls to describe in detail, because each description parses a
@@ -120,8 +120,8 @@ final class NewCallFinder {
     return signature;
   }
 
-  /// Returns the calls without those in newly added plugins. A new plugin that makes the same call
-  /// as the existing ones is not reported.
+  /// Returns the calls except those in newly added [plugins][ReleaseBehavior#isPlugin], so that a
+  /// new plugin is not reported for a call that the old release also makes.
   private List<Occurrence> listCounted(List<Occurrence> calls) {
     return calls.stream()
         .filter(call -> old.files.hasFile(call.module()) || !current.isPlugin(call.module()))
@@ -160,8 +160,8 @@ final class NewCallFinder {
         && !Place.ofEffect(call).equals(Place.ofStatement(call));
   }
 
-  /// Counts the distinct watched calls. If a call has no identifying literals, counts the
-  /// statements that lead to it instead.
+  /// Counts the distinct source locations of the calls. If a call has no identifying literals,
+  /// counts the statements that lead to it instead.
   private static long countPlaces(List<Occurrence> calls) {
     return calls.stream()
         .map(call ->
@@ -223,8 +223,8 @@ final class NewCallFinder {
                 gone -> gone.module().equals(call.module()) && gone.effect().path().equals(path))
             .findFirst();
     return new NewCall(
-        // Use all the literals here, even for a call that `lacksUrl`, because decisions in
-        // `asaman-accepted.toml` hash this signature.
+        // Use all the literals here, even for a call that `lacksUrl`, because entries in
+        // `asaman-accepted.toml` contain a hash of this signature.
         toSignature(call, isVague(call) ? List.of() : call.effect().inputs()),
         call,
         nameOf(module),
@@ -234,8 +234,8 @@ final class NewCallFinder {
   }
 
   /// Finds a module whose import runs an existing call in the new release, but did not in the old
-  /// one. Normally only top-level modules are considered. All are if the call has no literal
-  /// arguments and has not moved to another module.
+  /// one. Searches all modules if the call has no literal arguments and has not moved to another
+  /// module, and otherwise only top-level modules.
   private Optional<NewCall> findNewTrigger(
       Signature signature, List<Occurrence> calls, List<Occurrence> before) {
     Set<String> oldTriggers =
@@ -262,9 +262,9 @@ final class NewCallFinder {
         .findFirst();
   }
 
-  /// Finds a module that newly imports an existing plugin, if the plugin makes a call without
-  /// literals. Such a call could run any command, and [#listCounted] may have skipped it when the
-  /// plugin was added.
+  /// Finds a module that newly imports an existing [plugin][ReleaseBehavior#isPlugin], if the
+  /// plugin makes a call without literals. Such a call could run any command, and [#listCounted]
+  /// may have skipped it when the plugin was added.
   private Optional<NewCall> findFirstImport(Signature signature, List<Occurrence> calls) {
     return calls.stream()
         .filter(call ->
@@ -285,7 +285,7 @@ final class NewCallFinder {
         .findFirst();
   }
 
-  /// Whether the old release has the line in the same file.
+  /// Whether the source line at `place` also occurs in the old release's version of that file.
   private boolean isOldLine(Place place) {
     String line =
         PackageModule.read(current.files, place.path()).orElseThrow().findLine(place.offset());

@@ -93,8 +93,8 @@ record NewCallFormatter(Release release, FileTree files) {
     Place start =
         call.change() == Change.IMPORTED ? call.place() : Place.ofStatement(call.occurrence());
     return Stream.of(start, Place.ofEffect(call.occurrence()))
-        // Skip a place without an offset, such as a property or the implicit import of a parent
-        // package.
+        // Skip the top-level statement if its position is unknown, as when a property access or the
+        // implicit import of a parent package leads to the call.
         .filter(place ->
             place.offset() > 0
                 || place.equals(call.place())

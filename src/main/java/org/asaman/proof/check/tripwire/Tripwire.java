@@ -35,8 +35,8 @@ public final class Tripwire {
   public record Baseline(Version version, FileTree files) {}
 
   /// @param oldRelease opens the old release, which may need a build. It is called only if this
-  ///   release has a watched call or a module that cannot be read. Without an old release,
-  ///   everything is new
+  ///   release has a call with an [Effect], or a module that cannot be read. Without an old
+  ///   release, every such call counts as new
   /// @param isUnchanged tests whether the installed file at a path is identical in the old release
   public Tripwire(
       Release release,
@@ -73,13 +73,13 @@ public final class Tripwire {
 
   /// Returns the findings that stop the update.
   ///
-  /// @param isCommitted tests whether an installed file comes from the commit
+  /// @param isCommitted tests whether an installed file comes from the release's git commit
   public List<VerificationFinding> findStops(Predicate<String> isCommitted) {
     return new NewCallFormatter(release, files).toFindings(listStops(isCommitted).toList());
   }
 
-  /// Like [#findStops], but returns only the stops that the release also has without the user's
-  /// patches. So a patch neither causes a stop nor hides one in the same file.
+  /// Like [#findStops], but returns only the findings that the release also has without the user's
+  /// patches. So a patch neither stops the update, nor hides a finding in the file that it changes.
   ///
   /// @param patchedFiles the SHA-256 of each patched file, by its path in the sdist
   public List<VerificationFinding> findStopsWithoutPatches(
@@ -105,8 +105,8 @@ public final class Tripwire {
         && isCommitted.test(call.occurrence().effect().path());
   }
 
-  /// Returns remarks on the new calls that only committed tests make, one for each kind of call.
-  /// Such calls do not stop the update.
+  /// Returns remarks on the new calls that only the tests from the release's git commit make, one
+  /// for each kind of call. Such calls do not stop the update.
   public List<UpdateRemark> findCallsOfTests(Predicate<String> isCommitted) {
     Map<UpdateRemark.Kind, UpdateRemark> remarks = new EnumMap<>(UpdateRemark.Kind.class);
     for (NewCall call : newCalls.get()) {
@@ -135,8 +135,9 @@ public final class Tripwire {
     return paths;
   }
 
-  /// Returns the package's first uses of the network, of processes and of native libraries, and the
-  /// new or changed modules that cannot be read. Each remark's subject is the path of a module.
+  /// Returns remarks on each feature that this release uses and `old` did not (the network,
+  /// processes or native libraries), and on new or changed modules that cannot be read. Each
+  /// remark's subject is the path of a module.
   public List<UpdateRemark> findRemarks(FileTree old) {
     ReleaseBehavior current = behavior.get();
     Set<UpdateRemark.Kind> firstUses = EnumSet.noneOf(UpdateRemark.Kind.class);

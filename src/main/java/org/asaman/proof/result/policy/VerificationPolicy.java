@@ -73,9 +73,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             : VerificationStrictness.DEFAULT;
   }
 
-  /// Returns true if verification fails when the build lock pins a yanked build dependency. By
-  /// default it does not fail, because the version may have been yanked after it was locked. This
-  /// does not apply to a version that the package or the user explicitly requires.
+  /// Returns true if verification fails when the build lock, the lock file of build dependencies,
+  /// pins a yanked version. By default it does not fail, because the version may have been yanked
+  /// after it was locked. This does not apply to a version that the package or the user explicitly
+  /// requires.
   ///
   /// @param isNewPin true if the pin was added after the Git revision given with `--since`
   public boolean rejectsYankedBuildDependency(boolean isNewPin) {

@@ -37,8 +37,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param subject what the violation is about, such as a file's path and hashes
 /// @param distributionFilename the wheel or sdist in which the violation was found
 /// @param finding the differing file; empty for a general problem, such as a missing sdist
-/// @param release present if the violation belongs to a dependency update. The user then accepts
-///   the whole release instead of each violation
+/// @param release the new release, if the violation belongs to a dependency update. The user then
+///   accepts the whole release instead of each violation
 public record VerificationPolicyViolation(
     Check check,
     AcceptedFinding.Subject subject,

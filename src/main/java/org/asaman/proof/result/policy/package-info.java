@@ -18,15 +18,15 @@
 ///
 /// - A rebuild is as good as the `require` setting asks, and the quorum is met. The result may come
 ///   from the cache or from trusted builders.
-/// - A quick check traces every file to the sdist, with `--quick` or for a wheel of another
-///   platform. That ranks as `repacked`, or as `compiled` if the wheel has machine code. The rank
-///   must meet `require`, and needs no quorum.
+/// - A quick check (a comparison without a build) traces every file to the sdist, with `--quick` or
+///   for a wheel of another platform. That ranks as `repacked`, or as `compiled` if the wheel has
+///   machine code. The rank must meet `require`, and needs no quorum.
 /// - The wheel has no sdist, and it matches its commit, except for accepted findings and allowed
 ///   paths. It ranks like a traced wheel, and needs the quorum.
 /// - There is no wheel to compare, because the release has none for this Python, or because
 ///   `no-binary` excludes its wheels and it has an sdist. In a virtual environment this fails.
-/// - The settings of a synced project take the published wheel, which has no sdist, and the wheel
-///   has the hash in the user's lock file (`DownloadedWheelVerificationPlanner`).
+/// - A project uses `asaman sync`, its settings select the published wheel, which has no sdist, and
+///   the wheel has the hash in the user's lock file (`DownloadedWheelVerificationPlanner`).
 ///
 /// In `asaman review`, the update check decides in place of the quick check
 /// (`UpdateCheckResult.coversQuickCheck`), and a requirement such as a URL or a version range is
@@ -37,8 +37,9 @@
 ///
 /// - An entry of the `allow` setting names the release, with or without a quorum (`findAllowEntry`,
 ///   `mayBeAllowed`). It never covers an altered file, a quarantined project, a build from other
-///   inputs than the user's, a generated file that does not fit the plan, or an unknown result that
-///   builders dispute. An entry without a hash covers only published wheels.
+///   inputs than the user's, a generated file that does not match the lock file and settings, or an
+///   `unknown` result that trusted builders dispute. An entry without a hash covers only published
+///   wheels.
 /// - Every violation is accepted, by its hashes or by a pattern (`evaluateWheelComparison`,
 ///   `mayBeAccepted`). A missing sdist and a dependency from git are accepted without a hash. The
 ///   user cannot accept a failure that `allow` never covers, one of the `UNACCEPTABLE_CAUSES`, or a
@@ -54,8 +55,9 @@
 /// - With `--strict` and `--since`, the new capabilities of an update must be accepted too.
 /// - With `--strict`, an update's generated files must be accepted, and its code host must answer
 ///   (`UpdateCheckResult.findBlockingChanges`).
-/// - With `--strict`, or for a pin that is new after `--since`, a synced project's build lock must
-///   not pin a yanked build dependency (`rejectsYankedBuildDependency`).
+/// - With `--strict`, or for a pin that is new after `--since`, a synced project's build lock (its
+///   lock file of build dependencies) must not pin a yanked build dependency
+///   (`rejectsYankedBuildDependency`).
 /// - With `--strict` or `check-updates`, a synced project's locked files must still be on the index
 ///   (`rejectsUnlistedRelease`). The user can accept a removed wheel by its hash, even if it cannot
 ///   be rebuilt any more. An `allow` entry cannot waive this failure.
@@ -68,8 +70,9 @@
 ///   marker, or `--since`, which also skips the project's own unchanged wheels.
 /// - In `dist/`, a wheel that is not published yet is compared with the sdist beside it
 ///   (`UnpublishedSdistFinder`).
-/// - If the settings of a synced project take a published wheel, the quick check tolerates its
-///   machine code and other compiler output (`NativeCodeVerificationExemption`).
+/// - If the settings of a synced project select a published wheel instead of a build, the quick
+///   check tolerates its machine code and other compiler output
+///   (`NativeCodeVerificationExemption`).
 /// - If such a wheel's hash is locked and its sdist does not build, the quick check replaces the
 ///   failed rebuild, unless `require`, `--strict`, `--machine-code` or trusted builders ask for
 ///   more (`DownloadedWheelRebuildPolicy`).
