@@ -31,7 +31,8 @@ import org.asaman.sync.write.WriteStep;
 /// @param tag the wheels that would only get an automatic build tag
 /// @param fetch the already built wheels that it would download from `--wheels-from`
 /// @param releases how the planned releases differ from those in the verified file
-/// @param verifiedFile present if the verified file would or might be rewritten
+///   (`verified-*.txt`)
+/// @param verifiedFile the path of that file, or empty if the sync would certainly not rewrite it
 /// @param environment where the wheels would be installed
 public record SyncPreview(
     List<CratePatch> patches,

@@ -273,7 +273,7 @@ public record UpdateRow(
         .toList();
   }
 
-  /// Returns a finding with the diff between the old and the new release of `finding`'s file.
+  /// Returns a new finding that shows how `finding`'s file changed since the previous release.
   /// Returns empty if there is no such diff, or if `finding` is about new behavior of the code.
   Optional<VerificationFinding> compareWithPrevious(VerificationFinding finding) {
     return Optional.ofNullable(description().diffs().get(finding.path()))

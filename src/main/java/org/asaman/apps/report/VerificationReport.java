@@ -119,8 +119,8 @@ public record VerificationReport(
         .findFirst();
   }
 
-  /// Returns a result of the update for which [#diffHint] suggests `asaman diff`, so that the
-  /// caller can find the project that contains this update.
+  /// Finds the update for which [#diffHint] suggests `asaman diff`, and returns the result of its
+  /// first wheel. The caller uses that to find the project that contains the update.
   public Optional<WheelVerificationResult> findUpdateToDiff() {
     return updates.stream()
         .filter(row -> row.diffHint(List.of()).isPresent())

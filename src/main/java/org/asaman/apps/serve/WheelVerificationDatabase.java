@@ -210,7 +210,7 @@ where state = 'done' and report not like '%"not-proven"%'
         resultMapper::mapRow);
   }
 
-  /// Marks that a worker is still alive, so that no other worker claims its wheel.
+  /// Marks a worker as still alive, so that no other worker takes over the wheel it is verifying.
   public void saveHeartbeat(String workerId) {
     writer.update(
         "update wheel set alive = :now where worker = :worker",

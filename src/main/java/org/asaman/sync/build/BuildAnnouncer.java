@@ -166,8 +166,8 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     forecast = new BuildForecast(newPlan, store);
   }
 
-  /// Marks finished wheels as cached, and delays a build that may compile until the notes are
-  /// printed.
+  /// Tracks which wheels are now in the cache. Blocks a build that may run a compiler until the
+  /// notes about long builds have been printed.
   @Override
   public void onEvent(ProgressEvent event) {
     if (event instanceof ProgressEvent.BuildStarting build) {

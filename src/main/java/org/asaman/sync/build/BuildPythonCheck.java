@@ -11,8 +11,8 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
 /// Rejects a wheel that was built with the Python of the `build-python` setting, if one of the
-/// project's Pythons cannot use it. The build makes the same check. But if the user adds a Python
-/// later, the wheel is reused without a build.
+/// project's Pythons cannot use it. The build makes the same check, but no build runs if the user
+/// adds a Python later and the wheel is reused.
 public final class BuildPythonCheck implements WheelCheck<PlannedWheel> {
   private final Set<Release> rejectedReleases = new HashSet<>();
 

@@ -89,7 +89,8 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
     return new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
   }
 
-  /// Returns the engine's plan for these wheels of one target, with the options of a sync.
+  /// Returns the [BuildPlan] that builds or downloads these wheels for one target, using the sync's
+  /// options.
   public static BuildPlan planBuilds(
       BuildPlanner planner, SyncPlan plan, SyncTarget target, List<PlannedWheel> wheels) {
     return planBuilds(

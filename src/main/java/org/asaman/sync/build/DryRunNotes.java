@@ -28,10 +28,10 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
   /// @param failure why the sync would fail
   public record Result(List<Message> notes, Optional<AsamanException> failure) {}
 
-  /// Returns the notes that a sync would print for these builds, and its error if one is bound to
-  /// fail.
+  /// Returns the notes that a sync would print for these builds, and its error if a build is
+  /// certain to fail.
   ///
-  /// @param builds the wheels that cannot be downloaded from `--wheels-from`
+  /// @param builds the wheels to build, excluding those that `--wheels-from` can supply
   /// @throws AsamanException if an `only-binary` package has no wheel, or if one of the project's
   ///   Pythons cannot use a wheel that was built with `build-python`
   public Result of(List<PlannedWheel> builds) throws InterruptedException {

@@ -73,8 +73,9 @@ record FailureSummary(
         new Problem.PackagesFailed(List.copyOf(failuresByProblem.keySet()), errors));
   }
 
-  /// Adjusts the hints of one package's error. Removes those that the combined command of
-  /// [#nextSteps] replaces, and `--only-binary` if the package has no compatible wheel.
+  /// Adjusts the hints of one package's error. Removes the hints that the single command from
+  /// [#nextSteps] makes redundant. Also removes the `--only-binary` hint if the package has no
+  /// compatible published wheel.
   private Message adaptHints(Message error, List<PackageBuildOutcome.Failed> affected) {
     List<Hint> hints = new ArrayList<>(error.hints());
     Set<String> details = new TreeSet<>();

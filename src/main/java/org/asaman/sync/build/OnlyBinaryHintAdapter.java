@@ -10,9 +10,9 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Rewrites a message's hint to pass `--only-binary`, if following it would fail. With `--locked`,
-/// the new hint drops that option. If the application's lock omits the published wheel, an extra
-/// hint says how to add it.
+/// Corrects a hint that suggests `--only-binary`, if adding that option alone would fail. If the
+/// sync ran with `--locked`, the corrected hint suggests a command without `--locked`. If the
+/// application's lock omits the published wheel, an extra hint says how to add it.
 record OnlyBinaryHintAdapter(
     SyncPlan plan, PublishedWheelFinder publishedWheels, SyncCommandLine commandLine) {
 

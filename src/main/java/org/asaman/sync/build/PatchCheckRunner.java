@@ -18,7 +18,7 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 /// Finds the changes of a patch that did not end up in the built wheel. Tries the cheapest method
 /// first: a cached result, then a comparison with the sdist, and finally a build.
 public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
-  /// Returns true if the verified file already lists this wheel, built from the same build lock
+  /// Returns true if `verified-*.txt` already lists this wheel, built from the same build lock
   /// entry as now. Comparing the wheel's hash is not enough, because a new patch that has no effect
   /// leaves the hash unchanged.
   public boolean isListed(PlannedWheel planned) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// between targets. Each check receives this object in its constructor, and runs on all wheels
 /// before the next check starts.
 public final class PlannedWheelChecker {
-  /// The checks that run after each round of builds, so that `--fix` can retry a build that fails
-  /// them.
+  /// The checks whose failures `--fix` can try to repair by building the wheel again. They run
+  /// after the builds, and again after each such retry.
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> FIXABLE =
       new WheelCheckStage<>();
 

@@ -33,7 +33,8 @@ record SyncCommandLine(List<String> arguments) {
             .toList());
   }
 
-  /// Suggests this command with `--only-binary` for each entry, in a form that can save settings.
+  /// Suggests this command with `--only-binary` for each entry. Omits `--locked` and `--dry-run`,
+  /// which would keep the sync from saving that choice.
   ///
   /// @param instruction the words that introduce the command, such as `run`
   Hint onlyBinaryHint(List<OnlyBinaryOptionValue> entries, String instruction) {

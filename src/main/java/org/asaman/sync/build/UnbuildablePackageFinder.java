@@ -65,7 +65,8 @@ record UnbuildablePackageFinder(
   }
 
   /// Returns true if the build is likely enough to fail that its source should be fetched in
-  /// advance. Few packages may match, because all builds wait for these downloads.
+  /// advance. This must be true for only a few packages, because all builds wait for these
+  /// downloads.
   private boolean isSuspect(PlannedWheel planned) {
     RequirementLine line = planned.line();
     return line.target() instanceof RequirementTarget.Unbuildable

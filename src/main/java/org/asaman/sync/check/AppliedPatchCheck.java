@@ -14,9 +14,9 @@ import org.asaman.sync.read.SyncRequest;
 
 /// Checks that each wheel of a sync contains the changes of its patches.
 ///
-/// Skips a wheel that is already in the verified file, unless this run's check is stricter than the
-/// earlier one. The check can require a build, which colleagues and deployments should not have to
-/// repeat.
+/// Skips a wheel that an earlier sync has added to the verified file (`verified-*.txt`), unless
+/// this run checks more strictly than that sync did. The check can require a build, which
+/// colleagues and deployments should not have to repeat.
 record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) throws InterruptedException {

@@ -55,8 +55,8 @@ final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
     return Optional.empty();
   }
 
-  /// Returns true if the build lock has no published wheel of this package yet. The note that
-  /// `asaman verify wheels` will try a rebuild is printed only then.
+  /// Returns true if the build lock has no published wheel of this package yet. Only such a package
+  /// gets the note that says `asaman verify wheels` will try to rebuild it.
   private boolean isNewPackage(PublishedWheelScreening screening) {
     String name = screening.verdict().result().artifact().normalizedName();
     return plan.project()

@@ -31,8 +31,8 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Compares each built wheel with the published wheel of the same release, and reports every
-/// difference that no rule shows to be harmless. It never rejects a wheel, but marks the changed
-/// code for the import test.
+/// difference that no rule shows to be harmless. It never rejects a wheel, but saves which modules
+/// differ, so that a later check can test that they still import.
 final class PublishedWheelCheck implements WheelCheck<NewWheel> {
   private final NewWheelChecker.Context context;
 

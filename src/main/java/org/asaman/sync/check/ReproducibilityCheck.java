@@ -17,8 +17,9 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
-/// Rejects a newly built wheel if the verified file lists a different hash for the same build
-/// inputs. Either the build is not reproducible, or somebody edited the verified file.
+/// Rejects a newly built wheel if the verified file (`verified-*.txt`) lists a different hash for
+/// the same build inputs. Either the build is not reproducible, or somebody edited the verified
+/// file.
 record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
   @Override
   public Optional<Problem> check(PlannedWheel planned) {
@@ -79,10 +80,10 @@ record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<P
             && hasSameToolFiles(project, planned, wheel);
   }
 
-  /// Returns true if the wheel in the verified file was built from the same wheel and sdist files
-  /// of its build tools. The digest of inputs includes only the tools' versions. So this compares
-  /// the digest of tool files in the `# wheel:` comment, or reads the old build record if the
-  /// comment lacks that digest.
+  /// Returns true if the wheel in the verified file was built with exactly the build tool files
+  /// (wheels and sdists) that are pinned now. [WheelFile#inputs] covers only the tools' versions.
+  /// So this method compares the digest of tool files in the `# wheel:` comment, or reads the old
+  /// build record if the comment lacks that digest.
   private static boolean hasSameToolFiles(
       SyncProject project, PlannedWheel planned, WheelFile wheel) {
     WheelSeal current =

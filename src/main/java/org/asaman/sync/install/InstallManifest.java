@@ -168,7 +168,8 @@ final class InstallManifest {
     save();
   }
 
-  /// Saves that the user was warned about these packages. Returns whether any of them is new.
+  /// Marks these packages as ones that the user has been warned about, and saves the manifest.
+  /// Returns true if any of them was not marked before.
   boolean markHintShown(Collection<String> names) {
     boolean changed = hinted.addAll(names);
     save();

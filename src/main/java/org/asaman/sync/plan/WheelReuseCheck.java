@@ -31,10 +31,10 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Decides whether an existing wheel can be reused instead of being built again.
 ///
-/// The verified file must list the wheel's hash, and its `# wheel:` comment must match the current
-/// build lock. If the verified file has no such comments, the wheel's build record is compared with
-/// the build lock instead. Neither is proof: only `asaman verify wheels` confirms them, with a
-/// rebuild.
+/// The verified file (`verified-*.txt`) must list the wheel's hash, and its `# wheel:` comment must
+/// match the current build lock. If the verified file has no such comments, the wheel's build
+/// record is compared with the build lock instead. Neither is proof: only `asaman verify wheels`
+/// confirms them, with a rebuild.
 ///
 /// If the build record is wrong, a sync that is allowed to build gets the wheel again.
 public final class WheelReuseCheck {

@@ -14,9 +14,9 @@ import org.asaman.formats.problem.Message;
 /// Chooses the requirements file for a first sync, in a project where some of them were compiled
 /// without hashes.
 ///
-/// If the likely file has no hashes, asking the user to choose would only lead to a second error
-/// about that. So this class throws one error, with the command that adds the hashes. The next sync
-/// then finds them and uses that file.
+/// This class guesses which file has the production dependencies. If that file has no hashes, it
+/// throws an error with the command that adds them, and the next sync uses that file. Asking the
+/// user to choose a file first would only lead to a second error about the missing hashes.
 ///
 /// @param files the project's requirements files, of which there are several
 record HashedFileSelector(List<Path> files, Map<String, String> environment) {

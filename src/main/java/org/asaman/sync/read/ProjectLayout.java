@@ -162,7 +162,9 @@ public record ProjectLayout(
     };
   }
 
-  /// Old locks of asaman store no groups or extras, so this infers them from the locked packages.
+  /// Returns the groups, extras and `only-binary` packages stored in the build lock. If `asaman
+  /// lock` wrote that lock, every package with a pinned published wheel also counts as
+  /// `only-binary`.
   private DependencySelectionOptions choiceInLock() {
     DependencySelectionOptions inLock = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
     ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), inLock.selection());

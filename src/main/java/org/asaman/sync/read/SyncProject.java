@@ -50,7 +50,7 @@ public record SyncProject(
     return files.lockOf(request.input()).header().get().selection();
   }
 
-  /// The parts of `committedLock`, one for each Python and platform.
+  /// The parts of the build lock as this sync found it, one for each Python and platform.
   public Stream<BuildLock> committedTargets() {
     return committedLock.stream().flatMap(lock -> lock.locks().stream());
   }

@@ -188,8 +188,9 @@ public record SyncRequest(
     return layout.rootSettings().orDefaultIfFileMissing().settingsFile();
   }
 
-  /// Whether the project's settings have `check-updates`, so that its syncs write check comments.
-  /// The command-line option `--check-updates` has no effect on this.
+  /// Whether the project's settings have `check-updates`, so that its syncs save each update's
+  /// result as a `# checked:` or `# unchecked:` comment in `verified-*.txt`. The command-line
+  /// option `--check-updates` has no effect on this.
   public boolean writesCheckComments() {
     return layout.rootSettings().verify().isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
   }

@@ -27,14 +27,15 @@ import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
-/// The parsed verified file, as it was when the sync began. After a merge conflict, it has the
-/// entries of both sides.
+/// The parsed verified file (`verified-*.txt`), as it was when the sync began. After a merge
+/// conflict, it has the entries of both sides.
 ///
 /// @param hashes the wheel hashes, by name and public version
 /// @param inputs the digests in the `# inputs:` comments, by package name
 /// @param wheelComments the `# wheel:` comments, with each built wheel's file name and size
-/// @param assumedSeals for an old file without `# wheel:` comments, the seals that its wheels would
-///   have if they were built from the current build lock
+/// @param assumedSeals for an old file without `# wheel:` comments, the seals (digests of a wheel
+///   and its build inputs) that its wheels would have if they were built from the current build
+///   lock
 /// @param checkComments the results of the update check, by name and public version
 public record VerifiedFileIndex(
     String text,
@@ -107,8 +108,8 @@ public record VerifiedFileIndex(
     return wheelComments.getOrDefault(release.withoutLocal(), List.of());
   }
 
-  /// Returns the seal in the release's `# wheel:` comments that matches `current`, if any. It may
-  /// lack the digest of tool files, if an older asaman version wrote it.
+  /// Returns the [WheelSeal] in the release's `# wheel:` comments that matches `current`, if any.
+  /// It may lack the digest of tool files, if an older asaman version wrote it.
   ///
   /// @param current the seal computed from the current build lock
   public Optional<WheelSeal> findSeal(Release release, WheelSeal current) {

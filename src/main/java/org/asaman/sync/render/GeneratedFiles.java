@@ -35,8 +35,8 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
 public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
-  /// Renders the generated files, reusing the check comments of the existing verified file. The
-  /// plan must have a wheel for each requirement.
+  /// Renders the generated files, reusing the [CheckComment]s (`# checked:` lines) of the existing
+  /// verified file (`verified-*.txt`). The plan must have a wheel for each requirement.
   public static GeneratedFiles render(SyncPlan plan) {
     Map<Release, CheckComment> comments = new HashMap<>(plan.project().listed().checkComments());
     // Drop the check comments of dependencies from git, a URL or a path. The update check skips

@@ -22,8 +22,8 @@ import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.CheckComment.Scope;
 import org.asaman.sync.verifiedfile.CheckComment.Status;
 
-/// Creates the `# checked:` or `# unchecked:` comment that the verified file gets for a new
-/// release. Each method takes the planned wheels of one release.
+/// Creates the `# checked:` or `# unchecked:` comment that the verified file (`verified-*.txt`)
+/// gets for a new release. Each method takes the planned wheels of one release.
 record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   CheckComment ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
     Optional<SourceRevision> source = result.changes().source();

@@ -17,16 +17,17 @@ import org.asaman.sync.verifiedfile.CheckComment.Status;
 import org.asaman.sync.verifiedfile.CheckCommentFormat;
 
 /// Runs the update check on the releases that changed since a base revision, and verifies their
-/// check comments in the verified file. Later runs trust these comments, so a comment must not
-/// claim more than this run can confirm.
+/// check comments: the `# checked:` and `# unchecked:` lines in the verified file
+/// (`verified-*.txt`). Later runs trust these comments, so a comment must not claim more than this
+/// run can confirm.
 ///
 /// @param errors receives each release whose comment is wrong, or cannot be confirmed
 public record CheckCommentVerifier(
     ProjectUpdateCheck check, UpdateBaseline baseline, BiConsumer<Release, Message> errors) {
   /// Checks the changed releases, and returns the result for each.
   ///
-  /// @param retried the releases to skip, because this run has already retried their unfinished
-  ///   check
+  /// @param retried the releases to skip, because this run has already retried a check that an
+  ///   earlier sync could not finish for them
   public Map<Release, UpdateCheckResult> run(Set<Release> retried) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(check.plan());
     releases.keySet().removeAll(retried);
@@ -88,8 +89,9 @@ public record CheckCommentVerifier(
   }
 
   /// Returns true if it is acceptable that the verified file has no check result for this release:
-  /// it has no comment, or only a `first-sync` comment. This must be strict, because later runs
-  /// trust such a release and every wheel built from its sdist.
+  /// the release has no comment, or a `first-sync` comment, which says that the project's first
+  /// sync accepted it unchecked. This must be strict, because later runs trust such a release and
+  /// every wheel built from its sdist.
   private boolean mayLackResult(CheckComment expected, List<PlannedWheel> wheels) {
     Optional<CheckComment> comment = findComment(expected.release());
     List<SyncRevision> base = baseline.history().revisions().get();

@@ -59,8 +59,8 @@ final class PlannedUpdateBuild implements UpdateBuild {
 
   private Optional<ComparisonBuild.Result> compare(ComparisonBuild build, SourceTree tree)
       throws InterruptedException {
-    // If the change reverts a patched file, build only in a sandbox without a network. The user's
-    // patch may have removed harmful build code.
+    // If `tree` changes a file that the user has patched, build only in a sandbox without a
+    // network. The user's patch may have removed harmful build code.
     return build.isConfined()
             || Collections.disjoint(tree.changesFrom(build.source()), patchedFiles().keySet())
         ? Optional.of(build.compare(tree))

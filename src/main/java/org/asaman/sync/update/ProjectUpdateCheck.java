@@ -54,10 +54,10 @@ public record ProjectUpdateCheck(
     this(engine, planner, plan, settings, mayBuild, new IndexFileFinder(plan.project(), planner));
   }
 
-  /// Retries the update check for the releases whose check comment says that it could not run, as
-  /// when the code host was down.
+  /// Retries the update check for the releases whose [CheckComment] in `verified-*.txt` says that
+  /// an earlier sync could not check them, for example because the code host was down.
   ///
-  /// @param filter a release is checked only if this accepts all its wheels
+  /// @param filter selects the releases to retry. It must accept every wheel of such a release
   public Map<Release, UpdateCheckResult> runPending(
       UpdateBaseline baseline, Predicate<PlannedWheel> filter) throws InterruptedException {
     Map<Release, List<PlannedWheel>> releases = UpdateBaseline.groupByRelease(plan);
@@ -145,11 +145,12 @@ public record ProjectUpdateCheck(
     }
   }
 
-  /// Creates the finder that checks the packages which an update adds to the project.
+  /// Creates the finder of newly locked packages that neither the project nor any installed wheel
+  /// requires.
   ///
   /// @param previousNames the packages that the project has used before; empty for a new project
-  /// @param checked must be exactly the releases that this run checks. Findings attributed to any
-  ///   other release would never be reported
+  /// @param checked the releases that this run checks. It must have no others, because their
+  ///   findings would never be reported
   private HiddenRequirementFinder createHiddenRequirementFinder(
       Set<ProjectName> previousNames, Set<Release> checked) {
     List<HiddenRequirementFinder.Dependency> dependencies = new ArrayList<>();
@@ -180,10 +181,10 @@ public record ProjectUpdateCheck(
     return openSessions.getLast();
   }
 
-  /// Tells the update check which of the release's other files to examine. The release's other
-  /// wheels never matter, because the verified file allows only the project's own. For an
-  /// `only-binary` package that replaces no other version, the sdist is ignored too: the sync only
-  /// warns if it differs from the wheel.
+  /// Returns which of the release's files the update check examines besides the planned wheel.
+  /// Other wheels never matter, because the verified file lets an installer use only the project's
+  /// wheels. For an `only-binary` package that replaces no other version, the sdist is ignored too:
+  /// the sync only warns if it differs from the wheel.
   private static PackageUpdate.OtherFiles describeOtherFiles(
       PlannedWheel planned, PackageHistory history) {
     return planned.entry().isPresent()

@@ -39,10 +39,10 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 ///   project's other lock files
 record ReleaseHistory(
     SyncProject project, DiskCacheStore store, Supplier<List<SyncRevision>> revisions) {
-  /// Returns the releases of one package that a verified file lists.
+  /// Returns the releases of one package that a verified file (`verified-*.txt`) lists.
   ///
-  /// @param sdistFinder finds the sdist hashes of a release that has no check comment to supply
-  ///   them
+  /// @param sdistFinder finds the sdist hashes of a release that has no [CheckComment], which
+  ///   normally lists them
   static List<ListedRelease> list(
       VerifiedFileIndex listed, ProjectName name, Function<Release, Set<Hash>> sdistFinder) {
     return listed.hashes().entrySet().stream()
@@ -162,7 +162,8 @@ record ReleaseHistory(
         });
   }
 
-  /// Looks in the output folder, then in `revisions`, then in the commit that added the release.
+  /// Returns the wheel files of an old release. Looks in the output folder, then in `revisions`,
+  /// then in the commit that added the release.
   private List<Path> findWheels(ListedRelease old, Supplier<Optional<SyncRevision>> addition) {
     List<Path> wheels =
         project.wheelsOf(old.release()).stream()

@@ -36,8 +36,8 @@ final class StoppedUpdates {
     return fileOf(release).filter(Files::exists).isPresent();
   }
 
-  /// Ignores errors, because the clone may be read-only. The caller still reports the stopped
-  /// update.
+  /// Writes the marker file for a stopped release. Ignores errors, because the clone may be
+  /// read-only. The caller still reports the stopped update.
   void add(Release release) {
     fileOf(release)
         .ifPresent(file ->

@@ -41,8 +41,8 @@ import org.asaman.sync.verifiedfile.ListedRelease;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.WheelComment;
 
-/// A project's lock file, build lock and verified file as they are in one git commit. An unreadable
-/// file is treated as empty.
+/// A project's lock file, build lock (pinned build tools) and verified file (`verified-*.txt`) as
+/// they are in one git commit. An unreadable file is treated as empty.
 public final class SyncRevision {
   private static final int MAX_FIRST_SYNCS = 8;
 
@@ -159,7 +159,8 @@ public final class SyncRevision {
         (release, line) -> Replaced.ofLock(release, line.sdistHashes(), line.wheelHashes()));
   }
 
-  /// Converts each requirement that pins one version. The release has no local version label.
+  /// Applies `mapper` to each requirement that pins one version, and returns the results. `mapper`
+  /// receives the pinned release without a local version label such as `+cpu`.
   static <T> List<T> mapPins(
       List<RequirementLine> lines, BiFunction<Release, RequirementLine, T> mapper) {
     List<T> pins = new ArrayList<>();

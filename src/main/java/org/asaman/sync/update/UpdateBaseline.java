@@ -32,8 +32,8 @@ import org.asaman.sync.verifiedfile.ListedRelease;
 /// The releases that a project has used so far. The update check runs on every planned wheel of any
 /// other release.
 ///
-/// Only releases in a verified file are part of the baseline, because a sync writes that file after
-/// the update check has passed.
+/// Only releases in a verified file (`verified-*.txt`) are part of the baseline, because a sync
+/// writes that file after the update check has passed.
 public final class UpdateBaseline {
   private final ReleaseHistory history;
   private final Function<ProjectName, List<ListedRelease>> releaseFinder;
@@ -63,8 +63,8 @@ public final class UpdateBaseline {
   }
 
   /// Returns the baseline for a sync: the releases in the working tree's verified file. If a
-  /// package or its check comment was removed from that file, the committed version is used
-  /// instead.
+  /// package or its [CheckComment] was removed from that file, the package's entry in the committed
+  /// file is used instead.
   public static UpdateBaseline ofWorkingTree(SyncPlan plan, DiskCacheStore store) {
     SyncProject project = plan.project();
     VerifiedFileIndex index = project.listed();
@@ -174,7 +174,8 @@ public final class UpdateBaseline {
   }
 
   /// Returns the baseline of the releases in a commit. This run is treated as a first sync only if
-  /// the lock file was never synced, and no other lock file's verified file has disappeared.
+  /// the lock file was never synced, and no verified file of that commit is missing from the
+  /// working tree, as it would be after a switch to another lock file.
   private static UpdateBaseline ofRevision(
       SyncRevision revision,
       SyncProject project,
@@ -283,8 +284,9 @@ public final class UpdateBaseline {
         && firstPins.contains(planned);
   }
 
-  /// Returns true if the first sync accepted `old`, and that also applies to this wheel of the same
-  /// release. It does not if `old` was a published wheel and this one is built from the sdist.
+  /// Returns true if the project's first sync accepted `old` without an update check, and
+  /// `planned`, a wheel of the same release, may skip the check too. It may not if `old` was a
+  /// published wheel and `planned` is built from the sdist.
   private static boolean extendsFirstSync(PlannedWheel planned, ListedRelease old) {
     return old.comment().status() == CheckComment.Status.FIRST_SYNC
         && (planned.published().isPresent() || covers(old, planned));

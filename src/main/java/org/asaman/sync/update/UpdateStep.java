@@ -55,7 +55,8 @@ public final class UpdateStep {
     this.log = log;
   }
 
-  /// Returns the check comments to write into the verified file, as computed by the last [#run].
+  /// Returns the [CheckComment]s to write into the verified file (`verified-*.txt`), as computed by
+  /// the last [#run].
   public Map<Release, CheckComment> checkComments() {
     return Map.copyOf(checkComments);
   }
@@ -203,7 +204,7 @@ public final class UpdateStep {
   }
 
   /// Returns a placeholder result that says the wheel matches its sdist. A sync does not make that
-  /// comparison, so only the update check may fail.
+  /// comparison, and the placeholder ensures that only the update check can fail the wheel.
   private static WheelVerificationResult toResult(WheelFile wheel) {
     return WheelVerificationResult.of(
         DistributionFileId.of(wheel.name(), wheel.digest().hash()),

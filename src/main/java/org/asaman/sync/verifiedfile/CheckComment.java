@@ -6,10 +6,12 @@ import java.util.Set;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// A comment in the verified file that gives the result of the update check of one release.
+/// A `# checked:` or `# unchecked:` comment in the verified file (`verified-*.txt`). It gives one
+/// release's result in the update check, which compares a new release with its git commit.
 ///
 /// @param release the release, without a local version label
-/// @param repository the URL without credentials, or the name of a local repository's directory
+/// @param repository the URL of the release's git repository without credentials, or the name of a
+///   local repository's directory
 /// @param sdists the hashes of the release's locked sdists
 /// @param previous the earlier release to compare with; present only while the check has yet to run
 public record CheckComment(
@@ -52,8 +54,8 @@ public record CheckComment(
   public enum Scope {
     /// The wheels in the verified file, and any other wheel that is built from the same sdist.
     SDIST,
-    /// Only the wheels in the verified file. This is used for published wheels, and if the sdist
-    /// differs from its commit.
+    /// Only the wheels in the verified file. This is used for published wheels, and for a release
+    /// whose sdist differs from its git commit.
     WHEELS
   }
 

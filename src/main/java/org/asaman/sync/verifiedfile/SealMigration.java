@@ -9,8 +9,9 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
-/// Upgrades the seals in a verified file that an older asaman version wrote. Those seals lack the
-/// digest of the build tools' files.
+/// Upgrades the seals that an older asaman version wrote into a [VerifiedFile]. A [WheelSeal] ties
+/// a wheel's hash to its pinned build inputs, but old seals lack the digest of the build tools'
+/// files.
 ///
 /// An old seal is assumed to match the tool files in the existing build lock. So before a new lock
 /// changes those files, this class adds the digest of the old files to the seal. The wheel is then

@@ -27,7 +27,8 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.proof.input.AvailableWheelInventory;
 
-/// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
+/// The content of a verified file, the requirements file that asaman generates: pip options, then
+/// pinned requirements with their wheel hashes.
 ///
 /// @param wheelComments the data of the `# wheel:` comments, by file name; empty for
 ///   `asaman-generate`, which writes none
@@ -144,7 +145,7 @@ public record VerifiedFile(
     return new VerifiedFile(options, pinned, selection, wheelComments, checkComments);
   }
 
-  /// Returns a copy with the wheel comments and check comments that `asaman sync` writes.
+  /// Returns a copy with the [WheelComment]s and [CheckComment]s that `asaman sync` writes.
   public VerifiedFile withComments(
       Map<String, WheelComment> newWheelComments, Map<Release, CheckComment> newCheckComments) {
     return new VerifiedFile(

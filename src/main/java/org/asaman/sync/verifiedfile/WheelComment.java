@@ -2,8 +2,8 @@ package org.asaman.sync.verifiedfile;
 
 import java.util.Optional;
 
-/// A `# wheel:` comment in the verified file. It has a built wheel's file name and size, so that a
-/// sync can download the wheel from `--wheels-from`.
+/// A `# wheel:` comment in the verified file (`verified-*.txt`). It has a built wheel's file name
+/// and size, so that a sync can download the wheel from `--wheels-from`.
 ///
 /// @param inputs a digest of the wheel's sdist, build tools and settings
 /// @param seal the digests that tie the wheel to the build lock; empty if it is unknown which pins

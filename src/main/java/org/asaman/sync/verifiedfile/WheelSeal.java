@@ -2,7 +2,7 @@ package org.asaman.sync.verifiedfile;
 
 import java.util.Optional;
 
-/// Digests that tie a wheel in the verified file to the build lock entry that it was built from.
+/// Digests that tie a wheel in the [VerifiedFile] to the build lock entry that it was built from.
 ///
 /// There are two, so that a sync can tell whether only the files of a build tool have changed.
 ///

@@ -72,8 +72,8 @@ final class GeneratedFileErrors {
             DistributionFileId.of(wheel.name(), wheel.digest().hash()), lockedFile.filename()));
   }
 
-  /// Adds an error for a wheel that an earlier sync left behind. Nothing is wrong with its content,
-  /// but the folder is not ready for an installer.
+  /// Adds an error for an outdated, git-ignored wheel that an earlier sync left behind. Its content
+  /// is not suspect, but the wheel directory needs another sync before an installer can use it.
   void addOutdated(Path wheel) {
     results.add(
         WheelVerificationResult.ofFailure(

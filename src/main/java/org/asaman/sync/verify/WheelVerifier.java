@@ -199,7 +199,9 @@ final class WheelVerifier {
                 .isPresent());
   }
 
-  /// Returns the comparison result of each wheel, and adds an error for a wheel without one.
+  /// Returns the built and the published wheels of `plan`, with what is needed to verify each. Adds
+  /// an error for a wheel that cannot be verified, such as a missing one. Passes the wheels that
+  /// `--since` skips to `unchanged`.
   WheelsFromAsamanSync results(SyncPlan plan, Consumer<VerificationScope.SkippedItem> unchanged) {
     List<WheelsFromAsamanSync.LocallyBuiltWheel> own = new ArrayList<>();
     List<WheelsFromAsamanSync.OnlyBinaryWheel> published = new ArrayList<>();

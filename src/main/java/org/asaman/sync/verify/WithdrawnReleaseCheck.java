@@ -190,8 +190,8 @@ final class WithdrawnReleaseCheck {
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
     List<DistributionFile> releaseFiles =
         projectFiles.stream().filter(file -> file.belongsTo(release)).toList();
-    // Skip this for a build dependency. If one was deleted from the index, the build itself reports
-    // that.
+    // Report a locked file that the index no longer lists. Skip build dependencies, because the
+    // build itself reports a deleted one.
     if (pin.builtEntry().isEmpty()
         && releaseFiles.stream().noneMatch(file -> mayBeLockedFile(pin, file))) {
       if (policy.rejectsUnlistedRelease() && !comesFromElsewhere(pin, fullIndex, projectFiles)) {

@@ -103,8 +103,9 @@ public final class WheelOwnership {
     return !published && !isOurs(old);
   }
 
-  /// Stores in the cache which wheels asaman wrote. It leaves out copies of local files, as the
-  /// original may be gone by the next run. Earlier wheels stay listed while they are in the folder.
+  /// Stores in the cache which wheels asaman wrote. Leaves out wheels that were copied from a local
+  /// file, because the original may be gone by the next run. The wheels of earlier syncs stay
+  /// listed while they are in the wheel directory.
   void remember(Stream<WheelFile> wheels) {
     Stream<WheelFile> earlier =
         project.allWheels().stream().filter(old -> remembered.contains(identity(old)));
@@ -118,7 +119,7 @@ public final class WheelOwnership {
             .map(WheelOwnership::identity));
   }
 
-  /// Stores in the cache which wheels in the folder are published ones. Only asaman's lock shows
+  /// Stores in the cache which wheels in the folder are published ones. Only the build lock shows
   /// that they were downloaded, so call this before that lock is replaced.
   void rememberDownloads() {
     Stream<String> downloads =

@@ -134,9 +134,9 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             .toList());
   }
 
-  /// Returns true if the verified file lists a different hash for the file name of `old`. Returns
-  /// false if `old` has a matching build record, because the listed hash may then be the wrong one,
-  /// and only a real sync can find out.
+  /// Returns true if a sync would overwrite the existing wheel `old`, because the verified file
+  /// lists a different hash for its file name. Returns false if `old` has a matching build record,
+  /// because the listed hash may then be the wrong one, and only a real sync can find out.
   private static boolean isInTheWay(WheelFile old, List<WheelhouseClient.WheelRequest> listed) {
     return old.record().isEmpty()
         && listed.stream()

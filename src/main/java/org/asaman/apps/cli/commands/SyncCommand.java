@@ -301,7 +301,8 @@ public final class SyncCommand extends AbstractCliCommand {
 
   /// Prints the checked updates, the changes and the files to commit.
   ///
-  /// @param report empty if the sync failed. A failed sync may still have written files to commit
+  /// @param report the summary of the sync, or empty if it failed. A failed sync may still have
+  ///   written files to commit
   private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
     List<WheelVerificationVerdict> updates = new ArrayList<>();
     for (SyncChange change : changes) {
