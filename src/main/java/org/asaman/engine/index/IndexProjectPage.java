@@ -25,7 +25,8 @@ public record IndexProjectPage(
     return new IndexProjectPage(name, "in " + index, files, status, Optional.of(index));
   }
 
-  /// Returns a copy with `newFiles` as its files, and with an empty `index`.
+  /// Returns a copy with `newFiles` as its files. The copy's `index` is empty, because no index
+  /// served that list.
   public IndexProjectPage withFiles(List<DistributionFile> newFiles) {
     return new IndexProjectPage(name, location, newFiles, status);
   }

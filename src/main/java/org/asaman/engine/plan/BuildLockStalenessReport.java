@@ -403,10 +403,12 @@ public record BuildLockStalenessReport(
         .formatted(locked.displayName(), line.origin().file(), line.target());
   }
 
-  /// Keeps a pinned published wheel unless the current `--plat` may choose another.
+  /// Marks the build lock as outdated if this run's `--plat` may select a different published wheel
+  /// than the pinned `wheel`. Otherwise keeps the pin.
   ///
-  /// A wheel that was chosen without that option is still the best one wherever it fits. So a lock
-  /// that has no tag stays up to date until one of its wheels is too new.
+  /// A wheel that was chosen without `--plat` is still the best one on any platform that can
+  /// install it. So a lock written without `--plat` is outdated only if `platform` cannot install
+  /// the wheel.
   private void comparePlatform(
       RequirementLine line, DistributionFile wheel, Optional<LinuxPlatformTag> platform) {
     if (platform.isPresent() && !platform.get().canInstall(WheelName.parse(wheel.filename()))) {

@@ -24,8 +24,9 @@ import org.asaman.formats.requirements.Release;
 ///
 /// @param installerLimits this run's `exclude-newer` settings of uv or pip
 /// @param ownLimit the date of asaman's `--exclude-newer`, which overrides `installerLimits`
-/// @param isStrict false to exclude only the pins that `asaman verify` would reject. Relative
-///   limits such as `7 days` are then ignored, and so are tools without an upload time
+/// @param isStrict whether every limit is enforced. If false, only pins that `asaman verify` would
+///   reject are excluded: relative limits such as `7 days` are ignored, and so are tools without an
+///   upload time
 record ExcludeNewerChange(
     BuildLock lock,
     LockedPackage entry,

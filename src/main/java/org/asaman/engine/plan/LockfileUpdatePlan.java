@@ -128,7 +128,8 @@ public record LockfileUpdatePlan(
 
   /// Plans the lock of a requirements file.
   ///
-  /// @param buildPython present if the plan's Python only builds these packages for other Pythons
+  /// @param buildPython the requirements that the plan's Python builds for other Pythons, because
+  ///   of their `build-python` setting. If present, only these requirements are locked
   static LockfileUpdatePlan ofRequirements(
       BuildPlan plan,
       Optional<BuildPythonPackages> buildPython,

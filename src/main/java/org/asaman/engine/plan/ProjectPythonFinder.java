@@ -159,8 +159,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   }
 
   /// Returns the first exact version that `requests` or the files of other tools ask for. A range
-  /// such as `>=3.11` filters the requests after it. If no exact version remains, returns the
-  /// range.
+  /// such as `>=3.11` excludes the versions outside it from all later requests. If no exact version
+  /// remains, returns the range.
   public static Optional<PythonPreference> findPreference(
       Path input, List<RequestedPythonVersion> requests) {
     Optional<PythonPreference> range = findRange(input);

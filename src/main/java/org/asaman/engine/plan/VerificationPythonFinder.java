@@ -73,8 +73,8 @@ public record VerificationPythonFinder(
           new VerificationPythonFinder(
                   request.withOnlyInputs(List.of(), List.of()), environment, fileCache, rootfs)
               .findTarget(listener);
-      // Skip the note if this Python conflicts with a file such as the project's `Dockerfile`. The
-      // caller prints a more specific warning about that.
+      // Skip the note about the fallback if the default Python conflicts with a file such as the
+      // project's `Dockerfile`. The caller prints a more specific warning about that.
       if (new ProjectPythonFinder(request.requirements(), environment).hasRequest()
           || request.requirements().stream()
               .flatMap(input -> ProjectPythonFinder.findVerificationPreference(input).stream())

@@ -65,9 +65,9 @@ public record DirectDependencies(
     return new DirectDependencies(toRequests(edges), names(locked.stream()), false);
   }
 
-  /// Returns `edges` as the direct dependencies. The result is marked as partial if the lock
-  /// contains a local project, because that project's own manifest declares further direct
-  /// dependencies.
+  /// Returns `edges` as the direct dependencies. If the lock contains a local project, every locked
+  /// package is also listed as `undetermined`, because that project's own manifest declares further
+  /// direct dependencies.
   static DirectDependencies ofManifest(Stream<DependencyEdge> edges, List<RequirementLine> locked) {
     return locked.stream().anyMatch(DirectDependencies::isLocalProject)
         ? partial(edges, locked)

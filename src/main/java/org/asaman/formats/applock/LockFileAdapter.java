@@ -170,8 +170,8 @@ public abstract class LockFileAdapter {
   /// Returns a shell expression that expands to the path of the project's virtual environment.
   public abstract String environmentExpression(CommandSuggestionInputs inputs);
 
-  /// Suggests a command that updates a lock. It gets `projectOption` and the lock's folder, unless
-  /// that is the working directory.
+  /// Suggests a command that updates a lock. If the lock is not in the working directory, appends
+  /// `projectOption` (such as `--project`) and the lock's folder to the command.
   static Hint updateLockHint(Path lock, String projectOption, String... command) {
     return Hint.command("to update it, run", commandFor(lock, projectOption, command));
   }
@@ -185,8 +185,8 @@ public abstract class LockFileAdapter {
             .toList());
   }
 
-  /// Returns `command` with `option` and the folder of `lock`, unless that is the working
-  /// directory.
+  /// Returns `command`, followed by `option` and the folder of `lock` if the lock is not in the
+  /// working directory.
   static List<String> commandFor(Path lock, String option, String... command) {
     Path folder = lock.getParent();
     return folder == null

@@ -204,8 +204,9 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     }
   }
 
-  /// Returns the dependencies in `pyproject.toml` as a partial result. A `pylock.toml` does not
-  /// list its inputs, so other files may declare further direct dependencies.
+  /// Returns the dependencies in `pyproject.toml` as direct, and allows that any other locked
+  /// package is direct too. A `pylock.toml` does not list its inputs, so other files may declare
+  /// further dependencies.
   @Override
   public DirectDependencies directDependencies(Path lockFile) {
     return DirectDependencies.partial(

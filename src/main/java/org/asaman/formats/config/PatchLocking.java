@@ -19,7 +19,8 @@ public enum PatchLocking {
   APPLIED,
 
   /// Like [#REQUIRED], but the build lock entry has no `patch-check 2` line. An older asaman
-  /// checked its wheels and could overlook an unapplied change, so they must be checked again.
+  /// checked the entry's wheels and could overlook a missing change, so those wheels must be
+  /// checked again.
   WEAKLY_CHECKED,
   /// The patch is parsed strictly, and `asaman sync` rejects a wheel that lacks any of its changes.
   /// The build lock has a line such as `require-patch fix.patch except ["src/windows.c"]`.

@@ -95,8 +95,9 @@ public record ProjectConfig(
             PackageBuildConfig::mergedWith);
   }
 
-  /// Returns a copy whose hints match the file on disk, for trying out unsaved settings. A hint
-  /// says "in the existing table" only if `saved` already has that `[packages.NAME]` table.
+  /// Returns a copy of these unsaved settings whose error hints describe `saved`, the settings on
+  /// disk. A hint says "in the existing table" only if `saved` already has that `[packages.NAME]`
+  /// table.
   public ProjectConfig asUnsavedEditOf(ProjectConfig saved) {
     return mapPackageSettings(entry ->
         saved.packageEntries.stream().anyMatch(other -> other.name().equals(entry.name()))

@@ -9,5 +9,6 @@
 /// does.
 ///
 /// A TOML formatter may sort the lists in the settings, and that must not change the digests in the
-/// verified file. So [SettingsListSorter] restores the order that the build lock has.
+/// requirements file that `asaman sync` generates. So [SettingsListSorter] restores the order that
+/// the build lock has.
 package org.asaman.formats.config;

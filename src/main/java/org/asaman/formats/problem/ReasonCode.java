@@ -110,7 +110,7 @@ public enum ReasonCode {
   BAD_MEMBER("%s: member '%s': %s"),
   OTHER_ERROR("%2$s"),
 
-  // Suspicious behavior that static analysis (the tripwire check) finds in an updated release
+  // Suspicious behavior that static analysis (`Tripwire`) finds in an updated release
   PROCESS_ON_IMPORT(""),
   CONNECTION_ON_IMPORT(""),
   DECODED_CODE(""),

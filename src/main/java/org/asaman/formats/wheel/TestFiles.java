@@ -45,8 +45,8 @@ public final class TestFiles {
   /// Returns true if the path might belong to tests or samples, including less common names such as
   /// `fixtures/`.
   public static boolean mayBeTestOrSample(String path) {
-    // Prefer false positives. Callers refuse a test file as the source of an installed file, so an
-    // unrecognized test file would weaken that check.
+    // Prefer false positives. When callers match a wheel's files to its source, they reject a match
+    // with a test file, so an unrecognized test file would weaken that check.
     return isTestOrSample(path.toLowerCase(Locale.ROOT))
         || BROAD_TEST_OR_SAMPLE_PATTERN.matcher(path).find();
   }

@@ -171,12 +171,13 @@ public record WheelContents(
         .toList();
   }
 
-  /// conda-forge's libsz includes the code of libaec, so a wheel with libsz needs no libaec.
+  /// Returns the names of the shared libraries that this wheel bundles and `other` lacks. Omits
+  /// libraries that every Linux system has.
   List<String> librariesNotIn(WheelContents other) {
     List<String> otherStems = libraryStems(other.files.keySet()).toList();
     return libraryStems(bundledLibraryPaths())
         .filter(stem -> !RuntimeLibraries.contains(stem))
-        // conda-forge's libsz contains libaec, while other builds link to it.
+        // conda-forge's libsz includes the code of libaec, so a wheel with libsz needs no libaec.
         .filter(stem -> !(stem.equals("libaec") && otherStems.contains("libsz")))
         .filter(stem -> otherStems.stream().noneMatch(otherStem -> isSameLibrary(stem, otherStem)))
         .distinct()

@@ -21,7 +21,7 @@ final class WheelRecordCsv {
 
   /// Splits CSV text into lines of fields.
   ///
-  /// @thlines IllegalArgumentException if the text is malformed or has more than `maxLines` lines
+  /// @throws IllegalArgumentException if the text is malformed or has more than `maxLines` lines
   static List<List<String>> parse(String text, int maxLines) {
     List<List<String>> lines = new ArrayList<>();
     List<String> fields = new ArrayList<>();

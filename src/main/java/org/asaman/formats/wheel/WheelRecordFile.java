@@ -42,7 +42,7 @@ public final class WheelRecordFile {
 
   /// Parses a RECORD file strictly.
   ///
-  /// @thlines IllegalArgumentException if it is malformed or has more than `maxEntries` lines
+  /// @throws IllegalArgumentException if it is malformed or has more than `maxEntries` lines
   public static List<Entry> parse(byte[] content, int maxEntries) {
     List<Entry> entries = new ArrayList<>();
     for (List<String> fields : WheelRecordCsv.parse(decodeUtf8(content), maxEntries)) {

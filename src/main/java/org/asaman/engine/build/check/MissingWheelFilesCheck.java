@@ -63,8 +63,9 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
               /* sourceIncomplete= */ true));
     }
     // Warn if an optional extension failed to compile, except in two cases. If an extension module
-    // of the published wheel is missing, another warning already quotes the error. If a hermetic
-    // build has no compiler, that is intended: all published wheels are pure.
+    // of the published wheel is missing, another warning already quotes the error. A hermetic build
+    // without a compiler is meant to skip extensions, because the package's published wheels are
+    // all pure Python.
     if (missingFiles.stream().noneMatch(MachineCode::isExtensionModule)
         && (!system.bundlesLibraries() || wheel.source().pins().hasCompiler())) {
       warnOfFailedExtension(wheel).ifPresent(warnings::add);

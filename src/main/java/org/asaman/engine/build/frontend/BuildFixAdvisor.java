@@ -83,9 +83,10 @@ record BuildFixAdvisor(
     return config.file().packageHint(purpose, projectName(), key, value);
   }
 
-  /// Returns a hint for a build that failed although it had the usual fix. If the user has a
-  /// settings table for the package, the hint says to check `settings` there. Otherwise the fix
-  /// came from asaman's defaults or from `--fix`, and the hint suggests another version or a patch.
+  /// Returns a hint for a build that failed although it already had the setting that usually fixes
+  /// this error. If the user has a settings table for the package, the hint says to check
+  /// `settings` there. Otherwise the fix came from asaman's defaults or from `--fix`, and the hint
+  /// suggests another version or a patch.
   Hint checkSettingsHint(String settings) {
     return config.file().hasTable()
         ? Hint.of("check " + settings + " for " + projectName() + " in " + config.file().path())

@@ -20,7 +20,8 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param built the version that the wheel was built with
 /// @param locked the version that the wheel is imported with
-/// @param workingWheel a wheel of `tool` that the tested wheel is expected to work with, if any
+/// @param workingWheel a wheel of `tool` with which the import should succeed, such as the one that
+///   the build used; empty if none is available
 record BuildToolMismatch(
     ProjectName tool, Version built, Version locked, Optional<Digest> workingWheel) {
   /// Returns the error for a wheel that fails to import because of these mismatches.

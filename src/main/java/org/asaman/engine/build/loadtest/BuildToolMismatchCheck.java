@@ -157,8 +157,8 @@ record BuildToolMismatchCheck(
     return causes;
   }
 
-  /// Repeats the import with the working wheels of `tools`. Returns the failures, or empty if the
-  /// test was skipped.
+  /// Repeats the import after replacing each of `tools` with its [BuildToolMismatch#workingWheel].
+  /// Returns the failures, or empty if the test was skipped.
   private Optional<List<WheelLoadFailure>> importWith(List<BuildToolMismatch> tools)
       throws InterruptedException {
     SortedMap<ProjectName, Digest> available = new TreeMap<>(response.dependencies().available());

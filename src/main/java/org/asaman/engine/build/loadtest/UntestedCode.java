@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 /// @param generatedModules the Python files of a pure wheel that match neither the published wheel
 ///   nor the sdist, as paths in the wheel
 /// @param changedFiles the code files that were changed, added or removed, as paths in
-///   `site-packages`. For a directory entry such as `demo/`, only the top-level packages are
-///   imported
+///   `site-packages`. A directory entry such as `demo/` triggers the import test, but adds no
+///   module of this wheel to it
 public record UntestedCode(List<String> generatedModules, List<String> changedFiles) {
   static final UntestedCode NONE = new UntestedCode(List.of(), List.of());
 

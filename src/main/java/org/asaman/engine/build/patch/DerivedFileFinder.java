@@ -21,7 +21,7 @@ record DerivedFileFinder(
   /// import instead of it.
   ///
   /// @param isOutdated true if the file certainly lacks the patch. False if the build generated the
-  ///   file, so that only a comparison build can decide
+  ///   file, so that only a build without the patch can show whether the patch affects it
   record DerivedFile(String sourcePath, String wheelPath, boolean isOutdated) {}
 
   List<DerivedFile> find(List<PatchedFile> files) {
@@ -72,9 +72,9 @@ record DerivedFileFinder(
     return files;
   }
 
-  /// Whether the patches deliberately provide the content of `wheelPath`, so that it is no stale
-  /// copy. If the file contains the old code, this patch must have created it, as when it moves
-  /// code to a new file.
+  /// Whether `wheelPath` is a copy of a file that this patch or a later one changes, and so is not
+  /// stale. If it contains the old code, it counts only if this patch created the file, as when the
+  /// patch moves code to a new file.
   private boolean isUpdatedByPatch(String wheelPath, Version version) {
     return version == Version.OLD
         ? wheel.isCopyOfAny(

@@ -42,10 +42,11 @@ public record PatchCheckReporter(
   /// Why the wheel is checked. This decides whether a missing change is an error or a warning.
   public enum Purpose {
     /// A missing change is an error if the patch lists advisories in `fixes`. It is only a warning
-    /// for a lock entry written before this check existed, so that an old lock still produces its
-    /// wheel.
+    /// for a build lock entry written before asaman checked patches, so that an old lock still
+    /// produces its wheel.
     BUILD,
-    /// Like [#BUILD], but also an error if a setting can fix it, so that `--fix` tries the setting.
+    /// Like [#BUILD], but a missing change is also an error if a setting can fix it, so that
+    /// `--fix` tries that setting.
     FIX,
     /// A missing change is an error if the patch lists advisories in `fixes`, however old the lock
     /// entry is.

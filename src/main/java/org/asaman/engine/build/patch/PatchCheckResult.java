@@ -37,9 +37,11 @@ public record PatchCheckResult(List<Finding> findings) {
     SKIPPED,
     /// With the change, the build leaves out an extension module that it otherwise produces.
     BREAKS_EXTENSION,
-    /// The change was not checked, because too many files would each need a comparison build.
+    /// The change was not checked, because the patch changes too many files to run one build
+    /// without each file's change.
     TOO_MANY,
-    /// The change was not checked, because an unpatched build script would have network access.
+    /// The change was not checked, because that would mean running an unpatched build script, which
+    /// may be harmful, with network access.
     UNSAFE,
     /// An old lock entry selects the lenient patch parser, which applies this patch incorrectly.
     MISREAD,

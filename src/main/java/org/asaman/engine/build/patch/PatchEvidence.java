@@ -80,9 +80,9 @@ record PatchEvidence(
     if (copy.isPresent() && !wheel.isShadowed(copy.get()) && !mayBeCompiledIn(path)) {
       return Kind.REACHED;
     }
-    // If the patch deletes a code file and the wheel lacks it, no comparison build is needed. A
-    // deleted data file does need one, because the sdist may also contain a file that was generated
-    // from it.
+    // If the patch deletes a code file and the wheel lacks it, there is nothing more to check. A
+    // deleted data file needs a build without the patch, because the sdist may also contain a file
+    // that was generated from it.
     if (isAbsent
         && isDeleted
         && (AuxiliaryFiles.isPython(path)

@@ -17,7 +17,8 @@ import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.patch.PatchReport;
 import org.asaman.formats.wheel.FileKind;
 
-/// Checks that the changes of one patch have reached the wheel, with comparison builds if needed.
+/// Checks that the changes of one patch have reached the wheel, if necessary by building the
+/// package without them and comparing the wheels ([ComparisonBuild]).
 final class SinglePatchCheck {
   /// The limit on the number of files per patch that each get a comparison build.
   static final int MAX_COMPARED_FILES = 30;
@@ -155,8 +156,8 @@ final class SinglePatchCheck {
   }
 
   /// Reports a patch that lists advisories in `fixes`, but does not affect the wheel at all. The
-  /// checks of single files miss this if each change is optional, as when the patch only deletes a
-  /// file, or changes one that only other platforms compile.
+  /// per-file checks miss this if no single change is required to reach the wheel, as when the
+  /// patch only deletes a file, or changes one that only other platforms compile.
   private boolean checkAnyEffect(Optional<RevertedBuildCheck> builds) throws InterruptedException {
     List<String> paths = List.copyOf(kinds.keySet());
     boolean isAllowed = paths.stream().anyMatch(step.patch()::allowsUnused);

@@ -10,8 +10,8 @@ import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.wheel.FileKind;
 
-/// Finds out whether the wheel depends on files whose changes were skipped, by building without
-/// those files.
+/// Finds out whether the wheel depends on files whose patch changes did not apply and were skipped.
+/// It builds the package without those files, and compares the wheels.
 record SkippedFileCheck(ComparisonBuild comparison, DiskCacheStore store) {
   /// Returns those of `paths` that may affect the wheel. First builds without all of them, and
   /// tests them one by one only if the wheel changes.

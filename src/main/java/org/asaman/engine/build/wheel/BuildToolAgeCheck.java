@@ -252,7 +252,8 @@ public record BuildToolAgeCheck(
     return projectLimit(config, installerLimit);
   }
 
-  /// Returns the `exclude-newer` of asaman's settings, or else the limit of uv or pip.
+  /// Returns the `exclude-newer` limit from asaman's settings, or else `installerLimit`, which
+  /// comes from the settings of uv or pip.
   public static DependencyCooldown projectLimit(
       ProjectConfig config, DependencyCooldown installerLimit) {
     return ExceptionTranslator.parse(

@@ -159,7 +159,8 @@ public final class BuildRequirementResolver {
               undatedProjects);
         }
         case Resolution.Failed(UvCommandFailure error) -> {
-          // A later date cannot fix a fatal error, such as an unreachable index.
+          // If the first cutoff date fails, retry with later ones. Do not retry after a fatal
+          // error, such as an unreachable index, which no date can fix.
           if (i == 0 && !error.isFatal()) {
             dateProvider.all().stream().skip(1).forEach(cutoffs::add);
             cutoffs.addAll(

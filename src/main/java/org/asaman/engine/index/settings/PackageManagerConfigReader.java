@@ -115,7 +115,8 @@ public record PackageManagerConfigReader(
     return xdgFolder("XDG_CONFIG_HOME", ".config");
   }
 
-  /// Returns the folder in `variable` (`APPDATA` on Windows), or else `homeSubfolder` in `HOME`.
+  /// Returns the folder named by the environment variable `variable`, or by `APPDATA` on Windows.
+  /// If that is unset, returns `homeSubfolder` of the home folder.
   public Optional<Path> xdgFolder(String variable, String homeSubfolder) {
     return environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : variable)
         .map(Path::of)

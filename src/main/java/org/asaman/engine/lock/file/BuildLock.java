@@ -401,7 +401,8 @@ public record BuildLock(
   /// Returns a digest of the names and hashes of the build tool files that can affect a package's
   /// wheel. [#canonicalPinsText] includes only the tools' versions, and not their files.
   ///
-  /// Never change the formula. `asaman sync` stores this digest in the verified file.
+  /// Never change the formula. `asaman sync` stores this digest in the requirements file that it
+  /// generates (`VerifiedFile`).
   public String toolFilesDigest(Release release) {
     BuildLock builder = builderOf(release);
     List<String> files =

@@ -77,7 +77,8 @@ record CrateFetcher(
                 .toList()));
   }
 
-  /// Updates crates in the `Cargo.lock` files of these manifests. `update.py` describes the result.
+  /// Updates crates in the `Cargo.lock` files of these manifests. The docstring of `update.py`
+  /// lists the output files.
   ///
   /// Releases that were published after the request's cutoff date are not used.
   BuildActionResult update(List<String> manifests, List<String> crates)

@@ -352,8 +352,8 @@ final class GitRemoteClient implements AutoCloseable {
           remote.error(
               "does not exist, or needs a login",
               Hint.of("check the URL, and whether the repository is private"));
-      // Report "not found" only if the visibility request got an answer. Otherwise the status 401
-      // may have meant a rate limit.
+      // Report "not found" only if `probeVisibility` got an answer. Otherwise git's status 401 may
+      // have meant a rate limit.
       throw visibility == Kind.BUSY || visibility == Kind.FAILED
           ? markUnreachable(error)
           : remote.asNotFoundError(error);

@@ -119,8 +119,8 @@ final class GitRequestWatchdog implements AutoCloseable {
         && BACKOFF.awaitRetry(retryCount++, 1, retryAfter);
   }
 
-  /// Marks the repository as unreachable, and also its server if the control request fails. Returns
-  /// `error` for the caller to throw.
+  /// Marks the repository as unreachable, and also its server if that does not answer a request for
+  /// a made-up repository. Returns `error` for the caller to throw.
   AsamanException giveUp(AsamanException error) {
     startControlRequest();
     if (controlSession != null && !isServerUp(controlSession)) {

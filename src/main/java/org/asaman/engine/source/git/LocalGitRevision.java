@@ -322,7 +322,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// Returns the files that were added, edited or removed since this commit. This avoids `git
   /// diff`, which would run the repository's filter commands.
   ///
-  /// @param isRelevant selects the files that are read, to find the edits that are not staged
+  /// @param isRelevant selects the files to check for unstaged edits, which requires reading them
   public Set<Path> listChangedFiles(Predicate<Path> isRelevant) {
     Set<Path> files =
         new TreeSet<>(
