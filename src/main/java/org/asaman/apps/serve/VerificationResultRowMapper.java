@@ -35,7 +35,7 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
 
   String readSummary(ResultSet row) throws SQLException {
     return shouldDowngradeResult(row)
-        ? VerificationMessageFormatter.addNotesPrefix(
+        ? VerificationMessageFormatter.addMinorFindingsPrefix(
             row.getBoolean("noted"), VerificationMessageFormatter.OTHER_COMPILER_SUMMARY)
         : row.getString("summary");
   }

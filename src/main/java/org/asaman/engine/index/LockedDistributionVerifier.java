@@ -69,7 +69,7 @@ public final class LockedDistributionVerifier {
 
   /// A pinned wheel or sdist, which the package index is expected to list.
   ///
-  /// @param pinFile the file that contains the pin, such as asaman's lock file
+  /// @param pinFile the file that contains the pin, such as the build lock
   /// @param release the project name and version, as stated in that file
   /// @param url the download URL, if that file states one
   public record Pin(
@@ -260,7 +260,7 @@ public final class LockedDistributionVerifier {
   /// verify` also checks that the URL can still be downloaded.
   ///
   /// This is the fallback check for a pinned version that the index does not list. The version may
-  /// have been deleted from the index, or an attacker may have added it to asaman's lock file.
+  /// have been deleted from the index, or an attacker may have added it to the build lock.
   private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
     URI url = PackageIndexClient.urlForLock(pin.url().orElseThrow());
     boolean hasSameOrigin =

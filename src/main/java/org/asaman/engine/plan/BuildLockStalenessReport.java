@@ -116,7 +116,7 @@ public record BuildLockStalenessReport(
     }
   }
 
-  /// Checks whether asaman's lock file still matches the requirements, the settings and the Python.
+  /// Checks whether the build lock still matches the requirements, the settings and the Python.
   public static BuildLockStalenessReport of(
       MultiTargetBuildLock multiTargetLock,
       LockedInterpreter python,

@@ -74,7 +74,7 @@ public record BuildPlanner(
     return createDrafts(request).stream().map(this::completeDraft).toList();
   }
 
-  /// Returns draft build plans, which still lack the pinned versions from asaman's lock files.
+  /// Returns draft build plans, which still lack the pinned versions from the build locks.
   ///
   /// The caller can use a draft to check whether the previous run's wheels are up to date. If a
   /// build is needed, [#completeDraft] adds the pinned versions.
@@ -189,9 +189,9 @@ public record BuildPlanner(
                 targets.stream().flatMap(plan -> plan.system().toolchain().stream()).toList(),
                 updateOptions);
     TargetSystem system = openHermeticSystem(request, toolchain, updateOptions.cachePolicy());
-    return LockfileUpdatePlan.ofRequirements(
+    return LockfileUpdatePlan.ofBuildPython(
         targets.getFirst().withSystem(system),
-        Optional.of(packages),
+        packages,
         inputFiles.locks(request).getFirst(),
         updateOptions,
         resolveLockOptions(request, updateOptions).fromSource());
@@ -232,11 +232,7 @@ public record BuildPlanner(
     }
     reportOmissions(plan);
     return LockfileUpdatePlan.ofRequirements(
-        plan,
-        Optional.empty(),
-        oldLock,
-        updateOptions,
-        resolveLockOptions(request, updateOptions).fromSource());
+        plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
   /// Creates the plan for `asaman sync` or `asaman verify wheels` on one Python version and
@@ -251,13 +247,17 @@ public record BuildPlanner(
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels) {
     Optional<ToolchainRequest> toolchain = lock.toolchain().map(ToolchainRequest::exactly);
-    boolean isHermetic = lock.hermeticToolchain().isPresent();
-    TargetSystem system =
-        isHermetic
-            ? openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE)
-            : systemFactory.openUnpinned(request).getFirst();
-    BuildPlan basePlan = createBasePlan(request, system, List.of(input));
-    BuildPlan plan = isHermetic ? basePlan : withToolchain(basePlan, toolchain, CachePolicy.USE);
+    BuildPlan plan =
+        lock.hermeticToolchain().isPresent()
+            ? createBasePlan(
+                request,
+                openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE),
+                List.of(input))
+            : withToolchain(
+                createBasePlan(
+                    request, systemFactory.openUnpinned(request).getFirst(), List.of(input)),
+                toolchain,
+                CachePolicy.USE);
     reportOmissions(plan);
     return plan.withPackages(packages, publishedWheels, List.of());
   }

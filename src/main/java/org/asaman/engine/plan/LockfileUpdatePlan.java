@@ -126,31 +126,56 @@ public record LockfileUpdatePlan(
         /* isTarget= */ true);
   }
 
-  /// Plans the lock of a requirements file.
-  ///
-  /// @param buildPython the requirements that the plan's Python builds for other Pythons, because
-  ///   of their `build-python` setting. If present, only these requirements are locked
   static LockfileUpdatePlan ofRequirements(
       BuildPlan plan,
-      Optional<BuildPythonPackages> buildPython,
       ParsedProjectFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions,
       boolean fromSource) {
-    InterpreterFilteredRequirements allRequirements = plan.inputs().getFirst();
-    InterpreterFilteredRequirements input =
-        buildPython
-            .map(BuildPythonPackages::lines)
-            .map(allRequirements::withLines)
-            .orElse(allRequirements);
+    return of(
+        plan,
+        plan.inputs().getFirst(),
+        Optional.empty(),
+        oldContent(lockFile, updateOptions),
+        lockFile,
+        updateOptions,
+        fromSource);
+  }
+
+  /// Plans the lock of a Python that only builds these packages.
+  static LockfileUpdatePlan ofBuildPython(
+      BuildPlan plan,
+      BuildPythonPackages packages,
+      ParsedProjectFileCache.LazyLock lockFile,
+      LockUpdateOptions updateOptions,
+      boolean fromSource) {
     Optional<MultiTargetBuildLock> oldContent =
-        updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
-    if (buildPython.isPresent()) {
-      oldContent =
-          oldContent
-              .map(MultiTargetBuildLock::buildPythons)
-              .filter(locks -> !locks.isEmpty())
-              .map(MultiTargetBuildLock::new);
-    }
+        oldContent(lockFile, updateOptions)
+            .map(MultiTargetBuildLock::buildPythons)
+            .filter(locks -> !locks.isEmpty())
+            .map(MultiTargetBuildLock::new);
+    return of(
+        plan,
+        plan.inputs().getFirst().withLines(packages.lines()),
+        Optional.of(packages),
+        oldContent,
+        lockFile,
+        updateOptions,
+        fromSource);
+  }
+
+  private static Optional<MultiTargetBuildLock> oldContent(
+      ParsedProjectFileCache.LazyLock lockFile, LockUpdateOptions updateOptions) {
+    return updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
+  }
+
+  private static LockfileUpdatePlan of(
+      BuildPlan plan,
+      InterpreterFilteredRequirements input,
+      Optional<BuildPythonPackages> buildPython,
+      Optional<MultiTargetBuildLock> oldContent,
+      ParsedProjectFileCache.LazyLock lockFile,
+      LockUpdateOptions updateOptions,
+      boolean fromSource) {
     Optional<BuildLockStalenessReport> staleness =
         oldContent.map(lock ->
             BuildLockStalenessReport.of(

@@ -22,7 +22,7 @@ public sealed interface PinnedVersionsOrigin {
   /// at build time.
   record None() implements PinnedVersionsOrigin {}
 
-  /// The versions of the build tools, compilers and libraries come from asaman's lock file.
+  /// The versions of the build tools, compilers and libraries come from the build lock.
   record Locked(PinnedBuildInputsFile pinFile, BuildLock lock, LockedPackage entry)
       implements PinnedVersionsOrigin {
     public Path file() {

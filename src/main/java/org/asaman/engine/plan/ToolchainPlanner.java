@@ -30,7 +30,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SyncedProjectHints;
 
 /// Chooses which compiler and Python versions to get from conda-forge. Uses the versions pinned in
-/// asaman's lock files, and falls back to the command-line options. This class downloads nothing.
+/// the build locks, and falls back to the command-line options. This class downloads nothing.
 record ToolchainPlanner(
     BuildRequest request,
     List<ParsedProjectFileCache.LazyLock> locks,

@@ -18,7 +18,7 @@ import org.asaman.formats.problem.Hint;
 /// @param raw true to keep each wheel exactly as the build backend wrote it
 /// @param isolation true to use PEP 517 build isolation
 /// @param buildDeps whether build tools are downloaded as wheels or built from source. Source
-///   builds work only with asaman's lock file
+///   builds work only with the build lock
 public record BuildSettings(
     long epoch,
     Path output,

@@ -17,8 +17,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The options for creating or updating asaman's lock file. Omitted options keep their values from
-/// the existing file.
+/// The options for creating or updating the build lock. Omitted options keep their values from the
+/// existing file.
 ///
 /// @param seeds build tools whose published wheels may be used to break a dependency cycle
 ///   (`--seed`)

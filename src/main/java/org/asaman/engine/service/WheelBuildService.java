@@ -130,7 +130,7 @@ public final class WheelBuildService implements AutoCloseable {
   }
 
   /// Builds the planned packages for one Python version and platform. If the plan asks to create or
-  /// update asaman's lock file, also pins the packages' build tools.
+  /// update the build lock, also pins the packages' build tools.
   public LockAndBuildResult build(SingleTargetBuildPlan target, BuildPlanner planner)
       throws InterruptedException {
     if (target.lock().isPresent()) {

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -53,11 +56,22 @@ record LockedPackageSelector(
   /// Removes workspace projects and duplicates from the list. Duplicates occur when a lock repeats
   /// a package for several groups or extras.
   static List<RequirementLine> distinctDependencies(List<RequirementLine> requirements) {
-    Set<List<?>> seenKeys = new HashSet<>();
+    record Key(
+        RequirementTarget target,
+        List<Hash> hashes,
+        List<LockedFile> files,
+        Optional<LockedPackageIndex> index) {}
+    Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
-        .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
         .filter(
-            line -> seenKeys.add(List.of(line.target(), line.hashes(), line.files(), line.index())))
+            requirement -> !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
+        .filter(requirement ->
+            seenKeys.add(
+                new Key(
+                    requirement.target(),
+                    requirement.hashes(),
+                    requirement.files(),
+                    requirement.index())))
         .toList();
   }
 

@@ -13,7 +13,7 @@ final class PdmLockFileAdapter extends LockFileAdapter {
   PdmLockFileAdapter() {
     super(
         "pdm.lock",
-        "(?m)^lock_version *= *[\"']",
+        /* signatureRegex= */ "(?m)^lock_version *= *[\"']",
         Precedence.AFTER_REQUIREMENTS,
         List.of("pdm.toml"),
         "pdm sync");

@@ -12,7 +12,7 @@ final class PipLockFileAdapter extends LockFileAdapter {
   PipLockFileAdapter() {
     super(
         "pylock.toml",
-        "(?m)^lock-version *= *[\"']",
+        /* signatureRegex= */ "(?m)^lock-version *= *[\"']",
         Precedence.PYLOCK,
         List.of(),
         "pip install -r");

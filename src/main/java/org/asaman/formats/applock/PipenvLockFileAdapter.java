@@ -14,7 +14,7 @@ final class PipenvLockFileAdapter extends LockFileAdapter {
   PipenvLockFileAdapter() {
     super(
         "Pipfile.lock",
-        "\"pipfile-spec\" *:",
+        /* signatureRegex= */ "\"pipfile-spec\" *:",
         Precedence.AFTER_REQUIREMENTS,
         List.of("Pipfile"),
         "pipenv sync --dev");

@@ -91,7 +91,7 @@ record PoetryLock(
               groupMarkers.stream()
                   .anyMatch(marker ->
                       marker.isEmpty()
-                          || new MarkerSatisfiabilitySolver(
+                          || new LockMarkerEvaluator(
                                   entry, markers.get(), selectedExtras, List.of())
                               .evaluate(marker.get(), selection.hasAllGroupsOrExtras()));
           return isNeeded

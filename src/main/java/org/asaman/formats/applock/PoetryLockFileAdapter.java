@@ -18,7 +18,7 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
   PoetryLockFileAdapter() {
     super(
         "poetry.lock",
-        "(?m)^content-hash *= *[\"']",
+        /* signatureRegex= */ "(?m)^content-hash *= *[\"']",
         Precedence.BEFORE_REQUIREMENTS,
         List.of("poetry.toml"),
         "poetry install");

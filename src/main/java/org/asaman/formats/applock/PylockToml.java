@@ -64,7 +64,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                 entry, marker, markers, () -> toRequirement(entry, marker, selection.readMode()));
           }
           boolean isNeeded =
-              new MarkerSatisfiabilitySolver(entry, markers.get(), extrasAndGroups, List.of())
+              new LockMarkerEvaluator(entry, markers.get(), extrasAndGroups, List.of())
                   .evaluate(marker.get(), selection.hasAllGroupsOrExtras());
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))

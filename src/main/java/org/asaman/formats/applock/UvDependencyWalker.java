@@ -159,7 +159,7 @@ final class UvDependencyWalker {
   }
 
   private boolean evaluate(TomlTableReader entry, Marker marker) {
-    return new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
+    return new LockMarkerEvaluator(entry, markers, Map.of("extra", activeItems), conflicts)
         .evaluate(marker, selectionMayConflict);
   }
 

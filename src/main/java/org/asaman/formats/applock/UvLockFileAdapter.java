@@ -18,7 +18,7 @@ final class UvLockFileAdapter extends LockFileAdapter {
   UvLockFileAdapter() {
     super(
         "uv.lock",
-        "(?m)^version *= *\\d+$",
+        /* signatureRegex= */ "(?m)^version *= *\\d+$",
         Precedence.BEFORE_PYLOCK,
         List.of("uv.toml"),
         "uv sync");

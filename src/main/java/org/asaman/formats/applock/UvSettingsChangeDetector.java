@@ -71,8 +71,9 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                   Set.copyOf(
                       lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
     }
-    upToDateBySetting.values().removeIf(isUpToDate -> isUpToDate);
-    return List.copyOf(upToDateBySetting.keySet());
+    return upToDateBySetting.keySet().stream()
+        .filter(name -> !upToDateBySetting.getOrDefault(name, true))
+        .toList();
   }
 
   /// Returns true if the declared and locked `requires-python` allow the same minor versions. The

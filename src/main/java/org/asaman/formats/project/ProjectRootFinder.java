@@ -54,4 +54,9 @@ public final class ProjectRootFinder {
     }
     return folders;
   }
+
+  /// Returns true if the folder or one of its ancestors has a `.git` entry.
+  public static boolean isInRepository(Path folder) {
+    return Files.exists(ancestorsInRepository(folder).getLast().resolve(".git"));
+  }
 }

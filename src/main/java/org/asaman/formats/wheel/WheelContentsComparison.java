@@ -97,16 +97,17 @@ public final class WheelContentsComparison {
   public Set<ProjectName> lostRequirements(ProjectName project, Map<String, String> markers) {
     List<Requirement> builtRequirements = requirements(built);
     List<Requirement> publishedRequirements = requirements(published);
-    Stream<Set<String>> extras =
+    Stream<Optional<String>> extras =
         values(published, WheelContents.Metadata::requirements)
             .flatMap(text -> EXTRA_PATTERN.matcher(text).results())
             .map(match -> ProjectName.normalize(match.group(1)))
             .filter(DEVELOPMENT_EXTRA_PATTERN.asMatchPredicate().negate())
             .distinct()
             .limit(MAX_EXTRAS)
-            .map(Set::of);
+            .map(Optional::of);
     Set<ProjectName> lostPackages = new TreeSet<>();
-    for (Set<String> extra : Stream.concat(Stream.of(Set.<String>of()), extras).toList()) {
+    for (Optional<String> extra :
+        Stream.concat(Stream.of(Optional.<String>empty()), extras).toList()) {
       Set<String> builtNames = requiredNames(builtRequirements, markers, extra);
       // Skip an extra that requires the package itself, as in `all = ["demo[cache]"]`. Its
       // requirements may come indirectly, here through the `cache` extra.
@@ -123,7 +124,8 @@ public final class WheelContentsComparison {
 
   /// Returns the name of each requirement that applies, and also `name[extra]` for its extras.
   private static Set<String> requiredNames(
-      List<Requirement> requirements, Map<String, String> markers, Set<String> extras) {
+      List<Requirement> requirements, Map<String, String> markers, Optional<String> extra) {
+    Set<String> extras = extra.map(Set::of).orElse(Set.of());
     return requirements.stream()
         .filter(requirement -> requirement.isKnownToApply(markers, extras))
         .flatMap(requirement ->

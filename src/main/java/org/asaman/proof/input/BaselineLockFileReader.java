@@ -137,7 +137,7 @@ final class BaselineLockFileReader {
   /// Warns and returns true if `earlier` and `current` include the same file on disk, as with `-r
   /// base.txt`. Changes to that file cannot be detected, because both sides read its present
   /// content.
-  boolean warnIfIncludingCurrentFile(
+  boolean rejectSharedInclude(
       InterpreterFilteredRequirements earlier, InterpreterFilteredRequirements current)
       throws IOException {
     for (Path file : earlier.file().files()) {

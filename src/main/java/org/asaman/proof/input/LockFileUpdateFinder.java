@@ -157,7 +157,7 @@ final class LockFileUpdateFinder {
     }
     try {
       InterpreterFilteredRequirements earlier = readSnapshot(snapshot);
-      if (reader.warnIfIncludingCurrentFile(earlier, input)) {
+      if (reader.rejectSharedInclude(earlier, input)) {
         return List.of();
       }
       Path earlierFile = snapshot.revision().isPresent() ? snapshot.file() : currentFile;

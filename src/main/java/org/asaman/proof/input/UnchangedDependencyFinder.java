@@ -116,7 +116,7 @@ final class UnchangedDependencyFinder {
             UnixFileOwnership.readConfigBeside(
                     ProjectDependencyFiles.settingsLookupPath(input.path()))
                 .verify());
-    if (reader.warnIfIncludingCurrentFile(baselineInput, input)) {
+    if (reader.rejectSharedInclude(baselineInput, input)) {
       return List.of();
     }
     baselineDirectLines.addAll(baselineInput.lines());

@@ -30,8 +30,8 @@ public final class VerificationMessageFormatter {
   /// SARIF reports identify a finding by a hash that includes this text.
   public static final String UNREADABLE_CODE_PREFIX = "its machine code cannot be read: ";
 
-  public static String addNotesPrefix(boolean hasNotes, String summary) {
-    return (hasNotes ? "passes with notes; otherwise " : "") + summary;
+  public static String addMinorFindingsPrefix(boolean hasMinorFindings, String summary) {
+    return (hasMinorFindings ? "passes with notes; otherwise " : "") + summary;
   }
 
   /// Returns a failure with its causes, details and hints as one line.
@@ -199,7 +199,8 @@ public final class VerificationMessageFormatter {
     }
     return finding
             .detailText(VerificationFindingDetail.RelatedFilePath.class)
-            .map("is not among the files that the source installs, though the source has "::concat)
+            .map(path ->
+                "is not among the files that the source installs, though the source has " + path)
             .orElse("is not in the source distribution")
         + formatStartupSuffix(FileExecutionRisk.of(finding.path()));
   }

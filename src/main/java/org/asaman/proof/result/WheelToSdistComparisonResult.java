@@ -68,7 +68,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
       List<VerificationFinding> findings) {
     return of(
         matchLevel,
-        VerificationMessageFormatter.addNotesPrefix(
+        VerificationMessageFormatter.addMinorFindingsPrefix(
             passesWithMinorFindings(matchLevel, findings),
             VerificationMessageFormatter.formatSummary(matchLevel, findings, remarks, causes)),
         causes,

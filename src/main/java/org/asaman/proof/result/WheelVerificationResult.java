@@ -146,7 +146,7 @@ public record WheelVerificationResult(
       return this;
     }
     String summary =
-        VerificationMessageFormatter.addNotesPrefix(
+        VerificationMessageFormatter.addMinorFindingsPrefix(
             wheelComparison.passesWithMinorFindings(),
             VerificationMessageFormatter.OTHER_COMPILER_SUMMARY);
     List<VerificationFinding> findings =

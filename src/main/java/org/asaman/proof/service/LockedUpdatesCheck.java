@@ -91,6 +91,7 @@ record LockedUpdatesCheck(
     }
   }
 
+  /// Returns the differences from the old lock file. Both commands always compare with one.
   private LockFileChangeDetector changes() {
     return targets.changeDetector().orElseThrow();
   }

@@ -38,7 +38,7 @@ final class FolderHashes implements HashSource {
   private final ProgressListener listener;
   private final Lazy<AvailableWheelInventory> folder;
 
-  /// Says which wheel belongs to which target. Empty unless asaman's lock has several.
+  /// Says which wheel belongs to which target. Empty unless the build lock has several.
   private final Optional<SyncPlan> plan;
 
   FolderHashes(

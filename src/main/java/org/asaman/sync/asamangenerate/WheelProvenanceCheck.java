@@ -39,7 +39,7 @@ public final class WheelProvenanceCheck {
   private final Lazy<PackageManagerBuildConfig> installer;
   private final ProgressListener listener;
 
-  /// Loads asaman's lock and pip's and uv's settings lazily, as only some wheels need them.
+  /// Loads the build lock and pip's and uv's settings lazily, as only some wheels need them.
   public WheelProvenanceCheck(
       RequirementsFile input,
       Map<String, String> environment,

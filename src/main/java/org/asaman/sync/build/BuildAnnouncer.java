@@ -87,7 +87,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
 
   /// Prints the opening line unless nothing is left to do, and starts to look for long builds.
   void announce() throws InterruptedException {
-    // This loads, concurrently, the index pages that the builds need.
+    // Load the index pages that the builds need concurrently. `compiles` caches its results.
     List<Boolean> _ =
         ParallelTasks.mapIo(plan.wheels(PlannedWheel.Action.BUILD), publishedWheels::compiles);
     IdentityHashMap<PlannedWheel, Work> work = new IdentityHashMap<>();

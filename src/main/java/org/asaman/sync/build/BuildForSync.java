@@ -17,7 +17,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.write.SettingsWriter;
 
-/// The builds of a sync: they need the Python of asaman's lock, and each wheel gets the load test.
+/// The builds of a sync: they need the Python of the build lock, and each wheel gets the load test.
 ///
 /// @param announcer empty when a build is repeated with other settings
 record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> announcer)

@@ -18,7 +18,7 @@ import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
-/// Describes how a wheel was built, from asaman's lock. `verify wheels` proves that lock, but no
+/// Describes how a wheel was built, from the build lock. `verify wheels` proves that lock, but no
 /// build record.
 public final class LockedBuilds {
   private LockedBuilds() {}

@@ -48,7 +48,7 @@ public final class PlanRestrictions {
     }
   }
 
-  /// Throws if the plan alone shows that a sync would rewrite asaman's lock or the verified file.
+  /// Throws if the plan alone shows that a sync would rewrite the build lock or the verified file.
   public static void requireCurrentFiles(SyncPlan plan) {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();

@@ -54,30 +54,30 @@ public record PlannedWheel(
     return line.target() instanceof RequirementTarget.Named;
   }
 
-  /// Returns the package's entry in asaman's lock, if it is built from source.
+  /// Returns the package's entry in the build lock, if it is built from source.
   public Optional<LockedPackage> entry() {
     return target.status().map(status -> status.entries().get(line));
   }
 
-  /// Returns the part of asaman's lock that pins this build. It is not the target's own part if
+  /// Returns the part of the build lock that pins this build. It is not the target's own part if
   /// another Python builds the wheel.
   public BuildLock buildLock() {
     return target.lock().builderOf(lockedRelease());
   }
 
-  /// Returns the published wheel that asaman's lock pins, if `only-binary` names the package.
+  /// Returns the published wheel that the build lock pins, if `only-binary` names the package.
   public Optional<DistributionFile> published() {
     return target.status().map(status -> status.publishedWheels().get(line));
   }
 
-  /// Returns the package's name and version; empty until asaman's lock has it.
+  /// Returns the package's name and version; empty until the build lock has it.
   public Optional<Release> release() {
     return entry()
         .map(LockedPackage::release)
         .or(() -> published().map(file -> WheelName.parse(file.filename()).release()));
   }
 
-  /// Returns the package's name and version. Throws if asaman's lock lacks the package.
+  /// Returns the package's name and version. Throws if the build lock lacks the package.
   public Release lockedRelease() {
     return release().orElseThrow();
   }
@@ -160,7 +160,7 @@ public record PlannedWheel(
   }
 
   /// Returns the settings that the wheel is built with, apart from asaman's built-in ones. The
-  /// package must have an entry in asaman's lock.
+  /// package must have an entry in the build lock.
   public PackageBuildConfig config() {
     return target
         .input()
@@ -187,7 +187,7 @@ public record PlannedWheel(
     return new WheelDownloadPlan(line, published(), Optional.of(lockFile(false)));
   }
 
-  /// Throws unless asaman's lock pins the published wheel that a sync would choose.
+  /// Throws unless the build lock pins the published wheel that a sync would choose.
   public void requireBestPublished(
       Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
     new PinnedWheelValidator(target.lock(), line, published().orElseThrow())
@@ -198,7 +198,7 @@ public record PlannedWheel(
     return new PinnedVersionsOrigin.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
   }
 
-  /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.
+  /// Whether the build lock agrees with the current build settings of pip and uv for this package.
   public boolean hasInstallerSettings() {
     BuildLock lock = buildLock();
     return entry().stream()

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
@@ -133,23 +132,29 @@ public final class WheelReuseCheck {
     Release release = planned.lockedRelease();
     List<WheelhouseClient.WheelRequest> files = new ArrayList<>();
     for (Hash hash : new TreeSet<>(listed.hashesOf(release))) {
-      ObjLongConsumer<Optional<String>> add =
-          (name, maxBytes) ->
-              files.add(new WheelhouseClient.WheelRequest(release, hash, name, maxBytes));
       if (planned.published().isPresent()) {
         DistributionFile file = planned.published().get();
         if (file.hashes().equals(List.of(hash))) {
-          add.accept(
-              Optional.of(file.filename()), file.size().orElse(WheelhouseClient.MAX_WHEEL_BYTES));
+          files.add(
+              new WheelhouseClient.WheelRequest(
+                  release,
+                  hash,
+                  Optional.of(file.filename()),
+                  file.size().orElse(WheelhouseClient.MAX_WHEEL_BYTES)));
         }
       } else if (keepsPins(planned)) {
         WheelSeal seal = seal(planned, hash);
         if (listed.assumedSeals().contains(seal)) {
-          add.accept(Optional.empty(), WheelhouseClient.MAX_WHEEL_BYTES);
+          files.add(
+              new WheelhouseClient.WheelRequest(
+                  release, hash, Optional.empty(), WheelhouseClient.MAX_WHEEL_BYTES));
         }
         listed.wheelCommentsOf(release).stream()
             .filter(comment -> comment.matches(seal))
-            .forEach(comment -> add.accept(Optional.of(comment.fileName()), comment.size()));
+            .forEach(comment ->
+                files.add(
+                    new WheelhouseClient.WheelRequest(
+                        release, hash, Optional.of(comment.fileName()), comment.size())));
       }
     }
     return files;

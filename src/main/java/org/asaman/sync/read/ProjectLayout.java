@@ -41,7 +41,7 @@ public record ProjectLayout(
   public enum ChoiceSource {
     /// The options are in a `[tool.asaman.sync]` table of the settings.
     TABLE,
-    /// An older asaman version synced the project, and stored the options only in asaman's lock.
+    /// An older asaman version synced the project, and stored the options only in the build lock.
     LOCK,
     /// The options were in a `[tool.asaman.sync]` table that has since been deleted.
     DELETED_TABLE,
@@ -70,7 +70,7 @@ public record ProjectLayout(
     return switch (BuildLockFile.readSelection(BuildLockFile.pathFor(input)).createdBy()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
-      // Older syncs left no trace in asaman's lock, so look for their comments in the verified
+      // Older syncs left no trace in the build lock, so look for their comments in the verified
       // file.
       case LOCK ->
           FileAccessTracker.exists(BuildLockFile.pathFor(input))
@@ -99,13 +99,13 @@ public record ProjectLayout(
   }
 
   /// Whether the settings choose the published wheel of this `only-binary` package. In an older
-  /// project, asaman's lock alone may do so.
+  /// project, the build lock alone may do so.
   public boolean choosesPublished(ProjectName name) {
     return hasTable() || settings.onlyBinary().contains(name);
   }
 
-  /// Whether a requirement leaves its version to asaman's lock, although this project makes all its
-  /// choices in reviewed files.
+  /// Whether a requirement leaves its version to the build lock, although this project makes all
+  /// its choices in reviewed files.
   public boolean lacksPin(RequirementLine line) {
     return hasTable()
         && line.target() instanceof RequirementTarget.Named
@@ -113,7 +113,7 @@ public record ProjectLayout(
   }
 
   /// Whether another revision of the project keeps its choices in the same file: the settings, or
-  /// asaman's lock.
+  /// the build lock.
   public boolean storesChoicesLike(Path otherInput, ProjectConfig otherSettings) {
     return hasTable() == otherSettings.findSyncConfig(otherInput).isPresent();
   }

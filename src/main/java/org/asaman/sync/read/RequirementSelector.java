@@ -21,9 +21,9 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Selects the requirements of each Python on each platform. The settings choose the version that
-/// markers are evaluated for, so an edit of asaman's lock cannot add or drop a package.
+/// markers are evaluated for, so an edit of the build lock cannot add or drop a package.
 ///
-/// @param machine this machine's Python, used unless asaman's lock pins one to download
+/// @param machine this machine's Python, used unless the build lock pins one to download
 /// @param host supplies the markers of a system other than Linux
 record RequirementSelector(
     ParsedProjectFileCache files,

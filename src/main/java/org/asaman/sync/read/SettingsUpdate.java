@@ -42,7 +42,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   private static final long LIMIT = 4L << 20;
 
   /// Computes the settings to save. For a project from an older asaman version, this includes the
-  /// options that were stored only in asaman's lock.
+  /// options that were stored only in the build lock.
   public static SettingsUpdate of(SyncProject project, SyncRequest request) {
     return of(request, project.committedLock().filter(_ -> !request.layout().hasTable()));
   }

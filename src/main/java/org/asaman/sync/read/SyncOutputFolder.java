@@ -99,10 +99,7 @@ public record SyncOutputFolder(
     Optional<Path> currentRoot =
         ancestors(Path.of(""), folder).stream().filter(SyncOutputFolder::hasSyncTable).findFirst();
     boolean mayBeShared =
-        isLikelyOutput
-            || (Files.isDirectory(folder)
-                && Files.exists(
-                    ProjectRootFinder.ancestorsInRepository(parent).getLast().resolve(".git")));
+        isLikelyOutput || (Files.isDirectory(folder) && ProjectRootFinder.isInRepository(parent));
     return currentRoot
         .flatMap(root -> withTables(folder, root))
         .or(() ->

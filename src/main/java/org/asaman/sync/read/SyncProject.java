@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// An immutable snapshot of a project's files, so that no later step reads them again.
 ///
 /// @param files the parsed application lock and settings
-/// @param committedLock asaman's lock of build tools, as found; empty if missing or unreadable
+/// @param committedLock the build lock of build tools, as found; empty if missing or unreadable
 /// @param newLock the updated lock, once this sync has made one
 /// @param outdated why the committed lock must be updated
 /// @param listed the wheels and hashes in the verified file
@@ -45,7 +45,7 @@ public record SyncProject(
     return input().entriesForBuild();
   }
 
-  /// The groups, extras and `only-binary` packages that asaman's lock was made with.
+  /// The groups, extras and `only-binary` packages that the build lock was made with.
   public DependencySelectionOptions lockedChoice() {
     return files.lockOf(request.input()).header().get().selection();
   }
@@ -63,7 +63,7 @@ public record SyncProject(
     return newLock.isEmpty() && (!outdated.isEmpty() || request.upgrade().isUpgrade());
   }
 
-  /// Explains why asaman's lock is out of date, with one message for each reason.
+  /// Explains why the build lock is out of date, with one message for each reason.
   public List<String> lockDifferences() {
     return outdated.stream().map(BuildLockStalenessReport.Difference::message).distinct().toList();
   }

@@ -69,7 +69,7 @@ public record SyncRequest(
 
   /// Returns a copy with these Pythons, platforms and `only-binary` packages.
   ///
-  /// @param inSettings true to save them in the settings, and false to keep them in asaman's lock
+  /// @param inSettings true to save them in the settings, and false to keep them in the build lock
   SyncRequest with(
       BuildLockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary, boolean inSettings) {
     BuildSettings settings = build.settings();

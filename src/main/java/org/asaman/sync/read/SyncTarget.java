@@ -18,7 +18,7 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// One Python on one platform, with the requirements that apply to it.
 ///
-/// @param status whether asaman's lock is up to date for them; empty without a readable lock
+/// @param status whether the build lock is up to date for them; empty without a readable lock
 public record SyncTarget(
     LockedInterpreter python,
     InterpreterFilteredRequirements input,
@@ -38,7 +38,7 @@ public record SyncTarget(
     return input.usesPublishedWheel(line, request.build().packages(), key());
   }
 
-  /// The build tools that asaman's lock pins for this Python and platform.
+  /// The build tools that the build lock pins for this Python and platform.
   public BuildLock lock() {
     return status.orElseThrow().lock();
   }

@@ -26,7 +26,7 @@ import org.asaman.sync.verifiedfile.VerifiedFileCheck;
 /// Files from older asaman versions still match: they may have an older header and lack some
 /// comments, but no line may be added or changed.
 ///
-/// @param format the verified file's format; empty for asaman's lock
+/// @param format the verified file's format; empty for the build lock
 /// @param textWithoutMarkers the text as older versions wrote it, without a marker for each hash
 public record GeneratedFile(
     Path path, Optional<OutputFormat> format, String text, Supplier<String> textWithoutMarkers) {
@@ -94,7 +94,7 @@ public record GeneratedFile(
     return form;
   }
 
-  /// Returns the first comment in asaman's lock that asaman itself would not have written.
+  /// Returns the first comment in the build lock that asaman itself would not have written.
   public Optional<String> unknownComment(String actual) {
     Set<String> expected = text.lines().collect(Collectors.toSet());
     return STRING_OR_COMMENT

@@ -72,7 +72,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         pylock);
   }
 
-  /// Renders only asaman's lock, which a sync writes even if a build has failed.
+  /// Renders only the build lock, which a sync writes even if a build has failed.
   public static GeneratedFile lock(SyncProject project) {
     Path file = project.request().lockFile();
     String text =

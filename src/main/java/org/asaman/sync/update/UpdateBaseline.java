@@ -78,8 +78,9 @@ public final class UpdateBaseline {
               project.allWheels().isEmpty() && head.get().flatMap(SyncRevision::lock).isEmpty());
       Predicate<PlannedWheel> keepsPin =
           planned -> !replacesPin(planned, project) || hasFailed.get();
-      if (head.get().isPresent()) {
-        return ofRevision(head.get().get(), project, store, keepsPin, firstPins, List.of());
+      Optional<SyncRevision> revision = head.get();
+      if (revision.isPresent()) {
+        return ofRevision(revision.get(), project, store, keepsPin, firstPins, List.of());
       }
       ReleaseHistory none = new ReleaseHistory(project, store, List::of);
       return new UpdateBaseline(none, _ -> List.of(), Optional.of(keepsPin), firstPins, List.of());
@@ -293,7 +294,8 @@ public final class UpdateBaseline {
   }
 
   private boolean isStillLocked(Release release) {
-    return SyncRevision.mapPins(history.project().buildableLines(), (pin, _) -> pin)
+    return SyncRevision.mapPins(
+            history.project().buildableLines(), (pinnedRelease, _) -> pinnedRelease)
         .contains(release);
   }
 

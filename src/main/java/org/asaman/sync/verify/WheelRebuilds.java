@@ -91,7 +91,7 @@ final class WheelRebuilds implements BuildPurpose {
     return planned.action() == PlannedWheel.Action.BUILD;
   }
 
-  /// Unless asaman's lock pins a Python to download, this takes the installed one that is closest
+  /// Unless the build lock pins a Python to download, this takes the installed one that is closest
   /// to the lock's.
   @Override
   public BuildRequest request(SyncPlan plan, SyncTarget target) {

@@ -29,7 +29,7 @@ public final class SettingsWriter {
   }
 
   /// Saves the options of a request, and returns the new settings. Their Pythons build in the
-  /// request's order, even if asaman's lock has another.
+  /// request's order, even if the build lock has another.
   public static ProjectConfig saveAndRead(SyncProject project, SyncRequest request, SyncLog log) {
     SettingsUpdate update = SettingsUpdate.of(project, request);
     save(update.file(), update.edits(), log);

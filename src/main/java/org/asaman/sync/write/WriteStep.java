@@ -40,9 +40,9 @@ import org.asaman.sync.verifiedfile.SealMigration;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.WheelComment;
 
-/// Writes the generated files of a sync: asaman's lock, the wheels and the verified file.
+/// Writes the generated files of a sync: the build lock, the wheels and the verified file.
 public record WriteStep(WheelBuildService engine, SyncLog log) {
-  /// Writes asaman's lock if every package is pinned, and the file on disk is out of date.
+  /// Writes the build lock if every package is pinned, and the file on disk is out of date.
   public void writeLock(SyncPlan plan) {
     SyncProject project = plan.project();
     if (project.request().locked() || project.needsNewLock()) {

@@ -169,7 +169,8 @@ public final class ReviewCommand extends AbstractCliCommand {
             ? List.of(ChangedDependencyFiles.findRoot())
             : files.stream().filter(Files::isDirectory).toList();
     Optional<VerifyTargets> main = ExceptionTranslator.tryGet(lockFiles);
-    if (main.isEmpty() && (roots.size() < files.size() || !isInRepository(roots.getFirst()))) {
+    if (main.isEmpty()
+        && (roots.size() < files.size() || !ProjectRootFinder.isInRepository(roots.getFirst()))) {
       main = Optional.of(lockFiles.get());
     }
     List<Path> mainFiles = main.map(VerifyTargets::dependencyFiles).orElse(List.of());
@@ -352,11 +353,6 @@ public final class ReviewCommand extends AbstractCliCommand {
     return command.commonOptions;
   }
 
-  private static boolean isInRepository(Path directory) {
-    return Files.exists(
-        ProjectRootFinder.ancestorsInRepository(directory).getLast().resolve(".git"));
-  }
-
   private LockFileBaseline findBaseline(Path directory) {
     Hint sinceHint = Hint.of("pass a Git revision or an older lock file, as in `--since main`");
     throwUsageIf(reference.filter(String::isBlank).isPresent(), "`--since` is empty", sinceHint);
@@ -376,7 +372,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     } catch (AsamanException e) {
       Message message = Message.of("cannot tell which updates are new");
       throw AsamanException.usage(
-          isInRepository(directory)
+          ProjectRootFinder.isInRepository(directory)
               ? message.withCause(ProblemFormatter.message(e.problem())).withHints(sinceHint)
               : message
                   .withCause("the project is not in a Git repository")

@@ -118,15 +118,15 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
         + findMissingFiles(wheel)
             .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
             .orElse("")
-        + switch (wheel
-            .checks()
-            .load()
-            .map(WheelLoadResult::status)
-            .orElse(WheelLoadResult.Status.LOADS)) {
-          case LOADS -> "";
-          case NOT_TRIED -> ", not tried";
-          case FAILS -> ", does not load";
-        };
+        + wheel.checks().load().map(BuildResultPrinter::formatLoadResult).orElse("");
+  }
+
+  private static String formatLoadResult(WheelLoadResult result) {
+    return switch (result.status()) {
+      case LOADS -> "";
+      case NOT_TRIED -> ", not tried";
+      case FAILS -> ", does not load";
+    };
   }
 
   private void writeJsonReport(BuildResult result, Path file) {

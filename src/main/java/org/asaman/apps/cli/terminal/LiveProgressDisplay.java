@@ -108,7 +108,21 @@ final class LiveProgressDisplay implements ProgressDisplay {
         plannedTaskCount = 0;
         countsByOutcome.clear();
       }
-      default -> {}
+      case ProgressEvent.Download _,
+          ProgressEvent.FetchingTools _,
+          ProgressEvent.Phase _,
+          ProgressEvent.BuildProgress _,
+          ProgressEvent.DurationEstimate _,
+          ProgressEvent.Waiting _,
+          ProgressEvent.Note _,
+          ProgressEvent.Overview _,
+          ProgressEvent.BuildStarting _,
+          ProgressEvent.Warning _,
+          ProgressEvent.VerboseMessage _,
+          ProgressEvent.UncacheableRun _,
+          ProgressEvent.SkippedOffline _,
+          ProgressEvent.WheelCached _,
+          ProgressEvent.WheelReplaced _ -> {}
     }
     if (shouldPrint && !(event instanceof ProgressEvent.Download)) {
       ProgressDisplay.print(

@@ -12,8 +12,8 @@
 ///
 /// Two checks tell the user what bundling libraries has changed:
 ///
-/// - [BundledSystemLibraryCheck] notes the libraries that behave differently in a wheel, such as
+/// - [BundledSystemLibraryCheck] reports the libraries that behave differently in a wheel, such as
 ///   OpenSSL. [KnownSystemLibrary] lists them. [SystemLibraryAdvice] uses the [WheelLinkGraph] to
 ///   find which of them the wheel can take from the system instead.
-/// - [WheelSizeCheck] notes the wheels that are much larger than the published ones.
+/// - [WheelSizeCheck] reports the wheels that are much larger than the published ones.
 package org.asaman.engine.build.check;

@@ -29,7 +29,7 @@ public sealed interface BuildRequirementProvider {
   ///   the tools were pinned
   /// @param allowedRequirements build tools that may be pinned even if the package does not declare
   ///   them
-  /// @param pinFile the file that pins the tools, such as asaman's lock file
+  /// @param pinFile the file that pins the tools, such as the build lock
   /// @param crates the pinned Rust crates; empty to use the package's own `Cargo.lock`
   record Locked(
       ResolvedBuildRequirements requirements,

@@ -117,7 +117,7 @@ public final class PinnedBuildToolValidator {
     }
   }
 
-  /// Throws if the Python patch version in asaman's lock file changes which build requirements or
+  /// Throws if the Python patch version in the build lock changes which build requirements or
   /// constraints apply.
   ///
   /// Suppose that the user asks for Python 3.12, and a requirement has the marker

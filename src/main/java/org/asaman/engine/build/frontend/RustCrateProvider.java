@@ -53,8 +53,8 @@ public final class RustCrateProvider {
   /// Creates a provider of Rust crates. The provider warns about unpinned crates if a package has
   /// no `Cargo.lock`.
   ///
-  /// @param writesLock true if this run writes asaman's lock file. That file pins the crates, so
-  ///   the warning is skipped
+  /// @param writesLock true if this run writes the build lock. That file pins the crates, so the
+  ///   warning is skipped
   public RustCrateProvider(
       DiskCacheStore store,
       Function<SourcePackage, CrateVendorer> vendorerFactory,
@@ -147,9 +147,8 @@ public final class RustCrateProvider {
 
   /// Returns advice on how to pin Rust crate versions.
   ///
-  /// The crates of third-party packages are pinned in asaman's lock file. The user's own project
-  /// must use a `Cargo.lock` instead, so that changing a crate needs no update to asaman's lock
-  /// file.
+  /// The crates of third-party packages are pinned in the build lock. The user's own project must
+  /// use a `Cargo.lock` instead, so that changing a crate needs no update to the build lock file.
   private static Hint pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, UNVERSIONED_ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->

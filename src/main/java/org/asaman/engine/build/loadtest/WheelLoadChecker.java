@@ -281,15 +281,19 @@ public record WheelLoadChecker(
             WheelUnderTest.ofPublished(release, wheel), wheels, imports);
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
-    if (response.failures().isEmpty()
-        || severity(response.failures().getFirst(), dependencies.missing().isEmpty())
-            == Severity.NOTE) {
-      reportInconclusive(release, response, Severity.NOTE, describeMissing(dependencies));
+    response.skipReason().ifPresent(reason -> reportSkipped(release, reason, Severity.NOTE));
+    if (response.failures().isEmpty()) {
+      return;
+    }
+    WheelLoadFailure failure = response.failures().getFirst();
+    String cause = failure + describeMissing(dependencies);
+    if (severity(failure, dependencies.missing().isEmpty()) == Severity.NOTE) {
+      reportSkipped(release, cause, Severity.NOTE);
       return;
     }
     listener.warn(
         Message.of(release.displayName() + ": the published wheel does not load")
-            .withCause(response.failures().getFirst() + describeMissing(dependencies))
+            .withCause(cause)
             .withDetail("wheel: " + name.fileName())
             .withHints(BuildHints.TEST_MANUALLY));
   }

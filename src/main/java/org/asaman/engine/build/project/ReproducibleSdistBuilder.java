@@ -119,7 +119,7 @@ public record ReproducibleSdistBuilder(
         Hint.of("configure the backend to create a .tar.gz file"));
   }
 
-  /// Returns the files to add to the sdist. A `--hermetic` build adds asaman's lock file, and other
+  /// Returns the files to add to the sdist. A `--hermetic` build adds the build lock, and other
   /// builds add nothing. The lock file is needed to reproduce the build, but most build backends
   /// leave it out.
   private Map<String, Path> extraFiles(SourcePackage source) {

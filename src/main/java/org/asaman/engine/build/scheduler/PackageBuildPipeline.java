@@ -57,7 +57,7 @@ public final class PackageBuildPipeline {
     /// [#execute], or false to skip it.
     boolean prepare(int task, SourcePackage source);
 
-    /// Does the main work for a package: either builds it, or computes its entry for asaman's lock
+    /// Does the main work for a package: either builds it, or computes its entry for the build lock
     /// file.
     ///
     /// Runs on a long-lived platform thread, because a subprocess is killed when the thread that

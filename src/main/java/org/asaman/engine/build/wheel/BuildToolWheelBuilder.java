@@ -316,9 +316,9 @@ public final class BuildToolWheelBuilder {
   /// Returns true if an sdist that is required by URL or path is also published on the package
   /// index.
   ///
-  /// asaman's lock file marks an sdist as published by listing its upload time. Without an upload
-  /// time, this method returns false. The lock file is untrusted, so an sdist marked as published
-  /// is looked up on the index. Throws if it is missing there.
+  /// The build lock marks an sdist as published by listing its upload time. Without an upload time,
+  /// this method returns false. The lock file is untrusted, so an sdist marked as published is
+  /// looked up on the index. Throws if it is missing there.
   private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
     Optional<DistributionFile> datedSdist =
         lockedTool.lock().requestedPackages().stream()

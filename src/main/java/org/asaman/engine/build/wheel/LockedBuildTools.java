@@ -21,8 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Requirement;
 
-/// Reads a package's pinned build tools from asaman's lock file. Throws if the lock is out of date,
-/// for example because the package's build requirements have changed.
+/// Reads a package's pinned build tools from the build lock. Throws if the lock is out of date, for
+/// example because the package's build requirements have changed.
 public final class LockedBuildTools {
   private LockedBuildTools() {}
 

@@ -240,7 +240,7 @@ public record SourceCodePreparer(
         : pinnedSource;
   }
 
-  /// Checks that the sdist named in asaman's lock file is really listed on the package index, and
+  /// Checks that the sdist named in the build lock is really listed on the package index, and
   /// throws otherwise.
   ///
   /// No check is needed if the user's requirements already identify the sdist, for example with

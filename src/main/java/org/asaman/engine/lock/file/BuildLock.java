@@ -37,8 +37,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.wheel.WheelName;
 
-/// The part of asaman's lock file for one Python version on one platform. It pins the sdists to
-/// build, and the tools that build them.
+/// The part of the build lock for one Python version on one platform. It pins the sdists to build,
+/// and the tools that build them.
 ///
 /// @param fromSource true if the build requirements are also built from source
 ///   (`--build-deps=source`). They then appear in `packages` too

@@ -20,8 +20,8 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Lists the conda libraries, such as OpenSSL, that are bundled in built wheels.
 ///
-/// The names come from each wheel's software bill of materials (SBOM). asaman's lock file is not
-/// used, because it also lists libraries that are needed only during the build.
+/// The names come from each wheel's software bill of materials (SBOM). The build lock is not used,
+/// because it also lists libraries that are needed only during the build.
 public final class BundledLibraryFinder {
   public static final BundledLibraryFinder UNKNOWN = new BundledLibraryFinder(List.of());
 

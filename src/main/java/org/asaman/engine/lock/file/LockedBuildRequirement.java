@@ -15,7 +15,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// An entry in asaman's lock file for one version of a build tool, such as setuptools 70.0.
+/// An entry in the build lock for one version of a build tool, such as setuptools 70.0.
 ///
 /// @param files the tool's wheels and sdist, each with at least one hash
 /// @param prebuiltWheelReason present if the tool may use a prebuilt wheel despite
@@ -29,8 +29,8 @@ public record LockedBuildRequirement(
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
   }
 
-  /// Returns true if asaman's lock file lists no wheel for this build tool. The tool must then be
-  /// built from source.
+  /// Returns true if the build lock lists no wheel for this build tool. The tool must then be built
+  /// from source.
   public boolean isSourceOnly() {
     return files.stream().noneMatch(DistributionFile::isWheel);
   }

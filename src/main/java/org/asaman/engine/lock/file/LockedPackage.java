@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// An entry in asaman's lock file. It lists all inputs for building one package from source.
+/// An entry in the build lock. It lists all inputs for building one package from source.
 ///
 /// @param source the sdist; empty for a local project folder
 /// @param requested true if the user's requirements list the package; false if it is only needed to

@@ -12,8 +12,8 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Detects tampering with the uv and pip settings that are saved in asaman's lock file. For
-/// example, an attacker could add a build tool or an environment variable there.
+/// Detects tampering with the uv and pip settings that are saved in the build lock. For example, an
+/// attacker could add a build tool or an environment variable there.
 ///
 /// A saved setting is trusted if it also appears in the user's own configuration. asaman remembers
 /// trusted settings in its cache. This avoids a false alarm if the user later removes a setting
@@ -25,9 +25,9 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
     lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));
   }
 
-  /// Throws if an entry in asaman's lock file adds a build tool, environment variable or config
-  /// setting that the user never configured. Normally only the names must match the user's
-  /// settings. In strict mode, which `asaman verify` uses, the values must match too.
+  /// Throws if an entry in the build lock adds a build tool, environment variable or config setting
+  /// that the user never configured. Normally only the names must match the user's settings. In
+  /// strict mode, which `asaman verify` uses, the values must match too.
   ///
   /// An offline bundle may contain unknown names, because it is used without the user's settings.
   /// `asaman bundle` ran this check when it created the bundle.

@@ -306,12 +306,12 @@ public final class BuildRecordComparison {
       compare("build-deps", BuildDepsInstallMode.BINARY, BuildDepsInstallMode.SOURCE);
     }
     if (!expected.wheel().isForAnyPlatform()) {
-      Optional<String> platform = recorded.repair().flatMap(BuildRecord.Repair::asked);
+      Optional<String> repairPlatform = recorded.repair().flatMap(BuildRecord.Repair::asked);
       boolean isStripped = recorded.repair().map(BuildRecord.Repair::strip).orElse(false);
       config
           .option("--repair")
-          .ifPresent(_ -> compare("repair", platform.isPresent(), /* expectedValue= */ true));
-      config.option("--plat").ifPresent(tag -> compare("plat", platform.orElse(""), tag));
+          .ifPresent(_ -> compare("repair", repairPlatform.isPresent(), /* expectedValue= */ true));
+      config.option("--plat").ifPresent(tag -> compare("plat", repairPlatform.orElse(""), tag));
       config
           .option("--strip")
           .ifPresent(_ -> compare("strip", isStripped, /* expectedValue= */ true));

@@ -33,7 +33,7 @@ import org.asaman.formats.wheel.WheelName;
 /// @param file the dependency file that lists the package, such as `uv.lock`. Defaults to
 ///   `pyproject.toml`
 /// @param line the package's requirement in that file
-/// @param lockedPins the package's entry in asaman's lock file
+/// @param lockedPins the package's entry in the build lock
 public record ExpectedBuildInputs(
     WheelName wheel,
     Path file,
@@ -175,7 +175,7 @@ public record ExpectedBuildInputs(
     return line.isEmpty() && lockedPins.isPresent();
   }
 
-  /// Returns the file that specifies the wheel's build inputs. This is asaman's lock file if the
+  /// Returns the file that specifies the wheel's build inputs. This is the build lock if the
   /// package is locked there. Otherwise it is the user's dependency file, such as
   /// `requirements.txt`.
   public Path authoritativeFile() {

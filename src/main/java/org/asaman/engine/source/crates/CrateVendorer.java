@@ -157,7 +157,7 @@ public record CrateVendorer(
     return locks;
   }
 
-  /// Validates the paths of the generated `Cargo.lock` files that are embedded in asaman's lock
+  /// Validates the paths of the generated `Cargo.lock` files that are embedded in the build lock
   /// file. They get written into the source tree, so a tampered path could overwrite source code.
   ///
   /// Each generated file must go next to a `Cargo.toml`. If the package ships its own `Cargo.lock`,
@@ -209,7 +209,7 @@ public record CrateVendorer(
 
   /// Finds a `.crate` file in the cache by its checksum.
   ///
-  /// For a package without a `Cargo.lock`, the checksum may come from asaman's lock file or a
+  /// For a package without a `Cargo.lock`, the checksum may come from the build lock or a
   /// `.build.json` file. An attacker could edit it to pass off any cached file as this crate. So in
   /// that case, Cargo must have downloaded the file under this crate's name and version. Offline
   /// builds cannot download crates, so they report this check as skipped.

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The exact Rust crates that one Python package is built with, as saved in asaman's lock file or
-/// in a wheel's build record.
+/// The exact Rust crates that one Python package is built with, as saved in the build lock or in a
+/// wheel's build record.
 ///
 /// @param generatedLocks the contents of the `Cargo.lock` files that asaman generated, by path;
 ///   empty if the package ships its own

@@ -114,8 +114,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
           .run("ls-files", "--", ":(literal,icase)" + path.getName(0))
           .isEmpty();
     } catch (AsamanException _) {
-      return Files.exists(
-          ProjectRootFinder.ancestorsInRepository(folder).getLast().resolve(".git"));
+      return ProjectRootFinder.isInRepository(folder);
     }
   }
 

@@ -252,7 +252,7 @@ public final class ElfSymbolAndStringComparer {
   /// Returns the well-known libraries that are statically linked into an ELF file, with the version
   /// if detectable, such as `zlib 1.3.1`.
   public static Set<String> findStaticLibraries(byte[] file) {
-    return readOrEmpty(file, elf -> elf.detectStaticLibraries(1));
+    return readOrEmpty(file, ElfSymbolAndStringComparer::detectStaticLibraries);
   }
 
   /// Like [#findStaticLibraries], but lists each version if the file has several copies of a
@@ -279,7 +279,7 @@ public final class ElfSymbolAndStringComparer {
   private List<String> findAdditionsOver(ElfSymbolAndStringComparer reference) {
     List<String> additions = new ArrayList<>();
     reportExtraNames(
-        additions, "contains ", detectStaticLibraries(1), reference.detectStaticLibraries(1));
+        additions, "contains ", detectStaticLibraries(), reference.detectStaticLibraries());
     reportExtraNames(
         additions, "needs the library ", readNeededLibraries(), reference.readNeededLibraries());
     reportExtraNames(
@@ -305,6 +305,10 @@ public final class ElfSymbolAndStringComparer {
                 : !hasMostlyKnownNgrams(word, knownNgrams))
         .forEach(word -> additions.add("has the text " + word));
     return additions;
+  }
+
+  private Set<String> detectStaticLibraries() {
+    return detectStaticLibraries(/* maxTextsPerLibrary= */ 1);
   }
 
   private Set<String> detectStaticLibraries(int maxTextsPerLibrary) {

@@ -9,12 +9,13 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Checks whether any combination of dependency groups and extras makes an environment marker true.
+/// Evaluates a lock file's environment marker, either for the selected dependency groups and extras
+/// or for any combination of them.
 ///
 /// @param selectableNames the normalized names of the groups and extras that can be enabled, by
 ///   marker variable. For example, `extra` maps to `cpu` and `gpu`
 /// @param conflicts sets of groups or extras that cannot be enabled together
-record MarkerSatisfiabilitySolver(
+record LockMarkerEvaluator(
     TomlTableReader table,
     Map<String, String> markers,
     Map<String, Set<String>> selectableNames,
