@@ -135,8 +135,10 @@ record PublishedUpdateCheck(
   }
 
   /// Returns a [PackageUpdate] for each wheel and sdist to check. The first one also lists the
-  /// release's skipped files. Platform-specific wheels come first, because if the first wheel has
-  /// unverified machine code, the update cannot pass and the skipped wheels need no check.
+  /// locked files that were not selected, such as the wheels for other platforms.
+  ///
+  /// Platform-specific wheels come first. Their machine code makes the update `unchecked` anyway,
+  /// so the unselected wheels then need not be read.
   private List<PackageUpdate> listUpdates(
       DependencyToVerify dependency,
       UpdateFileSelector.Selection files,

@@ -136,8 +136,8 @@ final class GitRemoteClient implements AutoCloseable {
         .map(url -> url.replaceFirst("/?(\\?.*)?$", ""))
         .map(url -> url.matches("/[^/].*") ? serverUrl() + url.substring(1) : url)
         .filter(url -> url.matches("https?://.*"))
-        // Apply `insteadOf` only to a URL on another server. A redirect within this server, such as
-        // a mirror, is already in its rewritten form.
+        // `serverUrl()` is the result of git's `insteadOf` rules, so a redirect to the same server
+        // must not be rewritten a second time.
         .map(url -> normalizeLocation(url.startsWith(serverUrl()) ? url : applyInsteadOf(url)));
   }
 

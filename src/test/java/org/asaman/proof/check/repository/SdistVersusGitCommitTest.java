@@ -334,7 +334,7 @@ class SdistVersusGitCommitTest {
             "done\n",
             "notes/todo.txt",
             "x"));
-    assertThat(assertVerified().notes())
+    assertThat(assertVerified().minorFindings())
         .extracting(VerificationFinding::path)
         .containsExactlyInAnyOrder("demo/.DS_Store", "demo/.___init__.py");
     for (String path :
