@@ -8,10 +8,9 @@ import org.asaman.formats.problem.Hint;
 
 /// Separates the diffs in a patch file from its commit messages, which may quote other diffs.
 ///
-/// `git show` and `git log` indent each message, so its end is clear. A mail from
-/// `git format-patch` does not. There, the message is assumed to end at the [Diffstat], or at the
-/// first diff if there is no diffstat. The patch is rejected if that diff could be part of the
-/// message.
+/// `git show` and `git log` indent each message, so its end is clear. A mail from `git
+/// format-patch` does not. There, the message is assumed to end at the [Diffstat], or at the first
+/// diff if there is no diffstat. The patch is rejected if that diff could be part of the message.
 final class CommitDiffFinder {
   private static final Pattern MAIL_START_PATTERN =
       Pattern.compile(
