@@ -90,7 +90,10 @@ def install_asaman_and_uv_commands(folder):
 def shared():
     """Builds asaman if necessary, and returns a `Shared` object. Tests use it to share files that take long to create."""
     # These variables are meant for pytest only. Unset them so that subprocesses do not inherit them.
-    for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):
+    for name in ("PYTHONPATH", "COLUMNS", "LINES"):
+        os.environ.pop(name, None)
+    # With one of these, a sync would install into the contributor's own environment.
+    for name in ("VIRTUAL_ENV", "CONDA_PREFIX", "UV_PROJECT_ENVIRONMENT"):
         os.environ.pop(name, None)
     env = os.environ | AUTHOR | {"CHECKOUT": str(CHECKOUT), "UV_PYTHON_DOWNLOADS": "never"}
     # Put the real Python ahead of pyenv's shim on PATH, because the shim takes longer to start than most commands take to run.

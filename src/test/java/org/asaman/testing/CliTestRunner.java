@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
 
 /// Runs asaman commands inside the test's JVM and captures their output.
@@ -69,6 +70,8 @@ public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint e
 
   private Map<String, String> createEnvironment() {
     Map<String, String> environment = CodeHostBlocker.block(System.getenv());
+    // With one of these, a sync would install into the contributor's own environment.
+    environment.keySet().removeAll(Set.of("VIRTUAL_ENV", "CONDA_PREFIX", "UV_PROJECT_ENVIRONMENT"));
     environment.put("TERM", "dumb");
     environment.put("PIP_CONFIG_FILE", "/dev/null");
     environment.keySet().removeIf(name -> name.matches("PIP_(FIND_LINKS|EXTRA_INDEX_URL)"));

@@ -63,7 +63,6 @@ final class OwnProjectSyncTest {
         (environment, out, err, arguments) -> {
           environment.put("PATH", tempDir.resolve("bin") + ":/usr/bin:/bin");
           environment.put("UV_CACHE_DIR", tempDir.resolve("uv-cache").toString());
-          environment.remove("VIRTUAL_ENV");
           return new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments);
         };
     return new CliTestRunner(tempDir, Optional.empty(), withoutUv).run("sync", app.toString());
