@@ -76,8 +76,8 @@ def test_sync_suggests_published_wheel_only_if_it_fits_requested_platform(manyli
         {"requirements.txt": manylinux_project.read("requirements.txt") + publish_platform_wheels(index, "newer", "manylinux_2_24_x86_64")}
     )
     output = manylinux_project.run(f"{SYNC_NO_INSTALL} --repair --plat manylinux2014", "newer 1.0 has no compatible published wheel", code=1)
-    # asaman must suggest --only-binary only for the package `demo`. It prints that hint twice: at the start and after the errors.
-    assert re.findall(r"--only-binary (\S+)", output) == ["demo", "demo"]
+    # asaman must suggest --only-binary only for the package `demo`.
+    assert re.findall(r"--only-binary (\S+)", output) == ["demo"]
     for option in ("--dry-run", ""):
         manylinux_project.run(f"{SYNC_NO_INSTALL} --only-binary newer {option}", wrapped_text("that fits manylinux_2_17"), code=1)
     assert "newer" not in manylinux_project.read("asaman.toml")
