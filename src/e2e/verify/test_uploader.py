@@ -155,11 +155,18 @@ class UserOfSyncedWheels(User):
         self.merge()
 
     def check(self):
-        verdicts = {"sync": Verdict.run(self.folder, "asaman sync --no-install")}
+        verdicts = self.sync_and_verify("asaman sync --no-install")
+        # A sync keeps the published wheel that it has pinned. If a better match appears, `verify wheels` fails, and the user follows its hint.
+        if any("asaman sync --upgrade demo" in verdict.output for verdict in verdicts.values()):
+            return self.sync_and_verify("asaman sync --no-install --upgrade demo")
+        return verdicts
+
+    def sync_and_verify(self, sync):
+        verdicts = {"sync": Verdict.run(self.folder, sync)}
         if verdicts["sync"].result == "stopped":
             # A pull request can bring the wheels that a sync without the check gives.
             self.folder.run("sed -i 's/check-updates = true/check-updates = false/' asaman.toml")
-            unchecked_sync = self.folder.run("asaman sync --no-install", code=(0, 1, 2))
+            unchecked_sync = self.folder.run(sync, code=(0, 1, 2))
             self.folder.run("git checkout -q asaman.toml")
             if unchecked_sync.code:
                 return verdicts
