@@ -1,4 +1,4 @@
-# Runs the three shares of .ci/run, and the parts of ./check that have heavy tests, side by side.
+# Runs .ci/run and the parts of ./check that have heavy tests, side by side.
 # This workflow has never run: only actionlint and zizmor have read it.
 name: check
 on:
@@ -21,7 +21,7 @@ jobs:
         shell: bash
         # `./check ci` names CI's own tests, so the part `ci` is selected by its files.
         run: |
-          printf '.ci/run %s\n' 1 2 3 > commands
+          echo .ci/run > commands
           ./check --list | awk '$2 ~ /all/ { print "check", ($1 == "ci" ? "heavy -k test_ci" : $1) }' >> commands
           echo "commands=$(jq -Rnc '[inputs] | unique' commands)" >> "$GITHUB_OUTPUT"
 

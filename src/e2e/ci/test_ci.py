@@ -90,13 +90,11 @@ def test_action_inputs_cannot_inject_commands_or_outputs(github_action, workspac
     assert "\njson=forged" not in github_action.temp_dir.read("output")
 
 
-@pytest.mark.rotating
 def test_action_reports_failed_build_in_job_summary(github_action, project):
     project.write({"wrong.txt": f"idna==3.10 --hash=sha256:{'0' * 64}\n"})
     assert "failed" in github_action.build(code=1, requirements="wrong.txt").summary
 
 
-@pytest.mark.rotating
 def test_action_truncates_job_summary_to_github_size_limit(github_action):
     github_action.replace_asaman_with_script("seq 300000")
     summary = github_action.build().summary

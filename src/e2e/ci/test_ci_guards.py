@@ -54,7 +54,6 @@ def test_only_jobs_without_builds_have_secrets_or_write_access(shared):
     assert {step["with"]["retention-days"] for step in steps if "upload-artifact@" in step.get("uses", "")} == {1}
 
 
-@pytest.mark.rotating
 def test_caller_has_at_most_20_lines_with_an_app_a_login_a_wheel_and_a_wheelhouse():
     caller, more_inputs = read_guide_examples()[:2]
     assert "merge_group" in caller and len((caller + more_inputs).splitlines()) <= 20

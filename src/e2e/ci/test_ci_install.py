@@ -43,7 +43,6 @@ def test_action_prefers_find_links_wheel_over_newer_asaman_on_index(github_actio
     github_action.project.run([github_action.bin / "uv", "--version"], f"uv {PINNED_UV_VERSION}")
 
 
-@pytest.mark.rotating
 def test_action_uses_its_own_copy_of_asaman_if_the_version_matches(github_action):
     github_action.install(version=">=1")
     assert (github_action.bin / "asaman").samefile(CHECKOUT / "asaman")

@@ -141,7 +141,6 @@ def test_workflow_rebuilds_wheel_after_pull_request_from_fork_is_merged(shared, 
         project.run(f"git clone -qb first {workflow.origin} ../old; cd ../old; {fetch_command}", "2 fetched\ninstalled and verified in .venv")
 
 
-@pytest.mark.rotating
 def test_github_action_accepts_wheel_hashes_of_uv_project_with_optional_dependency(shared, project):
     project.run("uv init --bare --python python3; uv add --no-sync --optional more mdurl==0.1.2")
     project.run("asaman build --extra more; asaman-generate --extra more")

@@ -153,7 +153,6 @@ def test_jobs_on_gitlab_offer_job_token_only_to_their_own_host(job):
     gitlab.run("asaman-ci prove", "tokens: code.example=gitlab-ci-token:job other.example=own.")
 
 
-@pytest.mark.rotating
 def test_release_script_refuses_before_it_builds(release):
     release.write({"CHANGELOG.md": "# Changelog\n\n## 7.1.0\n\nNew.\n\n## 7.0.0\n\nOld.\n"}).commit("v7.0.0")
     assert release.run("tools/release notes v7.1.0") == "New.\n"

@@ -96,7 +96,6 @@ def test_users_test_command_keeps_the_jobs_variables(project):
 
 
 @pytest.mark.micromamba
-@pytest.mark.rotating
 def test_action_runs_on_oldest_python(shared, project):
     python = project.at("../python")
     (python / "python3").symlink_to(shared.install_python("3.8") / "python3.8")

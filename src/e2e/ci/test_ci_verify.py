@@ -103,7 +103,6 @@ def test_verify_rejects_since_argument_that_is_both_a_file_name_and_a_git_revisi
     project.run(f"asaman verify --quick --since ./{name}", "no new wheel")
 
 
-@pytest.mark.rotating
 def test_all_example_gitlab_jobs_install_asaman_with_same_script(shared):
     assert (
         read_example_ci_config(shared, "gitlab-verify.yml")["verify"]["before_script"]

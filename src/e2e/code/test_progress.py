@@ -36,7 +36,6 @@ def test_java(subtests):
 MAVEN = "#!/bin/sh\necho '[INFO] noise'; echo '[ERROR] Demo.java:1: cannot find symbol'; exit 1\n"
 
 
-@pytest.mark.rotating
 def test_check_script_prints_details_only_for_failed_tests(tmp_path):
     project = Project(tmp_path, os.environ).at(PYTHONPATH=f"{Path(pytest.__file__).parents[1]}:{CHECKOUT}/src/e2e", PYTEST_ADDOPTS=None)
     settings = (CHECKOUT / "src/e2e/pytest.ini").read_text()

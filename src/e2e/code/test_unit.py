@@ -34,8 +34,7 @@ def test_quick_java_tests_pass(checkout, subtests, request):
 
 @mark_optional_prerequisites
 def test_all_java_tests_and_maven_checks_pass(checkout, subtests, request):
-    share = request.config.option.share
-    maven.run_tests(checkout, subtests, "target", "verify", *([f"-Dshare={share}"] if share else []))
+    maven.run_tests(checkout, subtests, "target", "verify")
     maven.report_processor_times(checkout / "target", request.node)
 
 
@@ -63,7 +62,6 @@ def test_java_package_to_test_mapping_has_no_stale_entries():
 
 
 @pytest.mark.fast
-@pytest.mark.rotating
 def test_java_test_selection_includes_tests_that_cover_a_changed_file():
     packages = java_tests.find_packages(["src/main/java/org/asaman/sync/verify/ProjectVerifier.java", "README.md"])
     assert "org/asaman/apps/cli/VerifyWheelsPropertyTest" in java_tests.list_test_classes_for_packages(packages)

@@ -90,7 +90,6 @@ def test_lock_command_retries_failed_downloads_from_flaky_conda_mirror(project, 
     project.run(f"NETRC=/dev/null {lock_command} --upgrade", "requires credentials", code=2)
 
 
-@pytest.mark.rotating
 def test_sync_prefetches_compiler_for_c_sdist_while_python_is_still_downloading(project, conda_mirror):
     channel_files, compiler_requested = make_conda_channel_files(BASE_PACKAGES | COMPILER_PACKAGES), threading.Event()
 
@@ -107,7 +106,6 @@ def test_sync_prefetches_compiler_for_c_sdist_while_python_is_still_downloading(
     project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {conda_mirror.root}/", ERROR_AFTER_ALL_DOWNLOADS, code=2)
 
 
-@pytest.mark.rotating
 def test_sync_prefetches_only_needed_packages_during_python_download(project, conda_mirror):
     """asaman must not prefetch an sdist that has no hash on the index. The cache looks up files by hash, so the download would be wasted."""
     channel_files, tool_requested = make_conda_channel_files(), threading.Event()

@@ -5,7 +5,6 @@
 
 import itertools
 import os
-import zlib
 
 import pytest
 
@@ -14,7 +13,6 @@ from harness import needs
 # Tests have three tiers: "main" runs by default, "ci" runs in CI, and "all" runs in a full run.
 # For each tier, this table lists the arguments of the test runner ./check that select its tests.
 ARGUMENTS_BY_TIER = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"heavy", "rest", "all"}}
-SHARES = (1, 2, 3)
 
 
 def get_topic_from_test_file_name(file):
@@ -44,14 +42,6 @@ def list_arguments_that_select_test(test):
     }
 
 
-def runs_in_share(test, share):
-    """Returns true if a run of this share includes the test. A test with the marker `rotating` belongs to one share, and others to all.
-
-    The file's name chooses the share, so that the other shares skip the file's fixtures too.
-    """
-    return share is None or not test.get_closest_marker("rotating") or share == SHARES[zlib.crc32(test.path.name.encode()) % len(SHARES)]
-
-
 def is_repeated_by_another_test(test, tests):
     """Returns true if `tests` has the test that this test's marker `included_in` names."""
     names = {marker.args[0] for marker in test.iter_markers("included_in")}
@@ -59,7 +49,6 @@ def is_repeated_by_another_test(test, tests):
 
 
 def pytest_addoption(parser):
-    parser.addoption("--share", type=int, choices=SHARES, help="of the rotating tests, run only this share")
     parser.addoption("--part", action="append", default=[], help="a part, or one of fast, main, ci, heavy, rest and all")
     parser.addoption("--list", action="store_true", help="name the parts, and run nothing")
     parser.addoption("--long", action="store_true", help="run the long forms, without a time limit")
@@ -87,7 +76,7 @@ def pytest_cmdline_main(config):
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config, items):
     items[:] = [test for test in items if list_arguments_that_select_test(test) & set(config.option.part)]
-    items[:] = [test for test in items if runs_in_share(test, config.option.share) and not is_repeated_by_another_test(test, items)]
+    items[:] = [test for test in items if not is_repeated_by_another_test(test, items)]
     items.sort(key=lambda test: not test.get_closest_marker("slow"))
     if config.option.needs:
         if items:

@@ -22,7 +22,6 @@ def hermetic_build_lock(project, shared):
     return project / "app/requirements.build.toml"
 
 
-@pytest.mark.rotating
 def test_pure_python_package_needs_no_compiler_or_openssl(hermetic_build_lock, asaman):
     assert "gcc_impl" not in hermetic_build_lock.read_text()
     asaman("affected openssl pure")
@@ -34,13 +33,11 @@ def test_rebuild_in_another_sandbox_matches_hermetic_wheel(hermetic_build_lock, 
     assert sha256(project.find_one("pure/*.whl")) in project.read("report.json")
 
 
-@pytest.mark.rotating
 def test_build_rejects_mix_of_hermetic_and_non_hermetic_projects(hermetic_build_lock, project, asaman):
     project.at("demo").write(DEMO_FILES).commit()
     asaman("build app/requirements.txt demo", "only some", code=2)
 
 
-@pytest.mark.rotating
 def test_lock_warns_about_upgrade_of_unknown_package(hermetic_build_lock, asaman):
     asaman("lock app/requirements.txt -U opnssl", re.compile("opnssl` has no effect\n  cause: .* has no such package"))
 
@@ -51,7 +48,6 @@ def test_asaman_generate_evaluates_markers_for_python_version_in_build_lock(herm
     project.run("asaman-generate app/requirements.txt -w pure", "wheel of absent", code=1)
 
 
-@pytest.mark.rotating
 def test_build_rejects_locked_toolchain_that_lacks_tar_program(hermetic_build_lock, asaman):
     hermetic_build_lock.write_text(re.sub(".*/tar-.*\n", "", hermetic_build_lock.read_text()))
     asaman("build app/requirements.txt", "the locked toolchain: the program `tar` is missing", code=2)

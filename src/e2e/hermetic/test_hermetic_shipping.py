@@ -68,7 +68,6 @@ def test_build_rejects_wheels_that_fail_to_load(partly_failed_build):
     assert re.search("error: cannot build embeds.*(\n  cause: .*)+embeds Python", partly_failed_build.read("log"))
 
 
-@pytest.mark.rotating
 def test_build_warns_about_gpl_library_copied_into_wheel(partly_failed_build):
     assert re.search(r"under the GPL\n  readline \S+ \(GPL[^,]*\n", partly_failed_build.read("log"))
 

@@ -84,13 +84,11 @@ def test_asaman_run_by_uvx_reads_pip_config_of_activated_venv(home_with_asaman, 
 
 
 @pytest.mark.parametrize("version", ["3.8", "3.9"])
-@pytest.mark.rotating
 def test_build_dependencies_of_asaman_resolve_on_python_3_8_and_3_9(project, version):
     project.write({"build.in": "\n".join(tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["build-system"]["requires"])})
     project.run(f"uv venv -q --python {PYTHON} venv; uv pip compile --python venv --python-version {version} build.in", "hatchling==")
 
 
-@pytest.mark.rotating
 def test_pip_install_of_asaman_prints_single_error_when_jdk_download_fails(project):
     copy_checkout(project.at("source"))
     project.run(f"uv venv -q --seed --python {PYTHON} venv")

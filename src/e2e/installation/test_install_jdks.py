@@ -27,7 +27,6 @@ def add_symlink_to_zip(archive, name, target):
     archive.writestr(member, target)
 
 
-@pytest.mark.rotating
 def test_reports_error_when_no_jdk_can_be_downloaded_for_platform(build_tools, monkeypatch):
     monkeypatch.setattr("sysconfig.get_platform", lambda: "linux-riscv64")
     with pytest.raises(build_tools.CannotStart, match="has no download for this system"):

@@ -121,12 +121,10 @@ def test_launcher_replaces_own_process_with_jvm(project):
         wait_for(lambda: os.readlink(f"/proc/{process.pid}/exe").endswith("/bin/java"))
 
 
-@pytest.mark.rotating
 def test_launcher_prints_same_version_as_java_without_starting_it(project):
     assert project.run("ulimit -v 1000000; asaman --version; asaman -V") == 2 * project.run("asaman-generate --version --quiet")
 
 
-@pytest.mark.rotating
 def test_launcher_reports_low_address_space_limit_as_single_error(project):
     project.run("ulimit -v 1000000; asaman --help > out", "Could not reserve enough space", ONE_ERROR, code=2)
     assert project.read("out") == ""
@@ -140,7 +138,6 @@ def test_launcher_reports_low_thread_limit(checkout_after_first_run):
     )
 
 
-@pytest.mark.rotating
 def test_launcher_reports_corrupted_jar_as_single_error(project):
     os.truncate(copy_checkout(project, built=True).find_one(".tools/app-*/asaman.jar"), 1000)
     project.run("./asaman --help > /dev/null", "Could not find or load main class", ONE_ERROR, code=2)

@@ -19,7 +19,7 @@ import pytest
 from harness import CHECKOUT
 from harness.project import as_user
 
-pytestmark = [pytest.mark.faketime, pytest.mark.micromamba, pytest.mark.slow, pytest.mark.rotating, pytest.mark.empty_cache]
+pytestmark = [pytest.mark.faketime, pytest.mark.micromamba, pytest.mark.slow, pytest.mark.empty_cache]
 SYNC_GUIDES = [f"docs/guides/{name}.md" for name in ("first-sync", "ci", "deploy")]
 PUBLISHED_WHEEL_GUIDES = [f"docs/guides/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 REVIEW_GUIDE = "docs/guides/first-review.md"

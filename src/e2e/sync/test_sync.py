@@ -33,7 +33,6 @@ def test_switching_between_dev_and_production_installs_leaves_lock_files_unchang
     assert installed_package_origins(uv_project) == all_built_from_source("web-2")
 
 
-@pytest.mark.rotating
 def test_first_sync_names_lock_file_to_commit_only_if_git_lacks_it(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"])
     uv_project.commit()
@@ -88,7 +87,6 @@ def test_sync_keeps_packages_from_other_installers_in_symlinked_venv(uv_project,
     assert "base-1" in installed_package_origins(uv_project)
 
 
-@pytest.mark.rotating
 def test_sync_warns_when_requirements_file_omits_transitive_dependencies(shared, project, index, asaman):
     set_up_project_and_index(shared, project, index, "pip").write({"requirements.txt": "web==1\n"})
     asaman("sync --no-hash --no-install", "dependencies are missing", "requirements.txt does not list base\n")
@@ -106,7 +104,6 @@ def test_sync_does_not_uninstall_poetry_or_its_dependencies(shared, project, ind
     assert set(installed_package_origins(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
 
 
-@pytest.mark.rotating
 @pytest.mark.parametrize(
     ("tool", "outside", "inside"),
     [
@@ -174,7 +171,6 @@ def test_sync_does_not_delete_files_through_symlink_in_site_packages(shared, pro
     assert (app / "debugged/__init__.py").exists()
 
 
-@pytest.mark.rotating
 def test_sync_selects_same_dependency_groups_as_uv_for_workspace_member(uv_project, asaman):
     workspace = '[tool.uv.workspace]\nmembers = ["one"]\n[dependency-groups]\ndev = ["lint==1"]\ndocs = ["extra"]\n'
     member = '[project]\nname = "one"\nversion = "1"\n[dependency-groups]\ndev = ["web==2"]\n'
@@ -187,7 +183,6 @@ def test_sync_selects_same_dependency_groups_as_uv_for_workspace_member(uv_proje
     )
 
 
-@pytest.mark.rotating
 def test_sync_reinstalls_local_path_dependency_after_it_gains_a_file(uv_project, asaman):
     common = uv_project.at("../common").write(make_source_files("common"))
     common.write({"backend.py": common.read("backend.py").replace('os.environ.get("MODE")', "sorted(set(os.listdir()) - {'__pycache__'})")})
@@ -198,7 +193,6 @@ def test_sync_reinstalls_local_path_dependency_after_it_gains_a_file(uv_project,
     assert "added.py" in uv_project.read(f"{SITE_PACKAGES_GLOB}/common.py")
 
 
-@pytest.mark.rotating
 def test_uv_run_uses_wheels_built_by_asaman_when_uv_stores_venvs_centrally(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], extra_toml='[tool.uv]\npreview-features = ["centralized-project-envs"]')
     uv_project.run("uv venv --no-project --no-config .venv; asaman sync")

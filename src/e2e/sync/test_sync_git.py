@@ -48,7 +48,6 @@ def test_sync_works_in_git_clone_that_lacks_gitignored_build_json_files(synced_g
     assert list_build_json_files(clone) == ["web-1"] and not clone.run("git status --porcelain")
 
 
-@pytest.mark.rotating
 def test_sync_does_not_gitignore_build_json_files_if_git_already_tracks_some(synced_git_project):
     synced_git_project.run("rm wheels/.gitignore")
     synced_git_project.commit()
@@ -152,7 +151,6 @@ def test_sync_suggests_skipping_project_install_when_build_dependency_is_missing
 
 
 @pytest.mark.parametrize("tool", [pytest.param(tool, marks=[] if tool in ("uv", "pip") else pytest.mark.heavy) for tool in LOCK_FILES])
-@pytest.mark.rotating
 def test_command_suggested_for_outdated_lock_file_preserves_pinned_versions(shared, project, index, tool):
     app = set_up_project_and_index(shared, project, index, tool)
     lock_dependencies(app, tool, ["web==1"])

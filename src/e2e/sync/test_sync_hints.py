@@ -22,7 +22,6 @@ def synced_project(shared, project, index):
     return project
 
 
-@pytest.mark.rotating
 def test_following_hint_builds_wheels_for_new_dependency_group(synced_project):
     synced_project.run("asaman verify .venv --wheels wheels", "base 1", "the `groups` or `extras` setting", code=1)
     synced_project.run(
@@ -43,7 +42,6 @@ def test_sync_with_no_build_option_distinguishes_tampered_wheel_from_missing_whe
     assert "exists" not in synced_project.run("rm wheels/web-*.whl; asaman sync --locked --no-build --cache-dir ../empty", "missing: web==2", code=1)
 
 
-@pytest.mark.rotating
 def test_build_command_warns_when_writing_to_wheel_directory_managed_by_sync_command(synced_project):
     warning = "which is only for the wheels of `asaman sync`"
     assert warning not in synced_project.run("asaman build; asaman build . -o dist; asaman verify wheels")

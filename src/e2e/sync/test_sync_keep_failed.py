@@ -36,7 +36,6 @@ def test_following_hint_keeps_generated_files(project, index):
     project.run("asaman cache --cache-dir ../cache-sync", "directories of failed builds")
 
 
-@pytest.mark.rotating
 def test_fix_keeps_only_directory_of_last_attempt(project, index):
     index.publish(make_wheel("setuptools", "80.0", {"setuptools.py": ""}))
     project.write({"asaman.toml": SETTINGS, "requirements.txt": index.publish(scripted_sdist("demo", RETRIED_CODE))})

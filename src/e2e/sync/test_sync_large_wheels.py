@@ -6,7 +6,6 @@ import pytest
 from harness.packages import make_wheel
 
 
-@pytest.mark.rotating
 def test_sync_warns_of_large_wheel_only_when_it_adds_it(project, index):
     settings = '[sync."requirements.txt"]\nhermetic = false\nonly-binary = ["large"]\n'
     pin = index.publish(make_wheel("large", "1", {"large/data": random.Random(0).randbytes(50 << 20)}))

@@ -15,7 +15,6 @@ def make_wheel_and_sdist(name, files, more_metadata=""):
     return published | make_sdist(name, "1.0", files | {"pyproject.toml": IN_TREE_BACKEND, "backend.py": backend})
 
 
-@pytest.mark.rotating
 def test_import_check_finds_dependencies_that_are_locked_but_undeclared(project, index):
     pins = {
         "first": index.publish(make_wheel_and_sdist("first", {"first.py": "import space.built, fetched"})),

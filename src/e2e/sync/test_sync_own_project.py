@@ -119,7 +119,6 @@ def test_sync_gives_same_environment_as_uv_sync_after_random_edits(app, pytestco
         editor.edit()
 
 
-@pytest.mark.rotating
 def test_sync_is_idle_until_a_cache_key_changes(app):
     write_pyproject(app, "lib", f"cache-keys = [{', '.join(CACHE_KEYS)}]")
     app.run("asaman sync; echo 'VALUE = 1' > src/app/module.py")
@@ -130,7 +129,6 @@ def test_sync_is_idle_until_a_cache_key_changes(app):
     assert not is_full_run(app.at(FLAVOR="sour"))
 
 
-@pytest.mark.rotating
 def test_sync_follows_config_settings_although_uv_searches_wheels_directory(app):
     for mode in ("fast", "safe"):
         app.write({"uv.toml": f'find-links = ["wheels"]\nconfig-settings = {{ mode = "{mode}" }}\n'}).run("mkdir -p wheels; uv lock")
@@ -138,14 +136,13 @@ def test_sync_follows_config_settings_although_uv_searches_wheels_directory(app)
         assert read_installed_metadata(app, ".venv") == read_installed_metadata(app, "../judge")
 
 
-@pytest.mark.rotating
 def test_sync_keeps_project_that_pip_installed_until_its_inputs_change(app):
     app.run("asaman sync; $TOOLS/pip --python .venv/bin/python install --no-deps --force-reinstall -e lib")
     assert "updated" not in app.run("asaman sync")
     app.run("touch -d 2001-01-01 lib/setup.cfg; asaman sync", "~ lib==1")
 
 
-@pytest.mark.parametrize("first_command", ["rm -r .git", pytest.param("uv sync", marks=pytest.mark.rotating)])
+@pytest.mark.parametrize("first_command", ["rm -r .git", "uv sync"])
 def test_sync_restores_deleted_file_that_build_generated(app, first_command):
     app.run(f"{first_command}; asaman sync; rm lib/src/lib/generated.txt")
     app.run("asaman sync; test -f lib/src/lib/generated.txt", "~ lib==1")
@@ -153,7 +150,7 @@ def test_sync_restores_deleted_file_that_build_generated(app, first_command):
 
 
 @pytest.mark.parametrize(
-    "setting", [f'required-version = "=={OTHER_UV_VERSION}"', pytest.param('tls-ca-store = "system"', marks=pytest.mark.rotating)]
+    "setting", [f'required-version = "=={OTHER_UV_VERSION}"', 'tls-ca-store = "system"']
 )
 def test_sync_installs_project_with_uv_that_fits_its_settings(app, other_uv, setting):
     write_pyproject(app, "app", setting)
@@ -161,14 +158,12 @@ def test_sync_installs_project_with_uv_that_fits_its_settings(app, other_uv, set
     assert "warning" not in output
 
 
-@pytest.mark.rotating
 def test_sync_says_how_to_get_uv_that_fits_required_version(app):
     write_pyproject(app, "app", f'required-version = "{OTHER_UV_VERSION}"')
     output = app.run("asaman sync", "cannot install your project", f"'uv=={OTHER_UV_VERSION}'", code=1)
     assert "self update" not in output
 
 
-@pytest.mark.rotating
 def test_sync_removes_its_package_from_shared_environment_after_uv_has_edited_the_record(shared, project, index, other_uv):
     app = set_up_project_and_index(shared, project, index, "uv").at(UV_PROJECT_ENVIRONMENT="../shared")
     lock_dependencies(app, "uv", ["web==1"])

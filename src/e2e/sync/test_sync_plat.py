@@ -70,7 +70,6 @@ def test_adding_plat_option_changes_lock_file_only_if_locked_wheel_is_incompatib
     assert list_platform_tags_of_wheels(manylinux_project) == ["manylinux2014_x86_64"]
 
 
-@pytest.mark.rotating
 def test_sync_suggests_published_wheel_only_if_it_fits_requested_platform(manylinux_project, index):
     manylinux_project.write(
         {"requirements.txt": manylinux_project.read("requirements.txt") + publish_platform_wheels(index, "newer", "manylinux_2_24_x86_64")}

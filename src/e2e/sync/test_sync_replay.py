@@ -92,7 +92,6 @@ def test_idle_sync_repeats_output_without_jvm_until_date_or_record_changes(app):
     app.run(f"{NO_JVM} {sync}", "cannot start Java", code=2)
 
 
-@pytest.mark.rotating
 def test_idle_sync_repeats_notes_but_not_advice_that_is_shown_once(app):
     app.write({"pyproject.toml": app.read("pyproject.toml").replace("[project]", '[project]\ndynamic = ["optional-dependencies"]')})
     app.run("asaman sync")

@@ -11,7 +11,6 @@ PIPFILE = '[[source]]\nname = "local"\nurl = "INDEX"\nverify_ssl = false\n[packa
 
 
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
-@pytest.mark.rotating
 def test_following_hint_builds_package_from_git_when_it_has_no_sdist(shared, project, index, repository, tool):
     source_repository = repository("sealed")
     source_repository.write(make_source_files("sealed"))

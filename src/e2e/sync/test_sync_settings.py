@@ -32,7 +32,6 @@ def normalize_setting_name(name):
     return name.removeprefix("--").removeprefix("UV_").lower().replace("_", "-")
 
 
-@pytest.mark.rotating
 def test_asaman_docs_cover_every_relevant_setting_of_uv_sync(project):
     help_text = project.run("uv help sync")
     error_output = project.write({"pyproject.toml": "[tool.uv]\nunknown = 1\n"}).run("uv cache dir", "expected one of")
@@ -48,7 +47,6 @@ def test_asaman_docs_cover_every_relevant_setting_of_uv_sync(project):
     assert documented_settings & set(IRRELEVANT_UV_SETTINGS.split()) == set()
 
 
-@pytest.mark.rotating
 def test_sync_warns_about_each_unsupported_uv_setting(uv_project):
     keys = {"default-groups": '["dev"]', "upgrade": "true", "upgrade-package": '["web"]'}
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"], "[tool.uv]\n" + "".join(f"{name} = {value}\n" for name, value in keys.items()))
@@ -60,14 +58,12 @@ def test_sync_warns_about_each_unsupported_uv_setting(uv_project):
     assert not re.search("does not apply|ignoring UV_PYTHON", uv_project.run("asaman sync --group dev"))
 
 
-@pytest.mark.rotating
 def test_sync_installs_requested_group_when_default_groups_are_disabled(uv_project):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==2"])
     uv_project.run("UV_NO_DEFAULT_GROUPS=1 asaman sync --group dev")
     assert "lint-2" in installed_package_origins(uv_project)
 
 
-@pytest.mark.rotating
 def test_sync_with_locked_option_installs_requested_group_in_addition_to_default_groups(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["base==1"])
     uv_project.run("uv add --no-sync --group docs web==2; uv add --no-sync --group more extra==1; asaman sync --no-install --all-groups")
@@ -75,7 +71,6 @@ def test_sync_with_locked_option_installs_requested_group_in_addition_to_default
     assert installed_package_origins(uv_project) == all_built_from_source("app-1", "base-1", "web-2")
 
 
-@pytest.mark.rotating
 def test_sync_accepts_path_or_version_range_in_uv_python_variable(uv_project):
     lock_dependencies(uv_project, "uv", ["web==2"])
     uv_project.run("uv venv ../other; UV_PYTHON=../other asaman sync; UV_PYTHON=../other uv sync --check")

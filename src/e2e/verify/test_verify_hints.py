@@ -7,7 +7,6 @@ BACKEND_NEEDING_NETWORK = "raise SystemExit('ERROR: could not get https://exampl
 NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 
 
-@pytest.mark.rotating
 def test_failed_rebuild_in_synced_project_suggests_sync_command_not_lock_command(project):
     source_files = {
         "pyproject.toml": packages.IN_TREE_BACKEND,

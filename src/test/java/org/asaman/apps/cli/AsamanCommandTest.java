@@ -21,7 +21,6 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.PreparedCache;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,7 +133,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void acceptsSdistWithNonStandardFileName() throws IOException {
     Path demoSdist = new SdistBuilder("demo_1", "2.0").write(tempDir);
     Path otherSdist = new SdistBuilder("other", "1.0").write(tempDir);
@@ -148,7 +146,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void leavesNoTempFilesInCacheAfterUsageError() throws IOException {
     CommandResult result = run("-r", tempDir.resolve("missing.txt").toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -279,7 +276,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void skipsBuildDependenciesWhoseMarkersDoNotMatch() throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
@@ -435,7 +431,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void keepsVerifyHelpUnder50Lines() {
     assertThat(run("verify", "--help").out())
         .contains("--quick", "--repository", "--help-all")
@@ -445,7 +440,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void omitsRareOptionsFromShortBuildHelp() {
     assertThat(run("build", "--help").out())
         .contains("--hermetic", "--python PYTHON", "--help-all")
@@ -454,7 +448,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void printsHelpWhenRunWithoutArguments() {
     CommandResult result = run();
     assertThat(result.exitCode()).isZero();
@@ -465,7 +458,6 @@ final class AsamanCommandTest {
   }
 
   @Test
-  @Rotating
   void suggestsCorrectionForTyposAndPipStyleArguments() {
     assertThat(run("wheel").err()).contains("unknown command 'wheel'", "\n  asaman build\n");
     assertThat(run("biuld").err()).contains("did you mean `build`?");

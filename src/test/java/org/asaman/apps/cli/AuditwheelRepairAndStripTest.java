@@ -19,7 +19,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.CExtensionSdist;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
@@ -222,7 +221,6 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  @Rotating
   void rejectsInvalidRepairOptions() throws Exception {
     Path sdist = new SdistBuilder("plain", "1.0").write(tempDir);
     assertThat(runBuild("-s", sdist.toString(), "--repair", "--raw").exitCode()).isEqualTo(2);

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.zip.ZipFile;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +58,6 @@ final class BackendHookIsolationTest {
           os.kill(os.getpid(), 9) | killed by signal 9
           raise SystemExit(0)     | produced no wheel
           """)
-  @Rotating
   void reportsHowFirstHookEnded(String statement, String expectedError) {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       CliTestRunner.Result result =

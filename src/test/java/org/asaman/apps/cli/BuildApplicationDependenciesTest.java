@@ -12,7 +12,6 @@ import org.asaman.engine.request.BuildSettings;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -217,7 +216,6 @@ final class BuildApplicationDependenciesTest {
   }
 
   @Test
-  @Rotating
   void usesLocalWheelAsBuildDependency() throws IOException {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.publishWheel("tool", "9.0");

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.HostRootfsBuilder;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -176,7 +175,6 @@ final class BuildInRootFileSystemTest {
   /// The test image mimics pypa/manylinux: `python3` is not on `PATH`, and `/opt/python` holds
   /// absolute symlinks to the interpreters.
   @Test
-  @Rotating
   void selectsNewestStablePythonInManylinuxImage() throws IOException {
     Path image = HostRootfsBuilder.createWithPython(tempDir.resolve("image"));
     Path bin = Files.createDirectories(image.resolve("opt/_internal/final/bin"));

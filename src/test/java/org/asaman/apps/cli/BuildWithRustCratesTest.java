@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.testing.CliTestRunner.Result;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
@@ -117,7 +116,6 @@ class BuildWithRustCratesTest {
   }
 
   @Test
-  @Rotating
   void reportsCrateMissingFromRegistry() {
     Path sdist =
         fixture.publishSdist(
@@ -160,7 +158,6 @@ class BuildWithRustCratesTest {
   }
 
   @Test
-  @Rotating
   void acceptsCargoLockWithUnusedCrates() throws Exception {
     // The unused crate also tests file names that differ only in case: windows-link 0.2.0 contains
     // both `readme.md` and `README.md`.
@@ -181,7 +178,6 @@ class BuildWithRustCratesTest {
   }
 
   @Test
-  @Rotating
   void advisesIncludingCargoLockInProjectSdist() throws Exception {
     SdistBuilder sdistBuilder =
         new SdistBuilder("rusty", "1.0")

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,7 +132,6 @@ final class ChangedExcludeNewerTest {
   }
 
   @Test
-  @Rotating
   void pinsAgainIfRemovedSettingUncoversDateOfUv() throws Exception {
     setLimit(UV_SETTINGS, "exclude-newer = '2024-02-10'");
     pinNewToolWith(OWN_SETTINGS, "exclude-newer = '2024-06-01'");
@@ -234,7 +232,6 @@ final class ChangedExcludeNewerTest {
   }
 
   @Test
-  @Rotating
   void pinsLateWheelAgainIfSourceBuildsAllowIt() throws Exception {
     Path _ = fixture.buildFixture.publishWheel(LATE_WHEEL, "tool", "2.0", LATE_UPLOAD_TIME);
     setLimit(OWN_SETTINGS, "allow-binary = ['tool']");

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,7 +130,6 @@ final class ChangedToolFileTest {
   }
 
   @Test
-  @Rotating
   void rebuildsAfterFailedSyncWithOldSeals() throws Exception {
     fixture.runShell(DELETE_RECORDS + "; " + USE_OLD_SEALS);
     publishToolFile(NEW_TOOL_WHEEL);

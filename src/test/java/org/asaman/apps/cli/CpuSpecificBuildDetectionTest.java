@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.testing.PreparedCache;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,7 +102,6 @@ final class CpuSpecificBuildDetectionTest {
   }
 
   @Test
-  @Rotating
   void detectsCpuSpecificBuildFromBuildLog() throws IOException {
     assertThat(build(true))
         .contains("the wheel is compiled for this machine's CPU")
@@ -112,7 +110,6 @@ final class CpuSpecificBuildDetectionTest {
   }
 
   @Test
-  @Rotating
   void mentionsCpuSpecificBuildInReproducibilityReport() throws IOException {
     assertThat(build(false, "stress"))
         .contains("reproducible", "note: demo.so was compiled for the processor");

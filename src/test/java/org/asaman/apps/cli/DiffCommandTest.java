@@ -15,7 +15,6 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.CliTestRunner.Result;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SampleBuildRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,7 +142,6 @@ final class DiffCommandTest {
   }
 
   @Test
-  @Rotating
   void listsExitCodesInHelp() {
     Result result = runDiff("--help-all");
     assertThat(result.exitCode()).isZero();

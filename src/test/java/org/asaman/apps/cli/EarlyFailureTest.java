@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,7 +119,6 @@ final class EarlyFailureTest {
   }
 
   @Test
-  @Rotating
   void buildsCachedSdistThatTheIndexHasLost() {
     require("demo", fixture.publishSdist("demo", "1.0"));
     fixture.writeFile("other/asaman.toml", NOT_HERMETIC);
@@ -132,7 +130,6 @@ final class EarlyFailureTest {
   }
 
   @Test
-  @Rotating
   void namesTheHashThatOnlyBinaryNeeds() {
     Path sdist =
         fixture.publishSdist(
@@ -151,7 +148,6 @@ final class EarlyFailureTest {
   }
 
   @Test
-  @Rotating
   void warningSuggestsCommandWithoutLocked() throws IOException {
     require("demo", fixture.publishSdist("demo", "1.0"), fixture.publishWheel("demo", "1.0"));
     assertExitCode(0, sync(), "pass `--only-binary demo`");

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +85,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void namesTheFilesToCommitAfterAnUpdate() throws Exception {
     finishFirstSync();
     writeRequirements(publishRelease("second", ""));
@@ -101,7 +99,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void savesADateThatOverridesTheSetting() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile(
@@ -112,7 +109,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void warnsOfADateThatOverridesUvsSetting() {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile("app/uv.toml", "exclude-newer = '2024-06-01'\n");
@@ -125,7 +121,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void dryRunRefusesWhatTheSyncRefuses() {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertExitCode(
@@ -175,7 +170,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void rejectsBuildPythonWithoutAHermeticLock() {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile(
@@ -230,7 +224,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void printsOneErrorForPackageWithoutSdist() {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertThat(assertExitCode(1, sync(), "error: cannot build closed 1.0\n  cause: "))
@@ -242,7 +235,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void doesNotAnnounceBuildWhenWheelIsCached() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     assertThat(assertExitCode(0, sync(), ": 1 built\n"))
@@ -253,7 +245,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void reusesBuiltWheelsWhenFailedSyncIsRetried() {
     // The first backend fails before the build lock is written, and the second one after that.
     String workingRequirement = publishRelease("good", "");
@@ -271,7 +262,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void announcesRebuildWhenPackageSettingsChange() throws IOException {
     writeRequirements(publishRelease("demo", ""), publishRelease("other", ""));
     assertExitCode(0, sync());
@@ -282,7 +272,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void announcesRebuildWhenCachedWheelIsDeleted() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
@@ -292,7 +281,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void printsHintAboutUvDefaultGroupsOnlyOnce() {
     fixture.writeFile("app/asaman.toml", "[sync.\"uv.lock\"]\nhermetic = false\n");
     fixture.writeFile("app/pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
@@ -314,7 +302,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void suggestsRightCommandForUpdatingStaleLockFile() {
     fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
     assertExitCode(0, fixture.lock());
@@ -335,7 +322,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void doesNotMentionBackupWhenDeletedWheelCanBeRebuilt() {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
@@ -344,7 +330,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void announcesChangesToSettingsFileBeforeBuilding() {
     writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
     CliTestRunner.Result result = sync("-v");
@@ -354,7 +339,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void doesNotSaveAutomaticFixWhenBuildStillFails() throws IOException {
     fixture.publishWheel("six", "1.0");
     fixture.publishWheel("toml", "1.0");
@@ -382,7 +366,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void addsMissingBuildDependencyRegardlessOfReleaseDate() {
     fixture.publishWheel("six-1.0-py3-none-any.whl", "six", "1.0", "2025-01-01T00:00:00Z");
     writeRequirements(publishRelease("needy", "import six"));
@@ -391,7 +374,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void addsMissingTransitiveBuildDependency() throws IOException {
     fixture.publishSdist("six", "1.0");
     publishSdist("toml", "import six");
@@ -435,7 +417,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void suggestsPublishedWheelWhenBuiltOneNeedsNewerGlibc() {
     String tag =
         "py3-none-manylinux_2_99_" + System.getProperty("os.arch").replace("amd64", "x86_64");
@@ -500,7 +481,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void doesNotRepeatWarningsOnSecondSync() throws Exception {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile("app/.gitignore", "dist\n*.whl\n");
@@ -522,7 +502,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void warnsBeforeBuildingPackageThatCompilesSlowly() {
     Path wheel =
         fixture.publishWheel(
@@ -543,7 +522,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void restoresDeletedBuildSettingsWithFixOption() throws IOException {
     fixture.publishWheel("six", "1.0");
     writeRequirements(publishRelease("needy", "import six"));
@@ -557,7 +535,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void doesNotAutoFixFailingBuildDependency() throws IOException {
     fixture.publishWheel("six", "1.0");
     Path tool = new SdistBuilder("marker", "1.0").appendToBackend("import six").write(tempDir);
@@ -575,7 +552,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Rotating
   void rejectsOnlyBinaryOptionForPackageWithoutWheel() throws IOException {
     writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0")));
 

@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.legacy.LegacyCommandTranslator;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.testing.Rotating;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -228,7 +227,6 @@ class HintsTest {
   }
 
   @Test
-  @Rotating
   void suggestsOnlyValidReplacementsForUnknownOption() {
     for (String command : COMMANDS_THAT_BUILD.split(" ")) {
       for (String option :

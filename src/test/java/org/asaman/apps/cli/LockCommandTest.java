@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.CliTestRunner.Result;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +86,6 @@ final class LockCommandTest {
   }
 
   @Test
-  @Rotating
   void fetchesEachIndexPageOnceWhenBuildingFromLock() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
@@ -491,7 +489,6 @@ final class LockCommandTest {
   }
 
   @Test
-  @Rotating
   void replacesCorruptLockFileWhenUpgrading() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
@@ -505,7 +502,6 @@ final class LockCommandTest {
   }
 
   @Test
-  @Rotating
   void keepsBuildFromSourceSettingAfterMergeConflict() {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0");

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.testing.PreparedCache;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.TestVenv;
@@ -88,7 +87,6 @@ final class MultiInterpreterBuildTest {
   }
 
   @Test
-  @Rotating
   void ignoresDuplicatePythonOption() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     CommandResult result =
@@ -98,7 +96,6 @@ final class MultiInterpreterBuildTest {
   }
 
   @Test
-  @Rotating
   void requiresSingleInterpreterForReproducibilityCheck() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     CommandResult result =

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,7 +93,6 @@ class NonLinuxHostTest {
   }
 
   @Test
-  @Rotating
   void explainsOnMacosThatSyncRequiresLinux() throws Exception {
     Path requirements = Files.writeString(tempDir.resolve("requirements.txt"), sdist + "\n");
     ProcessResult failedRun =

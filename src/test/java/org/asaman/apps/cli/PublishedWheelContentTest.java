@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +60,6 @@ final class PublishedWheelContentTest {
   }
 
   @Test
-  @Rotating
   void doesNotImportCodeThatTheSdistHas() throws IOException {
     CliTestRunner.Result result =
         build(
@@ -107,7 +105,6 @@ final class PublishedWheelContentTest {
   }
 
   @Test
-  @Rotating
   void warnsOfSkippedProgramIfNoWheelIsPublished() {
     SdistBuilder sdist =
         new SdistBuilder("demo", "1.0")

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// python-dateutil 2.8.2 was built with a setuptools version that cannot run on Python 3.12.
 class RebuildNeedsOlderPythonTest {
   @Test
-  @Rotating
   void suggestsOlderPythonWhenBuildDependencyCannotRun(@TempDir Path tempDir) throws IOException {
     System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     try (FakeIndex index = new FakeIndex()) {

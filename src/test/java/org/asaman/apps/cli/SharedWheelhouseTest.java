@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,7 +195,6 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  @Rotating
   void enablesWheelBuildTagsByDefaultForNewProjects() throws Exception {
     fixture.runShell("rm " + VERIFIED_REQUIREMENTS);
     assertExitCode(0, fixture.sync("--wheels-from", wheelhouse));
@@ -222,7 +220,6 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  @Rotating
   void addsNoBuildTagToWheelOfLocalProject() throws Exception {
     Path project = new SdistBuilder("own", "1.0").writeProject(tempDir.resolve("own"));
     fixture.buildFixture.writeFile("own/asaman.toml", "build-tag = 'auto'\n");

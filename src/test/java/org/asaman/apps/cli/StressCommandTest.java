@@ -15,7 +15,6 @@ import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.ScriptedSdist;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
@@ -107,7 +106,6 @@ final class StressCommandTest {
   }
 
   @Test
-  @Rotating
   void allowsBuildBackendToReconfigureStdout() throws IOException {
     ScriptedSdist project = new ScriptedSdist("clean", "sys.stdout.reconfigure(errors='replace')");
     assertThat(readCauses(runStress(0, project, "--naked"), "naked")).isEmpty();
@@ -123,7 +121,6 @@ final class StressCommandTest {
           time,kernel      | files["x.txt"] = str(time.time()) + os.uname().release
           cpu-count,jobs   | if os.cpu_count() == 1 and "MAX_JOBS" in os.environ: files["x.txt"] = "both"
           """)
-  @Rotating
   void identifiesTwoCausesOfNondeterminismInOneBuild(String expectedCauses, String code)
       throws IOException {
     JsonNode wheel = runStress(1, new ScriptedSdist("suspect", code));
@@ -140,7 +137,6 @@ final class StressCommandTest {
           path,home            | files["x.txt"] = os.getcwd() + os.path.expanduser("~")
           hostname,timezone    | if socket.gethostname() != "asaman" and time.timezone: files["x.txt"] = "both"
           """)
-  @Rotating
   void findsTwoReasonsWhyPipStyleBuildIsNotReproducible(String expectedCauses, String code)
       throws IOException {
     JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--naked");
@@ -148,7 +144,6 @@ final class StressCommandTest {
   }
 
   @Test
-  @Rotating
   void reportsBuildThatFailsOnSingleCpu() throws IOException {
     JsonNode wheel =
         runStress(
@@ -183,7 +178,6 @@ final class StressCommandTest {
   }
 
   @Test
-  @Rotating
   void rejectsUnsupportedBuildCondition() {
     CliTestRunner.Result unknownVariationResult =
         run("stress", "-s", writeDeterministicSdist(), "--vary", "moon");

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +99,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void namesAllPackagesOnceBeforeAnyCompiles() {
     writeRequirements(
         publish("bundler", sdist("bundler").file("vendor/lib/configure", ""), PLATFORM),
@@ -123,7 +121,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void delaysCompilersUntilTheLastSdistIsRead() {
     writeRequirements(
         publish("late", sdist("late").file("a.c", MUCH_C), PLATFORM),
@@ -137,7 +134,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void namesBuildWhenItStartsIfTheFirstDownloadFailed() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
     fixture.index.injectFaults(
@@ -174,7 +170,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void judgesReleaseWithoutWheelsByItsBuildScripts() {
     Path _ = fixture.publishWheel("headers", "1.0");
     writeRequirements(
@@ -193,7 +188,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void weighsEachKindOfSource() {
     writeRequirements(
         publish("cpp", sdist("cpp").file("a.cpp", "int x;\n".repeat(6_000)), PLATFORM),
@@ -229,7 +223,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void countsOnlyThePythonFilesThatTheBuildCompiles() {
     String hook = "[tool.hatch.build.targets.wheel.hooks.mypyc]\n";
     writeRequirements(
@@ -256,7 +249,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void keepsOneJobForTheLongestBuild() {
     writeRequirements(
         publishExtension("first", 900),
@@ -284,7 +276,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void suggestsOnlyWheelsThatFit() {
     writeRequirements(
         publish("foreign", sdist("foreign").file("a.c", MUCH_C), "win_amd64"),
@@ -294,7 +285,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void namesPackagesOfEveryPythonWithTheWheelsThatFitIt() {
     fixture.writeFile("app/asaman.toml", "");
     Path wheel =
@@ -319,7 +309,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void suggestsNoOptionUnderLocked() throws IOException {
     // A difference from the published module would get a warning with hints of its own.
     String publishedModule = "# large-1.0-py3-none-" + PLATFORM + ".whl\n";
@@ -339,7 +328,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void leavesFailedDownloadToTheBuild() {
     writeRequirements(
         publish("gone", sdist("gone"), PLATFORM),
@@ -355,7 +343,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void dryRunSucceedsIfTheIndexRefuses() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
     fixture.index.requireAuthorization("Basic other");
@@ -386,7 +373,6 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  @Rotating
   void suggestsRepositoryOnlyIfTheSdistIsAtFault() {
     SdistBuilder empty = sdist("empty");
     empty.file(
