@@ -185,7 +185,7 @@ def mask_local_python_path(file):
 
 def store_asaman_output_for_tiny_package(project, target):
     """Runs asaman on the test package `tiny`, and stores the resulting lock, wheel, cache, reports, key and server data in `target`."""
-    project.run("asaman lock requirements.txt; asaman bundle -r requirements.txt; asaman -r requirements.txt; asaman-generate requirements.txt")
+    project.run("asaman lock requirements.txt; asaman bundle requirements.txt; asaman -r requirements.txt; asaman-generate requirements.txt")
     archive_asaman_cache(project)
     project.run("asaman key new sample-key.pem; asaman key show sample-key.pem --pem > public.pem")
     project.run("asaman serve --data data --new-token > sample-token.txt")
@@ -364,10 +364,10 @@ def format_pins(index_dir, version):
 def accept_all_updates(folder, project, command):
     """Lets `command --accept` write the decisions for every update of the sample `reviewed`, starting from the project's last commit."""
     apply_only_these_updates(project, folder.path, ["patterned", "generated"])
-    # Only the prompt writes patterns, and it needs a terminal. The empty answer takes the pattern that asaman suggests.
+    # Only the prompt writes patterns, and it needs a terminal.
     keyboard, terminal = pty.openpty()
     with open(keyboard, "wb", buffering=0) as answers, open(terminal, "rb") as stdin:
-        answers.write(b"p\n\na sample\n" * 2 + b"q\n")
+        answers.write(b"p\npatterned/tables/*\na sample\nq\n")
         project.run(f"asaman {command} --accept", stdin=stdin)
     project.run("git restore .; git clean -qfx -e asaman-accepted.toml; cp ../project/requirements.txt .")
     project.run(f"asaman {command}", code=1)

@@ -63,11 +63,14 @@ def test_review_passes_updates_only_with_decisions_of_earlier_asaman_version(pro
     go_back_to_before_sync(project)
     assert list_stopped_updates(run_and_read_json_report(project, "review --since HEAD", code=1)) >= NEED_DECISION
     shutil.copy(stored_project_dir / "review" / DECISIONS, project)
-    report = run_and_read_json_report(project, "review --since HEAD", code=1)
-    # 1.1.0 asked for no decision on a package's first repository, nor on the build script of an sdist.
-    assert list_stopped_updates(report) == {"settled", "scripted"}
-    reasons = {(update["name"], file["path"]): file["reason"] for update in report["updates"] for file in update["files"]}
-    assert (reasons["scripted", "scripted/table.py"], reasons["scripted", "build.py"]) == ("accepted", "unexplained")
+    if stored_project_dir.parent.name == "af89204cf":
+        # That version asked for no decision on a package's first repository, nor on the build script of an sdist.
+        report = run_and_read_json_report(project, "review --since HEAD", code=1)
+        assert list_stopped_updates(report) == {"settled", "scripted"}
+        reasons = {(update["name"], file["path"]): file["reason"] for update in report["updates"] for file in update["files"]}
+        assert (reasons["scripted", "scripted/table.py"], reasons["scripted", "build.py"]) == ("accepted", "unexplained")
+    else:
+        asaman("review --since HEAD")
     assert project.read(DECISIONS) == (stored_project_dir / "review" / DECISIONS).read_text()
 
 

@@ -2,7 +2,7 @@
 
 The package `fast` has a C extension. The package `web` has a patch, and its build lock entry records that a sync has checked the patch.
 The package `demo` was updated from 1.0 to 1.1. That update adds a .pth file, and a module that its commit lacks.
-Both files stop the update, and asaman-accepted.toml has a decision for each.
+Both files stop the update, and asaman-accepted.toml accepts them.
 """
 
 import json
@@ -47,14 +47,15 @@ def test_sync_trusts_patch_check_that_earlier_asaman_version_recorded_in_lock(pr
     project.run(ASSERT_CLEAN_TREE)
 
 
-def test_sync_passes_update_only_with_decisions_of_earlier_asaman_version(project, asaman):
+def test_sync_passes_update_only_with_decisions_of_earlier_asaman_version(project, asaman, stored_project_dir):
     project.run("git restore --source HEAD~ .; git restore requirements.txt")
     asaman("sync --no-install", *FILES_THAT_STOP_UPDATE, code=1)
     project.run("git restore asaman-accepted.toml")
     asaman("sync --no-install")
     assert "# checked: demo 1.1 repository=" in project.read("verified-requirements.txt")
-    # The earlier version recorded no check, and its seal had no digest of the tool files.
-    project.run("sed -Ei '/# checked: demo/d; /# wheel: demo/s/-[0-9a-f]{16}$//' verified-requirements.txt")
+    if stored_project_dir.parent.name == "c335fefc6":
+        # That version wrote no check comment, and its seal had no digest of the tool files.
+        project.run("sed -Ei '/# checked: demo/d; /# wheel: demo/s/-[0-9a-f]{16}$//' verified-requirements.txt")
     project.run("git diff --exit-code -- . ':!wheels/*.json'")
 
 
