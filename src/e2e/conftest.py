@@ -13,7 +13,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from harness import CHECKOUT, needs, resident_client, seed
+from harness import CHECKOUT, needs, resident_client
 from harness.checkouts import find_built_program
 from harness.code_hosts import block_code_hosts
 from harness.index import Index
@@ -41,11 +41,6 @@ def pytest_configure(config):
     if RUN_FOLDER_VARIABLE not in os.environ:
         os.environ.update({RUN_FOLDER_VARIABLE: str(create_world_readable_temp_folder("asaman")), "E2E_CLEAN": "1"})
         config.add_cleanup(lambda: remove_folder_if_cleanup_is_enabled(os.environ[RUN_FOLDER_VARIABLE]))
-
-
-def pytest_terminal_summary(terminalreporter, config):
-    if not config.option.collectonly:
-        terminalreporter.write_line(f"to repeat the random tests of this run, set E2E_SEED={seed()}")
 
 
 def remove_folder_if_cleanup_is_enabled(folder):
