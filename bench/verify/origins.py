@@ -38,7 +38,7 @@ def run_asaman_verify_with_quick_option(asaman: str, wheels: WheelsByHash, optio
     with tempfile.TemporaryDirectory() as folder:
         lock, report = Path(folder, "requirements.txt"), Path(folder, "quick.json")
         lock.write_text("\n".join(pins.values()) + "\n", encoding="utf-8")
-        command = [asaman, "verify", "--quick", "--all-platforms", "-r", str(lock), "--json", str(report)]
+        command = [asaman, "verify", "--quick", "--all-platforms", str(lock), "--json", str(report)]
         process = subprocess.run([*command, *options], capture_output=True, text=True, check=False)
         if not report.exists():
             sys.exit(process.stderr)
@@ -48,7 +48,7 @@ def run_asaman_verify_with_quick_option(asaman: str, wheels: WheelsByHash, optio
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python3 -m bench.verify.origins", description=__doc__, epilog="Other options go to asaman verify.")
     parser.add_argument("--asaman", default=str(CHECKOUT / "asaman"))
-    parser.add_argument("--report", type=Path, default=CHECKOUT / "docs/reports/survey.json")
+    parser.add_argument("report", type=Path, help="the JSON or HTML report of a full asaman verify")
     args, options = parser.parse_known_args()
     rebuild_results = read_wheel_entries_from_verify_report(args.report)
     quick_results = run_asaman_verify_with_quick_option(args.asaman, rebuild_results, options)

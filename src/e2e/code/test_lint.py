@@ -1,6 +1,7 @@
-"""Runs linters on Python files, shell scripts and workflows, except for the files in tools/lint-exempt.txt."""
+"""Runs linters on Python files, shell scripts, workflows and the manual, except for the files in tools/lint-exempt.txt."""
 
 import re
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -57,6 +58,12 @@ def test_python_sources_pass_mypy(checkout, project):
 @pytest.mark.shellcheck
 def test_shell_scripts_pass_shellcheck(checkout):
     checkout.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *list_scripts_to_lint(checkout, ".sh", rb"#!.*sh\s")])
+
+
+@pytest.mark.fast
+def test_manual_links_each_target_once_on_a_page():
+    links = Counter((page.name, target) for page in CHECKOUT.glob("docs/**/*.md") for target in re.findall(r"\]\((\S+?)\)", page.read_text()))
+    assert links and [link for link, count in links.items() if count > 1] == []
 
 
 @pytest.mark.fast

@@ -15,9 +15,9 @@ PAGE_FITS_WINDOW_JS = "[document.documentElement, $('.content')].every(part => p
 
 @pytest.fixture(scope="module")
 def built_site_pages(workspace):
-    """Builds the documentation site and returns its HTML files, except those in the `reports` directory. Any Sphinx warning fails the build."""
+    """Builds the documentation site and returns its HTML files. Any Sphinx warning fails the build."""
     workspace.run([CHECKOUT / "tools/site", workspace / "site"])
-    return sorted(page for page in workspace.path.glob("site/**/*.html") if page.parent.name != "reports")
+    return sorted(workspace.path.glob("site/**/*.html"))
 
 
 def test_site_builds_every_page_without_warnings(built_site_pages):
@@ -35,11 +35,3 @@ def test_site_pages_fit_window_without_horizontal_scrolling(built_site_pages, br
         for page in built_site_pages:
             tab.open_file(page)
             assert tab.evaluate(PAGE_FITS_WINDOW_JS), page.name
-
-
-@pytest.mark.parametrize("name", sorted(data.stem for data in CHECKOUT.glob("docs/reports/*.json")))
-def test_site_links_to_each_generated_package_report(workspace, built_site_pages, browser, name):
-    assert any(f'href="../reports/{name}.html"' in page.read_text() for page in built_site_pages)
-    with Tab(browser) as tab:
-        tab.open_file(workspace / f"site/reports/{name}.html")
-        assert tab.evaluate("$('.packages') !== null")

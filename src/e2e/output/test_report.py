@@ -1,18 +1,17 @@
 """Tests the report page that asaman's `--html` option writes, by opening the page in a headless browser."""
 
 import json
-import runpy
 
 import pytest
 from harness import CHECKOUT, packages
 from harness.browser import WINDOW_SIZES, BrowserConsoleError, Tab
+from output.report_page import render as render_report_html
 
 pytestmark = [pytest.mark.chromium, pytest.mark.faketime, pytest.mark.heavy]
 REQUIREMENTS = """\
 six==1.16.0 --hash=sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926
 docopt==0.6.2 --hash=sha256:49b3a825280bd66b3aa83585ef59c4a8c82f2c8a522dbe754a8bc8d08c85c491
 """
-render_report_html = runpy.run_path(str(CHECKOUT / "docs/report_pages.py"))["render"]
 
 
 class ReportTab(Tab):
@@ -21,7 +20,7 @@ class ReportTab(Tab):
         self.file = file
 
     def render_and_open_report(self, data):
-        """Renders a JSON report as HTML and opens the page. The renderer, docs/report_pages.py, writes the same HTML as `--html`."""
+        """Renders a JSON report as HTML and opens the page. The renderer, report_page.py, writes the same HTML as `--html`."""
         self.file.write_text(render_report_html(json.dumps(data)))
         self.open_file(self.file)
 
@@ -52,7 +51,7 @@ def report_tab(browser, project):
 def html_report_from_asaman_run(workspace, request):
     """Runs `asaman stress` or `asaman verify` on real PyPI packages, and returns the path of the HTML report."""
     # The HTML report can filter packages by result. markupsafe has no pure-Python wheel, so it adds a second result to filter by.
-    arguments = {"stress": "-r requirements.txt --naked", "verify": "idna==3.10 six==1.16.0 markupsafe==2.0.0 --wheels pure"}
+    arguments = {"stress": "-r requirements.txt --without-asaman", "verify": "idna==3.10 six==1.16.0 markupsafe==2.0.0 --wheels pure"}
     directory = workspace.at(request.param).write({"requirements.txt": REQUIREMENTS})
     directory.run(f"asaman {request.param} {arguments[request.param]} --html page.html --quiet")
     return directory / "page.html"
@@ -60,12 +59,12 @@ def html_report_from_asaman_run(workspace, request):
 
 @pytest.fixture
 def stress_report_data():
-    return json.loads((CHECKOUT / "docs/reports/popular.json").read_text())
+    return json.loads((CHECKOUT / "src/e2e/output/reports/stress.json").read_text())
 
 
 @pytest.fixture
 def verify_report_data():
-    return json.loads((CHECKOUT / "docs/reports/survey.json").read_text())
+    return json.loads((CHECKOUT / "src/e2e/output/reports/verify.json").read_text())
 
 
 @pytest.fixture(scope="module")
@@ -191,12 +190,12 @@ def test_html_report_never_rounds_percentage_to_0_or_100(report_tab, verify_repo
 
 def test_html_report_highlights_extra_file_in_wheel(report_tab, verify_report_data):
     report_tab.render_and_open_report(verify_report_data)
-    report_tab.assert_element_contains("title", f"4 of 200 wheels need a look · {verify_report_data['title']}")
+    report_tab.assert_element_contains("title", "4 of 200 wheels need a look · Wheels and their sources")
     report_tab.assert_element_contains(
         "#overview",
         "requests-toolbelt 1.0.0 ! differs … appengine.py … Match189 … Packages … 1 of 198 wheels … not-in-sdist1 … Why not the same bytes … "
         "clock110File times differ: the build had no SOURCE_DATE_EPOCH … By backend … setuptools94 of 9894 match and 4 repacked … "
-        "hatchling38 of 42 … By year … 20202 of 2 … 20212 of 2 … Skipped … every platform (31)",
+        "hatchling38 of 42 … By year … 20202 of 2 … 20212 of 2",
     )
     report_tab.assert_package_page_contains(
         "requests-toolbelt-1.0.0",
@@ -366,7 +365,7 @@ def test_html_report_displays_injected_markup_as_plain_text(report_tab, request,
     _, original_markup_names = report_tab.evaluate(COLLECT_TEXT_AND_MARKUP_JS)
     if "wheels" in data:
         wheel = max(data["wheels"], key=lambda wheel: len(json.dumps(wheel)))
-        documents = [{**data, "title": HOSTILE_STRINGS[3], "program": HOSTILE_STRINGS[0], "causes": {text: text for text in HOSTILE_STRINGS},
+        documents = [{**data, "program": HOSTILE_STRINGS[0], "causes": {text: text for text in HOSTILE_STRINGS},
                       "wheels": [replace_all_json_strings(wheel, text) for text in HOSTILE_STRINGS], "summary": HOSTILE_STRINGS,
                       "failures": [replace_all_json_strings(group, text) for group in data.get("failures", [])[:1] for text in HOSTILE_STRINGS]}]
     else:

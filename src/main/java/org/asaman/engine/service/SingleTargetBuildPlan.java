@@ -43,8 +43,8 @@ public record SingleTargetBuildPlan(
   ///   test
   public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
 
-  /// A destination that passes each wheel to `task`, which compares it with builds of a modified
-  /// source. The original wheels usually come from the cache.
+  /// Hands each wheel to `task`, which rebuilds it from changed source and compares the two. The
+  /// original wheels usually come from the cache.
   public record ToComparison(ComparisonTask<?> task) implements Destination {}
 
   /// A check of a built wheel that may run further builds. It must not keep `builder` after it

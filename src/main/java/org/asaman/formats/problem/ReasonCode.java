@@ -4,9 +4,8 @@ import java.util.List;
 
 /// The kinds of findings and errors that `asaman-accepted.toml` identifies by a [CodedReason].
 ///
-/// Never rename a constant or change its fields, because entries in that file contain their hash.
-/// Never edit a constant's sentence either: older versions of asaman hashed it, and no user sees
-/// it. Give a new constant an empty sentence, because no older entry can refer to it.
+/// Accepted findings store hashes of these names, fields and sentences, so changing one invalidates
+/// them. No user sees the sentences. Give a new constant an empty sentence.
 public enum ReasonCode {
   // Differences between an updated release and the previous release
   STARTUP_FILE(ability("is new or changed, and runs whenever Python starts", "%s")),

@@ -10,7 +10,7 @@ import org.asaman.sync.read.WheelFile;
 public final class OnlyBinaryWheels {
   private OnlyBinaryWheels() {}
 
-  /// Describes one published wheel.
+  /// Prepares a downloaded wheel for verification, and says whether this machine can rebuild it.
   ///
   /// @param isNamedInSettings false if only the build lock says to take the published wheel
   public static WheelsFromAsamanSync.OnlyBinaryWheel toVerify(

@@ -139,9 +139,6 @@ function overview(wheels) {
       view !== VERDICTS && make("dd.note", RESULTS[result][1])))),
     view.limits?.(wheels),
     wheels.length > 0 && [packages(wheels), view.overview(wheels.filter((wheel) => wheel.counted !== false))],
-    block(["Skipped", "Projects without a wheel to rebuild."], data.skipped && facts(
-      ...groups(data.skipped, (project) => project.why).map(([why, projects]) =>
-        [`${why} (${projects.length})`, tags(projects.map((project) => project.name))]))),
   ];
 }
 
@@ -221,7 +218,7 @@ function section(anchor) {
 
 /* The page */
 
-const title = data.title || view?.title || "Two files compared";
+const title = view?.title || "Two files compared";
 const front = Object.assign(make("section", view ? overview(data.wheels) : comparison()), { id: "overview" });
 const main = make("main", front);
 const brand = [make("b", "asaman"), " ", title];

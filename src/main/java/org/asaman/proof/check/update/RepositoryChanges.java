@@ -84,6 +84,8 @@ record RepositoryChanges(
     return time.isPresent() && previous.precedes(time.get());
   }
 
+  /// Returns the problems with the repository that stop this update.
+  ///
   /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
   List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
     if (outage.isPresent()) {

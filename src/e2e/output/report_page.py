@@ -1,17 +1,12 @@
-"""A Sphinx extension that makes a page of each JSON report in docs/reports.
-
-It fills asaman's own template as `report/HtmlReportFormatter.java` does, so the site needs no Java.
-`./check report` tests that both give the same page.
-"""
+"""Fills asaman's HTML template with any JSON report, as `report/HtmlReportFormatter.java` does, so that tests can show edited reports."""
 
 import base64
 import hashlib
 import re
-from pathlib import Path
-from typing import Any
 
-DOCS = Path(__file__).resolve().parent
-RESOURCES = DOCS.parent / "src/main/resources/org/asaman"
+from harness import CHECKOUT
+
+RESOURCES = CHECKOUT / "src/main/resources/org/asaman"
 STYLES = ("proof/evidence/base.css", "apps/report/page.css")
 SCRIPTS = ("words.js", "elements.js", "stress.js", "verify.js", "page.js")
 
@@ -35,18 +30,3 @@ def render(report: str) -> str:
     script = f'"use strict";\nconst RULES = {rules};\n' + "\n".join(resource(f"apps/report/{name}") for name in SCRIPTS)
     data = re.sub(r"[^\x00-~]|[<>&]", json_escape, report)
     return resource("apps/report/page.html") % (policy_hash(style), policy_hash(script), "none", style, data, script)
-
-
-def write_pages(app: Any, problem: Exception | None) -> None:
-    if problem is not None:
-        return
-    folder = Path(app.outdir, "reports")
-    folder.mkdir(exist_ok=True)
-    for file in (DOCS / "reports").glob("*.json"):
-        report = file.read_text(encoding="utf-8")
-        (folder / file.name).write_text(report, encoding="utf-8")
-        (folder / f"{file.stem}.html").write_text(render(report), encoding="utf-8")
-
-
-def setup(app: Any) -> None:
-    app.connect("build-finished", write_pages)
