@@ -28,9 +28,6 @@ inputs:
   stress:
     description: In build mode, set to "true" to rebuild every wheel twice under different conditions, and fail if it changes
     default: "false"
-  verify:
-    description: The former name of the "stress" input
-    default: "false"
   check:
     description: Set to "true" to fail unless verified-*.txt lists the hashes of the built wheels. Sync mode passes --locked
     default: "false"
@@ -110,7 +107,6 @@ runs:
         ASAMAN_CI_REQUIREMENTS: ${{ inputs.requirements }}
         ASAMAN_CI_OUTPUT: ${{ inputs.output }}
         ASAMAN_CI_STRESS: ${{ inputs.stress }}
-        ASAMAN_CI_VERIFY: ${{ inputs.verify }}
         ASAMAN_CI_CHECK: ${{ inputs.check }}
         ASAMAN_CI_QUICK: ${{ inputs.quick }}
         ASAMAN_CI_REPOSITORY: ${{ inputs.repository }}
@@ -129,7 +125,6 @@ runs:
         ASAMAN_CI_REPOSITORY: ${{ inputs.repository }}
         ASAMAN_CI_CHECK: ${{ inputs.check }}
         ASAMAN_CI_STRESS: ${{ inputs.stress }}
-        ASAMAN_CI_VERIFY: ${{ inputs.verify }}
         ASAMAN_CI_SINCE: ${{ inputs.since }}
         ASAMAN_CI_ARGUMENTS: ${{ inputs.arguments }}
         ASAMAN_CI_ACTION_TOKEN: ${{ inputs.token }}

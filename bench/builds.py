@@ -33,7 +33,7 @@ class Builds:
     def __init__(self, bench, requirements):
         self.bench = bench
         self.work = bench.work / "builds"
-        subprocess.run([bench.asaman, "-q", "-r", requirements, "--keep-sources", "-o", self.work / "all", "--store", self.work / "store"], check=True)
+        subprocess.run([bench.asaman, "-q", "-r", requirements, "--keep-sources", "-o", self.work / "all", "--cache-dir", self.work / "store"], check=True)
         self.records = [json.loads(path.read_text())["inputs"] for path in sorted((self.work / "all").glob("*.build.json"))]
         self.sdists = [self.work / "all" / record["sdist"]["filename"] for record in self.records]
         self.sources = [word for sdist in self.sdists for word in ("-s", sdist)]
@@ -65,7 +65,7 @@ class Builds:
         return Figures(self.hooks, PROCESSORS, **options)
 
     def ours(self, store, epoch):
-        return Figures([[self.bench.asaman, "-q", "--store", store, "--sde", epoch, "-o", self.work / "ours", *self.sources]])
+        return Figures([[self.bench.asaman, "-q", "--cache-dir", store, "--source-date-epoch", epoch, "-o", self.work / "ours", *self.sources]])
 
     def cold(self, run):
         shutil.rmtree(self.work / "cold", ignore_errors=True)

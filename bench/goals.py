@@ -150,7 +150,7 @@ class Goals:
         # The alternative, precompiling all their modules, would take longer.
         self.builds.floor(0, env=dict(os.environ, PYTHONDONTWRITEBYTECODE=""))
         runs = in_turn(self.runs, {
-            "environments at hand: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "--sde", EPOCH + 1 + run),
+            "environments at hand: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "--source-date-epoch", EPOCH + 1 + run),
             "environments at hand: the bare backends": self.builds.floor,
         })
         asaman_seconds, backend_seconds = get_median_wall_times(runs)

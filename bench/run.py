@@ -94,13 +94,13 @@ class Archives:
         with zipfile.ZipFile(wheel) as archive:
             size = sum(member.file_size for member in archive.infolist()) / 1e6
         other = self.work / "other" / wheel.name
-        subprocess.run([self.bench.asaman, "canonicalise", "-q", wheel, "-o", other.parent], check=True)
+        subprocess.run([self.bench.asaman, "canonicalize", "-q", wheel, "-o", other.parent], check=True)
 
         def strip(run):
             copy = shutil.copy(wheel, self.work / "copy.zip")
             return Figures([["strip-nondeterminism", "-t", "zip", "-T", EPOCH, copy]])
 
-        tools = {"asaman canonicalise": lambda run: Figures([[self.bench.asaman, "canonicalise", "-q", "--sde", EPOCH + run, wheel, "-o", self.work / "out"]])}
+        tools = {"asaman canonicalize": lambda run: Figures([[self.bench.asaman, "canonicalize", "-q", "--source-date-epoch", EPOCH + run, wheel, "-o", self.work / "out"]])}
         if shutil.which("strip-nondeterminism"):
             tools["strip-nondeterminism"] = strip
         tools["asaman diff"] = lambda run: Figures([[self.bench.asaman, "diff", wheel, other]], fine=1)
@@ -122,15 +122,15 @@ class Chain:
     def text(self, runs):
         figures = in_turn(runs, {
             "asaman": self.asaman,
-            "asaman, newest build requirements": lambda run: self.asaman(run, "--as-of", datetime.date.today().isoformat()),
+            "asaman, newest build requirements": lambda run: self.asaman(run, "--exclude-newer", datetime.date.today().isoformat()),
             "fromager bootstrap": lambda run: self.measure([["fromager", "bootstrap", self.PACKAGE]]),
         })
         return "### A chain from source\n\n%s, with every build requirement built from its sdist; nothing is at hand.\n\n%s" % (
             self.PACKAGE, table(figures))
 
     def asaman(self, run, *options):
-        lock = [self.bench.asaman, "lock", "-q", "--seed", "wheel", "--no-hash", "--build-deps=source", "--store", "store", *options]
-        build = [self.bench.asaman, "-q", "--no-hash", "--build-deps=source", "--store", "store", "-r", "r.txt"]
+        lock = [self.bench.asaman, "lock", "-q", "--seed", "wheel", "--no-hash", "--build-deps=source", "--cache-dir", "store", *options]
+        build = [self.bench.asaman, "-q", "--no-hash", "--build-deps=source", "--cache-dir", "store", "-r", "r.txt"]
         return self.measure([[*lock, "r.txt"], build])
 
     def measure(self, commands):
@@ -154,7 +154,7 @@ class Many:
             (work / "r.txt").write_text("".join(projects.write_index(work / "index", number)))
             with projects.served(work / "index") as url:
                 environment = dict(os.environ, PIP_INDEX_URL=url)
-                command = [self.bench.asaman, "-q", "--as-of", "2025-01-01", "--store", "store", "-r", "r.txt"]
+                command = [self.bench.asaman, "-q", "--exclude-newer", "2025-01-01", "--cache-dir", "store", "-r", "r.txt"]
                 figures.update(in_turn(1, {
                     "%d packages: %s" % (number, what): lambda run: Figures([(work, command)], env=environment)
                     for what in ("built", "nothing changed")}))

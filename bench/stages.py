@@ -50,9 +50,9 @@ def text(builds, runs):
         for run in range(runs):
             store = builds.work / "stages"
             shutil.rmtree(store, ignore_errors=True)
-            command = [builds.bench.asaman, "-v", "-o", builds.work / "ours", "--store", store, *sources]
+            command = [builds.bench.asaman, "-v", "-o", builds.work / "ours", "--cache-dir", store, *sources]
             cold.append(stages(command))
-            warm.append(stages([*command, "--sde", EPOCH + 100 + run]))
+            warm.append(stages([*command, "--source-date-epoch", EPOCH + 100 + run]))
         columns.update({number + ", cold": cold, number + ", warm": warm})
     lines = ["| seconds | %s |" % " | ".join(columns), "| --- |" + " --- |" * len(columns)]
     for stage, meaning in STAGES.items():

@@ -18,7 +18,7 @@ MAX_SUMMARY_BYTES = 1_000_000
 
 def require_valid_switches() -> None:
     """Fails unless each boolean input is true, false or empty, so that a typo cannot silently turn off a check."""
-    for name in ("check", "stress", "verify", "quick", "repository"):
+    for name in ("check", "stress", "quick", "repository"):
         if get_input(name.upper()) not in ("true", "false", ""):
             raise JobError(f'the input "{name}" must be true or false')
 
@@ -74,7 +74,7 @@ def build() -> int:
     requirements, output, is_sync = get_input("REQUIREMENTS"), get_input("OUTPUT"), get_input("MODE") == "sync"
     set_output("wheels", os.path.realpath(output).replace("\n", ""))
     if is_sync:
-        arguments = ["sync", f"--requirement={requirements}"] if requirements else ["sync"]
+        arguments = ["sync"]
         arguments += ["-o", output] if output != "wheels" else []
         arguments += ["--locked"] if get_input("CHECK") == "true" else []
     else:
@@ -83,12 +83,14 @@ def build() -> int:
         if not requirements and os.path.isfile("requirements.txt"):
             requirements = "requirements.txt"
         arguments = [*(["-r", requirements] if requirements else []), "-o", output, "--json", report]
-    if "true" in (get_input("STRESS"), get_input("VERIFY")):
+    if get_input("STRESS") == "true":
         if is_sync:
             raise JobError('the input "stress" is for the mode build')
         arguments.append("--check")
 
-    code, table = run_and_capture(arguments + get_lines("ARGUMENTS"))
+    arguments += get_lines("ARGUMENTS")
+    arguments += ["--", requirements] if is_sync and requirements else []
+    code, table = run_and_capture(arguments)
     add_to_summary(b"### asaman\n\n" + format_as_code(table))
     if code == 0 and get_input("CHECK") == "true" and not is_sync:
         subprocess.run([f"{ASAMAN}-generate", "--check", "-w", output, *([requirements] if requirements else [])], check=True)

@@ -31,8 +31,8 @@ def test_offline_build_from_archived_downloads_matches_online_build(project, asa
     lock = project.read("requirements.build.toml")
     asaman("lock requirements.txt")
     assert project.read("requirements.build.toml") == lock
-    asaman("bundle -r requirements.txt -o bundle.tar")
-    project.run(f"{WITHOUT_NETWORK} asaman -r requirements.txt --locked --bundle bundle.tar --store bundled")
+    asaman("bundle requirements.txt -o bundle.tar")
+    project.run(f"{WITHOUT_NETWORK} asaman -r requirements.txt --locked --bundle bundle.tar --cache-dir bundled")
     assert file_hashes(project / "wheels") == file_hashes(project_with_example_wheels / "wheels")
 
 
@@ -53,7 +53,7 @@ def test_seed_option_breaks_build_dependency_cycle_with_prebuilt_wheel(project, 
     project.write({"cycle.txt": example_pins("six")})
     asaman("lock --build-deps=source cycle.txt", "to be built\nhint: to break the cycle with a published wheel", 'seed = ["wheel"]', code=1)
     asaman("lock --build-deps=source --seed wheel cycle.txt")
-    asaman("-r cycle.txt --build-deps=source --store chain", re.compile(r"(?m)used as prebuilt wheels: wheel [\d.]+ \(seed\)$"))
+    asaman("-r cycle.txt --build-deps=source --cache-dir chain", re.compile(r"(?m)used as prebuilt wheels: wheel [\d.]+ \(seed\)$"))
     six_wheel = "six-1.16.0-py2.py3-none-any.whl"
     assert file_hashes(project / "wheels") == {six_wheel: EXPECTED_WHEEL_HASHES[six_wheel]}
 
@@ -67,7 +67,7 @@ def test_wheels_are_identical_whether_build_dependencies_are_prebuilt_or_built_f
     project.write({"chain.txt": example_pins("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})
     asaman("-r chain.txt --exclude-newer 2025-06-01 -o dated")
     asaman("lock --build-deps=source --exclude-newer 2025-06-01 chain.txt")
-    asaman("-r chain.txt --build-deps=source --store chain -o source", "used as prebuilt wheels: none\n")
+    asaman("-r chain.txt --build-deps=source --cache-dir chain -o source", "used as prebuilt wheels: none\n")
     assert len(file_hashes(project / "source")) == 6
     assert file_hashes(project / "source") == file_hashes(project / "dated")
     records = "".join(file.read_text() for file in project.path.glob("source/*.json"))

@@ -67,7 +67,7 @@ def test_build_record_lists_rust_crates_with_checksums(manylinux_wheels):
 def test_manylinux_wheels_are_identical_across_user_umask_locale_and_time_zone(project, small_packages_build_args, manylinux_wheels):
     project.path.chmod(0o777)
     other_user_project = project.at(HOME=project, XDG_CACHE_HOME=None, CARGO_HOME=None, LANG="de_DE.UTF-8", TZ="Asia/Tokyo")
-    other_user_project.run(f"{as_user()} asaman {small_packages_build_args} --store store -o wheels", umask=0o077)
+    other_user_project.run(f"{as_user()} asaman {small_packages_build_args} --cache-dir store -o wheels", umask=0o077)
     assert file_hashes(project / "wheels") == file_hashes(manylinux_wheels, "linked-*.whl") | file_hashes(manylinux_wheels, "markupsafe-*.whl")
     assert any("libffi" in name for name in read_archive(project.find_one("wheels/linked-*.whl")))
 

@@ -16,7 +16,7 @@ setuptools.setup(name="pooled", version="1.0", py_modules=[])
 
 def build_and_import_c_extension(project, python):
     project.write({"requirements.txt": example_pins("markupsafe")})
-    project.run(f"asaman build requirements.txt --as-of 2025-10-01 --python {python} -o wheels --cache-dir cache")
+    project.run(f"asaman build requirements.txt --exclude-newer 2025-10-01 --python {python} -o wheels --cache-dir cache")
     project.at("unpacked").write(read_archive(project.find_one("wheels/*.whl")))
     project.run(f"PYTHONPATH=unpacked {python} -c 'import markupsafe._speedups'")
 

@@ -31,7 +31,7 @@ def wheel_builder(workspace, pytestconfig):
         if user != "root":
             for path in (folder, folder / "home"):
                 os.chown(path, 65534, 65534)
-        options = f"-o wheels -j {jobs} --sandbox {sandbox} --python /usr/bin/python3 --store store"
+        options = f"-o wheels -j {jobs} --sandbox {sandbox} --python /usr/bin/python3 --cache-dir store"
         folder.run(
             f"umask {umask}; {USER_COMMAND_PREFIXES[user]} env {variables} {checkout_copy}/asaman -r {checkout_copy}/requirements.txt {options}"
         )

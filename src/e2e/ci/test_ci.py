@@ -77,7 +77,7 @@ def test_action_forwards_extra_arguments_to_asaman(github_action):
 
 
 @pytest.mark.parametrize("mode", ["sync", "verify"])
-@pytest.mark.parametrize("switch", ["check", "stress", "verify", "quick", "repository"])
+@pytest.mark.parametrize("switch", ["check", "stress", "quick", "repository"])
 def test_action_rejects_boolean_input_other_than_true_or_false(github_action, mode, switch):
     github_action.build(f'the input "{switch}" must be true or false', code=2, mode=mode, **{switch: "yes"})
 

@@ -31,12 +31,12 @@ def pytest_generate_tests(metafunc):
 
 def start_asaman_in_background(directory, command):
     """Starts asaman in the background. Resets its signal handlers, because a shell script's background jobs otherwise ignore SIGINT."""
-    return directory.start(f"exec env --default-signal asaman {command} --store {directory}/store")
+    return directory.start(f"exec env --default-signal asaman {command} --cache-dir {directory}/store")
 
 
 def run_uninterrupted_build(directory):
     """Runs an uninterrupted build, and returns the hashes of the wheels."""
-    directory.run(f"asaman {BUILD_ARGUMENTS} --store store")
+    directory.run(f"asaman {BUILD_ARGUMENTS} --cache-dir store")
     return packages.built_wheel_hashes(directory)
 
 

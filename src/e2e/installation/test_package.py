@@ -191,4 +191,4 @@ def test_cibuildwheel_repair_command_from_docs_produces_reproducible_wheels(proj
     time.sleep(2)  # Wait long enough for the current time to differ in a ZIP timestamp, whose resolution is two seconds.
     project.run("umask 077; " + repair_command.format(dest_dir="second"))
     assert file_hashes(project / "first") == file_hashes(project / "second")
-    project.run("asaman canonicalise --check first/*.whl")
+    project.run("asaman canonicalize --check first/*.whl")

@@ -28,7 +28,7 @@ RUN_IN_DEBIAN += "".join(f" --ro-bind {file} {file}" for file in HOST_FILES)
 CONTENT_STORE_GLOB = "prefix/drive_c/users/*/AppData/Local/asaman/cas"
 IDNA_WHEEL = "idna-3.10-py3-none-any.whl"
 BACKENDS = {"flit_core.buildapi": "flit_core==3.12.0", "hatchling.build": "hatchling==1.27.0", "setuptools.build_meta": "setuptools==80.9.0"}
-BUILD_DEMO = "build demo-1.0.tar.gz --as-of 2026-12-01"
+BUILD_DEMO = "build demo-1.0.tar.gz --exclude-newer 2026-12-01"
 
 
 def quote_wine_path(path):

@@ -18,6 +18,8 @@ from harness.packages import read_archive, sha256
 from harness.project import free_port
 
 EARLIER_VERSIONS_DIR = CHECKOUT / "src/test/released"
+# Only this release has options.json, routes.json and ci.json, which list the interface that programs rely on.
+LATEST_RELEASE_DIR = EARLIER_VERSIONS_DIR / "a73c9f495"
 WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", EARLIER_VERSIONS_DIR / "index/tiny-1.0.tar.gz"
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
 # The Cargo.lock patches in src/test/released contain this placeholder instead of the URL of Cargo's default registry.
@@ -43,7 +45,7 @@ def prepare_project_for_tiny_package(project, index):
     project.env |= {"PIP_CONFIG_FILE": os.devnull, "PIP_INDEX_URL": index.url, "ASAMAN_KEY_PASSPHRASE": "only a sample"}
     shutil.copytree(EARLIER_VERSIONS_DIR / "index", project / "published")
     shutil.copytree(EARLIER_VERSIONS_DIR / "changed", project / "changed")
-    project.write({"requirements.txt": f"tiny==1.0 --hash=sha256:{sha256(SDIST)}\n", "projects.txt": "tiny\nmaker  # has no source\n"})
+    project.write({"requirements.txt": f"tiny==1.0 --hash=sha256:{sha256(SDIST)}\n"})
 
 
 def serve_index_for_synced_projects():
@@ -148,36 +150,23 @@ def run_review_case(project, sample_dir, case):
     return report
 
 
-def collect_comparison_reports(project, legacy_syntax=False):
-    """Returns the JSON reports of `asaman diff`, `asaman stress` and a failing `asaman verify`.
-
-    If `legacy_syntax` is true, runs the equivalent commands of the oldest asaman version instead.
-    """
+def collect_comparison_reports(project):
+    """Returns the JSON reports of `asaman diff`, `asaman stress` and a failing `asaman verify`."""
     return {
         "diff": run_and_read_json_report(project, f"diff wheels/{WHEEL} published/{WHEEL}", code=1),
-        "stress": run_and_read_json_report(
-            project, (f"verify -s published/{SDIST.name}" if legacy_syntax else "stress requirements.txt") + " --vary cpu-count"
-        ),
-        "differs": run_and_read_json_report(project, f"reproduce changed/{WHEEL} -o unused" if legacy_syntax else f"verify changed/{WHEEL}", code=1),
+        "stress": run_and_read_json_report(project, "stress requirements.txt --vary cpu-count"),
+        "differs": run_and_read_json_report(project, f"verify changed/{WHEEL}", code=1),
     }
 
 
-def collect_build_and_verify_reports(project, legacy_syntax=False):
-    """Returns the JSON reports from building, verifying and locking the test package `tiny`.
-
-    If `legacy_syntax` is true, runs the equivalent commands of the oldest asaman version instead.
-    """
+def collect_build_and_verify_reports(project):
+    """Returns the JSON reports from building, verifying and locking the test package `tiny`."""
     reports = {
         "build": run_and_read_json_report(project, "-r requirements.txt -o built"),
-        "verify": run_and_read_json_report(
-            project, "reproduce tiny==1.0" if legacy_syntax else "verify tiny==1.0 --recipes recipes --sign sample-key.pem"
-        ),
+        "verify": run_and_read_json_report(project, "verify tiny==1.0 --recipes recipes --sign sample-key.pem"),
     }
     project.run("asaman lock requirements.txt --graph json > graph.json")
     reports["graph"] = json.loads(project.read("graph.json"))
-    if legacy_syntax:
-        project.run("asaman survey projects.txt --title Tiny")
-        return reports | {"survey": json.loads(project.read("survey/survey.json"))}
     project.run("asaman evidence tiny==1.0 -o evidence.zip")
     archive = {name: None for name in read_archive(project / "evidence.zip") if "/" not in name}
     return reports | {"record": json.loads(project.read(f"built/{WHEEL}.build.json")), "archive": archive}

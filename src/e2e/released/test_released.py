@@ -1,4 +1,4 @@
-"""Tests that asaman still supports the files, commands and HTTP routes of its earlier versions.
+"""Tests that asaman still supports the files of its earlier versions, and the HTTP routes of the latest release.
 
 Never edit the files that those versions wrote, which are in src/test/released. Use record.py to add the files of a new version.
 Adding an option, a route or a report field to asaman requires no change to these tests.
@@ -18,6 +18,7 @@ from harness.packages import file_hashes
 from harness.project import wait_for
 from released.releases import (
     EARLIER_VERSIONS_DIR,
+    LATEST_RELEASE_DIR,
     WHEEL,
     collect_build_and_verify_reports,
     collect_comparison_reports,
@@ -30,24 +31,20 @@ from released.releases import (
 from released.sample_groups import find_files, format_test_id, group_directories_with_identical_files
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
-OLDEST_VERSION_DIR = EARLIER_VERSIONS_DIR / "91e5e65"
 LOCK = "requirements.build.toml"
 
 
-def with_files_from_earlier_asaman(*patterns, only=None):
+def with_files_from_earlier_asaman(*patterns, having=LOCK):
     """Returns a decorator that runs a test for each earlier asaman version. Each run starts with that version's files in the project.
 
     The glob `patterns` select the files, and versions whose files are identical share one run.
-    Versions with no file for the first pattern are skipped. `only` restricts the test to the directory of one version.
+    Versions with no file for the first pattern, or without the file `having`, are skipped.
     The test's parameter `releases` lists the directories of the versions that share the run.
     """
-    folders = [only] if only else [file.parent for file in EARLIER_VERSIONS_DIR.glob("*/reports.json") if find_files(file.parent, patterns[:1])]
+    folders = [file.parent for file in EARLIER_VERSIONS_DIR.glob(f"*/{having}") if find_files(file.parent, patterns[:1])]
     assert folders, f"no release stored {patterns[0]}"
     cases = [pytest.param(group, patterns, id=format_test_id(group)) for group in group_directories_with_identical_files(folders, patterns)]
     return pytest.mark.parametrize(("releases", "stored_patterns"), cases)
-
-
-for_oldest_asaman_version = with_files_from_earlier_asaman("*", only=OLDEST_VERSION_DIR)
 
 
 @pytest.fixture(scope="module")
@@ -93,7 +90,7 @@ def database_has_outdated_verification_result(file):
         return dict(database.execute("select * from wheel").fetchone()).get("rules", 0) < int(current)
 
 
-@with_files_from_earlier_asaman("cache.tar.gz", LOCK, "wheels")
+@with_files_from_earlier_asaman("wheels", LOCK, "cache.tar.gz")
 def test_build_reproduces_wheel_with_cache_and_lock_of_earlier_asaman_version(project, asaman):
     asaman("-r requirements.txt --locked -o again")
     assert file_hashes(project / "again") == file_hashes(project / "wheels")
@@ -107,7 +104,7 @@ def test_build_reproduces_wheel_from_offline_bundle_of_earlier_asaman_version(pr
                 new.add(project / LOCK, member.name)
             else:
                 new.addfile(member, old.extractfile(member))
-    asaman("-r requirements.txt --bundle bundle.tar --store empty -o offline")
+    asaman("-r requirements.txt --bundle bundle.tar --cache-dir empty -o offline")
     assert file_hashes(project / "offline") == file_hashes(project / "wheels")
 
 
@@ -149,8 +146,8 @@ def test_signing_key_and_signed_results_of_earlier_asaman_version_are_accepted(p
     project_with_shared_cache.run("asaman verify tiny==1.0 --sign sample-key.pem")
 
 
-@with_files_from_earlier_asaman("routes.json", "data.tar.gz", "sample-token.txt")
-def test_server_keeps_http_api_compatible_with_earlier_asaman_version(project_with_shared_cache):
+@with_files_from_earlier_asaman("data.tar.gz", "sample-token.txt")
+def test_server_opens_database_of_earlier_asaman_version_and_keeps_its_http_api(project_with_shared_cache):
     project = project_with_shared_cache
     project.run("tar --no-same-owner -xf data.tar.gz")
     outdated = database_has_outdated_verification_result(project / "data/asaman.db")
@@ -160,7 +157,7 @@ def test_server_keeps_http_api_compatible_with_earlier_asaman_version(project_wi
             # The server verifies a wheel again if its result came from older verification rules. The old result must remain in the history.
             assert [old["result"] for old in send_request("/api/wheels/SHA/history")["json"]] == ["match"]
         wait_for(lambda: not send_request("/api/state")["json"]["waiting"])
-        for route, old in json.loads(project.read("routes.json")).items():
+        for route, old in json.loads((LATEST_RELEASE_DIR / "routes.json").read_text()).items():
             new = send_request(route)
             assert new["answer"] == old["answer"] and list_json_fields(old) <= list_json_fields(new), route
         assert "sha256" in send_request("/api/queue", "POST", b'{"release": "tiny==1.0"}')["json"]
@@ -168,19 +165,16 @@ def test_server_keeps_http_api_compatible_with_earlier_asaman_version(project_wi
         assert send_request("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
-@with_files_from_earlier_asaman(LOCK, "wheels/*.whl", "recipes")
+@with_files_from_earlier_asaman(LOCK, "wheels/*.whl", "recipes", having="reports.json")
 def test_json_reports_keep_every_field_of_earlier_asaman_versions(project, asaman, releases):
-    legacy_syntax = OLDEST_VERSION_DIR in releases
-    if not legacy_syntax:
-        asaman("key new sample-key.pem")
-    new = collect_comparison_reports(project, legacy_syntax) | collect_build_and_verify_reports(project, legacy_syntax)
+    asaman("key new sample-key.pem")
+    new = collect_comparison_reports(project) | collect_build_and_verify_reports(project)
     for release in releases:
         old = json.loads((release / "reports.json").read_text())
         assert list_json_fields(old) <= list_json_fields(new), release.name
         for name in ("verify", "differs"):
             assert new[name]["schema"] == old[name]["schema"], release.name
-            for field in old[name]["wheels"][0].keys() & {"grade", "result"}:
-                assert new[name]["wheels"][0][field] == old[name]["wheels"][0][field], release.name
+            assert new[name]["wheels"][0]["result"] == old[name]["wheels"][0]["result"], release.name
 
 
 @with_files_from_earlier_asaman("accepted.toml")
@@ -188,40 +182,3 @@ def test_verify_honors_accepted_differences_file_from_earlier_asaman_version(pro
     verify_tampered_wheel(project, code=1)
     shutil.copy(project / "accepted.toml", project / "asaman-accepted.toml")
     verify_tampered_wheel(project)
-
-
-@for_oldest_asaman_version
-def test_legacy_build_and_verify_syntax_still_works(project, asaman):
-    project.write({"latin.txt": b"# coding: latin-1\n# caf\xe9\n" + project.read("requirements.txt").encode()})
-    asaman("-r latin.txt --reuse wheels -o reused")
-    assert file_hashes(project / "reused") == file_hashes(project / "wheels")
-    asaman("verify -d published wheels --vary nothing > said")
-    assert "reproducible" in project.read("said") and "match" in project.read("said")
-
-
-@for_oldest_asaman_version
-def test_legacy_survey_command_writes_same_package_list_as_oldest_asaman_version(project, asaman):
-    asaman("survey projects.txt -o fresh")
-    assert json.loads(project.read("fresh/plan.json"))["list"] == json.loads(project.read("survey/plan.json"))["list"]
-    assert [item["name"] for item in json.loads(project.read("fresh/survey.json"))["skipped"]] == ["maker"]
-    assert (project / f"fresh/recipes/{WHEEL}.recipe.json").is_file()
-
-
-@for_oldest_asaman_version
-def test_legacy_commands_work_but_are_hidden_from_help(project, asaman):
-    asaman("debug pep440 > answers", input='{"op":"version","v":"1.0.RC-1"}\n{\n')
-    valid_answer, invalid_answer = map(json.loads, project.read("answers").splitlines())
-    assert valid_answer == {"ok": "1.0rc1"} and "error" in invalid_answer
-    asaman("debug man man")
-    assert r"\-\-upgrade" in project.read("man/asaman-lock.1")
-    asaman("completion fish 2> /dev/null", "-s U -l upgrade")
-    assert not re.search(r"(?m)^ +(reproduce|survey|root|debug) ", asaman("--help-all"))
-
-
-@for_oldest_asaman_version
-@pytest.mark.mmdebstrap
-def test_legacy_root_command_rejects_tampered_debian_package(project, asaman):
-    package_list = {"suite": "bookworm", "packages": [{"name": "a", "filename": "a.deb", "sha256": "0" * 64}]}
-    project.write({"root.debs/a.deb": "changed", "root.packages.json": json.dumps(package_list)})
-    asaman("root debian bookworm --debs root.debs", "a.deb does not match its recorded hash", code=1)
-    assert not (project / "root.tar").exists()

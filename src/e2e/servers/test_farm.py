@@ -48,9 +48,9 @@ def test_cluster_builds_same_wheels_as_local_build_even_if_server_restarts_or_wo
     build_command = f"asaman build requirements.txt *.tar.gz --root {root} --python /usr/bin/python3"
     local_build, remote_build = f"{build_command} -j 8", f"{build_command} --remote grpc://127.0.0.1:$PORT"
 
-    project.run(f"{local_build} --sde 1500000000 -o here")
+    project.run(f"{local_build} --source-date-epoch 1500000000 -o here")
     assert len(file_hashes(project / "here")) == 8
-    with project.start(f"{remote_build} --sde 1500000000 -o there --cache-dir second") as build_process:
+    with project.start(f"{remote_build} --source-date-epoch 1500000000 -o there --cache-dir second") as build_process:
         wait_for(lambda: build_process.poll() is not None or any(project.path.glob("there/*.whl")), seconds=900)
         assert wait_until_second_worker_is_busy(build_cluster_cli, build_process)
         build_cluster_cli("restart-server")
@@ -60,9 +60,9 @@ def test_cluster_builds_same_wheels_as_local_build_even_if_server_restarts_or_wo
     assert file_hashes(project / "there") == file_hashes(project / "here")
     build_cluster_cli("status", re.compile(r"worker-1: .* [1-9]\d* actions"), re.compile(r"worker-2: .* [1-9]\d* actions"))
 
-    # Change SOURCE_DATE_EPOCH (the option --sde), so that no cached wheel matches and every wheel is built again.
-    project.run(f"{local_build} --sde 1400000000 -o earlier")
-    with project.start(f"{remote_build} --sde 1400000000 -o killed --cache-dir second") as build_process:
+    # Change SOURCE_DATE_EPOCH, so that no cached wheel matches and every wheel is built again.
+    project.run(f"{local_build} --source-date-epoch 1400000000 -o earlier")
+    with project.start(f"{remote_build} --source-date-epoch 1400000000 -o killed --cache-dir second") as build_process:
         wait_for(lambda: build_process.poll() is not None or any(project.path.glob("killed/*.whl")))
         assert wait_until_second_worker_is_busy(build_cluster_cli, build_process)
         build_cluster_cli("kill-worker 2")
@@ -78,6 +78,6 @@ def test_cluster_builds_same_wheels_as_local_build_even_if_server_restarts_or_wo
 
     # After the cluster restarts, a client with an empty cache downloads all wheels and builds none.
     build_cluster_cli("start 1")
-    project.run(f"{remote_build} --sde 1500000000 -o last --cache-dir third --json last.json")
+    project.run(f"{remote_build} --source-date-epoch 1500000000 -o last --cache-dir third --json last.json")
     assert project.read("last.json").count('"result" : "cached"') == 8
     assert file_hashes(project / "last") == file_hashes(project / "here")

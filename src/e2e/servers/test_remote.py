@@ -34,7 +34,7 @@ def build_wheels(machine, options):
 
     The cache is inside the directory, so each directory simulates a separate machine.
     """
-    machine.run(f"asaman {options} -o wheels --json result.json --store store")
+    machine.run(f"asaman {options} -o wheels --json result.json --cache-dir store")
     return machine
 
 
@@ -78,24 +78,24 @@ def test_local_build_gets_remotely_built_pure_python_wheels_from_remote_cache(pr
 
 def test_second_machine_gets_locally_built_wheels_from_remote_cache(project, build_server_url):
     uploader, downloader = (
-        build_wheels(project.at(name), f"{TWO_PACKAGES} --remote-cache {build_server_url} --sde 1500000000") for name in ("giver", "taker")
+        build_wheels(project.at(name), f"{TWO_PACKAGES} --remote-cache {build_server_url} --source-date-epoch 1500000000") for name in ("giver", "taker")
     )
     assert read_status_of_each_package_build(downloader) == ["cached"] * 2
     assert file_hashes(downloader / "wheels") == file_hashes(uploader / "wheels")
 
 
 def test_repeated_local_build_uses_local_cache(project, asaman, local_build_dir):
-    asaman(f"{FIVE_PACKAGES} -o wheels --json result.json --store {local_build_dir}/store")
+    asaman(f"{FIVE_PACKAGES} -o wheels --json result.json --cache-dir {local_build_dir}/store")
     assert read_status_of_each_package_build(project) == ["cached"] * 5
 
 
 def test_local_build_does_not_reuse_remotely_built_wheels(project, asaman, remote_build_dir):
-    asaman(f"{TWO_PACKAGES} -o wheels --json result.json --store {remote_build_dir}/store")
+    asaman(f"{TWO_PACKAGES} -o wheels --json result.json --cache-dir {remote_build_dir}/store")
     assert read_status_of_each_package_build(project) == ["built"] * 2
 
 
 def test_stress_command_rebuilds_each_package_on_remote_server(project, asaman, build_server_url, local_build_dir, remote_build_dir):
-    asaman(f"stress {TWO_PACKAGES} --store {local_build_dir}/store --remote {build_server_url} --json verdict.json")
+    asaman(f"stress {TWO_PACKAGES} --cache-dir {local_build_dir}/store --remote {build_server_url} --json verdict.json")
     assert project.read("verdict.json").count(f'"variation" : "on {build_server_url}"') == 2
     assert '"sha256" : ""' not in project.read("verdict.json")
 
@@ -112,7 +112,7 @@ def test_remote_build_succeeds_after_server_is_killed_or_loses_its_data(project,
     port = free_port()
     with contextlib.ExitStack() as stack:
         with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port) as build_server_url:
-            build_process = stack.enter_context(project.start(f"asaman {FIVE_PACKAGES} -o wheels --store store --remote {build_server_url}"))
+            build_process = stack.enter_context(project.start(f"asaman {FIVE_PACKAGES} -o wheels --cache-dir store --remote {build_server_url}"))
             wait_for(lambda: build_process.poll() is not None or is_slow_build_running(workspace))
         for _ in range(2):
             with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
@@ -128,8 +128,8 @@ def test_remote_build_succeeds_after_server_is_killed_or_loses_its_data(project,
 
 def test_reports_clear_error_when_build_server_is_full_or_unreachable(project, asaman, shared):
     with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, "--quota-high=3M", "--reserved=0") as build_server_url:
-        output = asaman(f"{FIVE_PACKAGES} -o full --store first --remote {build_server_url}", re.compile(f"(?m)^error: {build_server_url}: "), code=1)
+        output = asaman(f"{FIVE_PACKAGES} -o full --cache-dir first --remote {build_server_url}", re.compile(f"(?m)^error: {build_server_url}: "), code=1)
     assert "Exception" not in output and "\tat " not in output
-    output = asaman(f"{FIVE_PACKAGES} -o away --store second --remote {build_server_url}", code=1)
+    output = asaman(f"{FIVE_PACKAGES} -o away --cache-dir second --remote {build_server_url}", code=1)
     assert len(re.findall(f"(?m)^error: {build_server_url}: the server does not answer", output)) == 1
     assert not (project / "away").exists()

@@ -46,7 +46,7 @@ def test_verify_reproduces_published_wheel_from_its_sdist(asaman):
     asaman("verify idna==3.10 --require match", "1 of 1 ")
 
 
-def test_legacy_command_line_without_subcommand_builds_installable_wheel(project):
+def test_command_line_of_2021_tool_builds_installable_wheel(project):
     project.write({"requirements.txt": example_pins("idna")}).run("asaman -r requirements.txt; asaman-generate requirements.txt")
     ((name, digest),) = file_hashes(project / "wheels").items()
     assert f"{digest}  {name}" in (CHECKOUT / "examples/wheels.sha256").read_text()

@@ -106,7 +106,7 @@ def build_sdist(sdist_directory, config_settings=None):
 
 def _canonical(folder, name):
     try:
-        line, environment = command("canonicalise", "--quiet", os.path.join(os.path.abspath(folder), name))
+        line, environment = command("canonicalize", "--quiet", os.path.join(os.path.abspath(folder), name))
     except NoJava as missing:
         warning = Message(f"asaman did not normalize {name}, so it may not be reproducible", *missing.message.hints, cause=missing.message.summary)
         print(warning.format("warning"), file=sys.stderr)

@@ -14,7 +14,6 @@ import re
 import sys
 import time
 
-CACHE_OPTIONS = ("--cache-dir", "--store")
 CHECKSUM_BYTES = 32
 SECONDS_PER_DAY = 86400
 
@@ -64,7 +63,7 @@ def find_cache_directory(arguments: list[str]) -> str:
     """Returns the cache that the command will use. A wrong guess is harmless, because that cache has no snapshot of the command."""
     for argument, following in zip(arguments, [*arguments[1:], ""]):
         option, equals, value = argument.partition("=")
-        if option in CACHE_OPTIONS:
+        if option == "--cache-dir":
             return value if equals else following
     xdg_cache = os.environ.get("XDG_CACHE_HOME", "")
     default = os.path.join(os.environ.get("HOME", ""), "Library/Caches" if sys.platform == "darwin" else ".cache")
@@ -96,8 +95,6 @@ class SyncReplay:
     def read_snapshot(self) -> bytes:
         """Reads the snapshot as DiskCacheStore.java stores a value. Raises ValueError if it is corrupt, or if another user could have written it."""
         cache = find_cache_directory(self.arguments)
-        if not os.path.exists(os.path.join(cache, "CACHEDIR.TAG")):
-            cache = os.path.join(cache, "v2")  # ValidatedCacheDirectory.java uses this beside an old version's cache.
         name = hashlib.sha256(self.key.encode()).hexdigest()
         with open(os.path.join(cache, "ac", name[:2], name), "rb") as file:
             checksum, snapshot = file.read(CHECKSUM_BYTES), file.read()

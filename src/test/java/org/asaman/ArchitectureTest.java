@@ -249,13 +249,6 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("..cli.commands")
         .check(PRODUCTION_CLASSES);
-    noClasses()
-        .that()
-        .resideOutsideOfPackages("..apps.cli", "..cli.legacy")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("..cli.legacy")
-        .check(PRODUCTION_CLASSES);
   }
 
   @Test
@@ -305,14 +298,13 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// Verification results must be handled as typed objects, not as `JsonNode`. The `cli.legacy`
-  /// package is exempt, because it only converts between JSON formats.
+  /// Verification results must be handled as typed objects, not as `JsonNode`.
   @Test
   void forbidsUntypedJsonInResultHandlingCode() {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!legacy).*|serve\\.(VerificationWorkerPool|UnverifiedWheelAndSdistFinder)|service\\.WheelVerificationService|policy\\..*)")
+            ".*\\.(cli\\..*|serve\\.(VerificationWorkerPool|UnverifiedWheelAndSdistFinder)|service\\.WheelVerificationService|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)

@@ -50,11 +50,11 @@ public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint e
   public Result runWithCache(String cacheName, String... arguments) {
     PreparedCache.populateNewCache(folder.resolve(cacheName), createEnvironment());
     List<String> allArguments = new ArrayList<>(List.of(arguments));
-    allArguments.addAll(List.of("--store", folder.resolve(cacheName).toString()));
+    allArguments.addAll(List.of("--cache-dir", folder.resolve(cacheName).toString()));
     return runWithoutCacheOption(allArguments.toArray(String[]::new));
   }
 
-  /// Runs an asaman command without appending `--store`, the option that selects the cache
+  /// Runs an asaman command without appending `--cache-dir`, the option that selects the cache
   /// directory. Use this for commands that do not accept that option.
   public Result runWithoutCacheOption(String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -19,13 +19,12 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.AffectedCommand;
 import org.asaman.apps.cli.commands.BuildCommand;
 import org.asaman.apps.cli.commands.BundleCommand;
 import org.asaman.apps.cli.commands.CacheCommand;
-import org.asaman.apps.cli.commands.CanonicaliseCommand;
+import org.asaman.apps.cli.commands.CanonicalizeCommand;
 import org.asaman.apps.cli.commands.DiffCommand;
 import org.asaman.apps.cli.commands.EvidenceCommand;
 import org.asaman.apps.cli.commands.GenerateCommand;
@@ -37,8 +36,6 @@ import org.asaman.apps.cli.commands.ServeCommand;
 import org.asaman.apps.cli.commands.StressCommand;
 import org.asaman.apps.cli.commands.SyncCommand;
 import org.asaman.apps.cli.commands.VerifyCommand;
-import org.asaman.apps.cli.legacy.LegacyCommandForwarder;
-import org.asaman.apps.cli.legacy.LegacyCommandTranslator;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.Console;
@@ -60,7 +57,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Parses the command line and runs the selected command. Exceptions from the command are turned
 /// into an error message and an exit code.
-public final class CommandLineRunner implements LegacyCommandForwarder {
+public final class CommandLineRunner {
   private static final String HELP_ALL_OPTION = "--help-all";
 
   /// The options that `asaman` accepts without a subcommand. Any other leading option implies
@@ -87,7 +84,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     SUBCOMMANDS.put("sbom", SbomCommand::new);
     SUBCOMMANDS.put("affected", AffectedCommand::new);
     SUBCOMMANDS.put("cache", CacheCommand::new);
-    SUBCOMMANDS.put("canonicalize", CanonicaliseCommand::new);
+    SUBCOMMANDS.put("canonicalize", CanonicalizeCommand::new);
     SUBCOMMANDS.put("completion", CompletionCommand::new);
   }
 
@@ -106,6 +103,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
           "--index-url",
           "--frozen",
           "--locked",
+          "--no-build-isolation",
+          "--no-isolation",
           "--no-hashes",
           "--no-hash");
 
@@ -117,15 +116,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     this.console = console;
   }
 
-  @Override
-  public Stream<CommandLine> listCommands() {
-    CommandLine rootCommand = createAsamanCommandLine(console);
-    return Stream.concat(
-        Stream.of(rootCommand, createGenerateCommandLine(console)),
-        rootCommand.getSubcommands().values().stream());
-  }
-
-  @Override
+  /// Runs asaman with the given arguments, and returns the exit code.
   public int run(String... args) {
     List<String> arguments = new ArrayList<>(List.of(args));
     boolean isGenerateProgram = programName.equals("asaman-generate");
@@ -139,20 +130,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
       arguments.removeFirst();
       arguments.add("--help");
     }
-    int exitCode = ExitCode.OK;
-    for (List<String> translatedArguments :
-        isGenerateProgram
-            ? List.of(arguments)
-            : LegacyCommandTranslator.translate(arguments, console)) {
-      if (exitCode <= ExitCode.FAILED) {
-        exitCode =
-            Math.max(
-                exitCode,
-                FileAccessTracker.run(
-                    () -> execute(new ArrayList<>(translatedArguments), isGenerateProgram)));
-      }
-    }
-    return exitCode;
+    return FileAccessTracker.run(() -> execute(arguments, isGenerateProgram));
   }
 
   private int execute(List<String> arguments, boolean isGenerateProgram) {
@@ -200,7 +178,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
                     // The `exclude-newer` setting is for the project's builds, not for verifying
                     // published wheels.
                     || (argument.startsWith("--exclude-newer=")
-                        && command.findOption("--sde") == null);
+                        && command.findOption("--source-date-epoch") == null);
             // Ignore the `toolchain-mirror` setting during verification. An untrusted project could
             // otherwise supply the compilers that check its own wheels.
             boolean isUnsafe =
@@ -235,12 +213,6 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
   private static CommandLine createAsamanCommandLine(
       Console console, Collection<String> arguments) {
     CommandLine commandLine = new AsamanCommand().createCommandLine(console);
-    LegacyCommandTranslator.LEGACY_COMMANDS.forEach((subcommand, factory) -> {
-      if (arguments.contains(subcommand)) {
-        commandLine.addSubcommand(
-            factory.apply(new CommandLineRunner("asaman", console)).createCommandLine(console));
-      }
-    });
     boolean needsAllSubcommands = Collections.disjoint(arguments, SUBCOMMANDS.keySet());
     SUBCOMMANDS.forEach((subcommand, factory) -> {
       if (needsAllSubcommands || arguments.contains(subcommand)) {
@@ -382,6 +354,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
           case "prune" -> Hint.command("to prune the cache, run", "asaman", "cache", "prune");
           case "-e", "--editable" ->
               Hint.of("to build a project, pass its directory to `asaman build`");
+          case "-r", "--requirement" -> Hint.of("pass the file without `" + unknownName + "`");
           case "-c", "--constraint" ->
               Hint.of("add a `-c FILE` line to the requirements file instead");
           case "--no-binary" -> Hint.of("remove it, as asaman builds from source by default");

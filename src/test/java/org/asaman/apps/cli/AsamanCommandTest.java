@@ -120,15 +120,16 @@ final class AsamanCommandTest {
     Path sdist = new SdistBuilder("evil", "2.0").write(tempDir);
     String misnamedSdist = Files.move(sdist, tempDir.resolve("oddpkg-1.0.tar.gz")).toString();
     String warning = "they can rename directories in " + sharedDirectory;
-    assertThat(run("-s", misnamedSdist, "--store", sharedDirectory + "/a/store").err())
+    assertThat(run("-s", misnamedSdist, "--cache-dir", sharedDirectory + "/a/store").err())
         .containsOnlyOnce(warning);
-    assertThat(run("-s", misnamedSdist, "--store", sharedDirectory + "/a/store").err())
+    assertThat(run("-s", misnamedSdist, "--cache-dir", sharedDirectory + "/a/store").err())
         .doesNotContain(warning);
     assertThat(run("-s", misnamedSdist).err()).doesNotContain("rename directories");
     Map<String, String> ciEnvironment = new HashMap<>(System.getenv());
     ciEnvironment.put("CI", "true");
     assertThat(
-            run(ciEnvironment, "-s", misnamedSdist, "--store", sharedDirectory + "/b/store").err())
+            run(ciEnvironment, "-s", misnamedSdist, "--cache-dir", sharedDirectory + "/b/store")
+                .err())
         .doesNotContain("rename directories");
   }
 
@@ -191,7 +192,7 @@ final class AsamanCommandTest {
               sdist.toString(),
               "--sandbox",
               sandboxMode,
-              "--store",
+              "--cache-dir",
               tempDir + "/" + sandboxMode);
       assertThat(result.exitCode()).as(result.err()).isZero();
       hashes.add(readBuildRecord("demo-1.0-py3-none-any.whl").at("/wheel/sha256").asString());
@@ -393,7 +394,7 @@ final class AsamanCommandTest {
           {"--nonsense"},
           {"-j", "0", "-s", "x"},
           {"--sde", "soon", "-s", "x"},
-          {"--as-of", "yesterday", "-s", "x"},
+          {"--exclude-newer", "yesterday", "-s", "x"},
           {"--sandbox", "glass", "-s", "x"},
           {"--python", "/nowhere/python", "-s", "x"},
           {"-r", "/nowhere/requirements.txt"},
@@ -412,7 +413,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void recognizesBuildOptionsOfEarlierAsamanVersions() {
+  void hasAllOptionsOfThe2021Tool() {
     PrintStream ignoredOutput = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
     CommandSpec buildCommand =
         CommandLineRunner.createAsamanCommandLine(
@@ -576,9 +577,9 @@ final class AsamanCommandTest {
     List<String> allArguments = new ArrayList<>(List.of(arguments));
     if (arguments.length > 0 && !arguments[0].startsWith("--")) {
       allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
-      if (!allArguments.contains("--store")) {
+      if (!allArguments.contains("--cache-dir")) {
         PreparedCache.populateNewCache(tempDir.resolve("store"), consoleEnvironment);
-        allArguments.addAll(List.of("--store", tempDir.resolve("store").toString()));
+        allArguments.addAll(List.of("--cache-dir", tempDir.resolve("store").toString()));
       }
     }
     int exitCode =

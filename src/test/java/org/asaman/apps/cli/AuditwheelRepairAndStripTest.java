@@ -213,7 +213,7 @@ final class AuditwheelRepairAndStripTest {
             "--repair",
             "--strip",
             "--no-index",
-            "--store",
+            "--cache-dir",
             tempDir.resolve("store").toString());
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(getOnlyBuiltWheel()).hasFileName("plain-1.0-py3-none-any.whl");
@@ -279,8 +279,8 @@ final class AuditwheelRepairAndStripTest {
   }
 
   private CommandResult runAsaman(List<String> arguments) {
-    if (!arguments.contains("--store")) {
-      arguments.addAll(List.of("--store", sharedCacheDir.toString()));
+    if (!arguments.contains("--cache-dir")) {
+      arguments.addAll(List.of("--cache-dir", sharedCacheDir.toString()));
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -71,7 +71,7 @@ final class BuildApplicationDependenciesTest {
         assertThat(result.out()).contains(expectedStatus + ", lacks 2 files");
         assertThat(tempDir.resolve("report.json")).content().contains("data.json");
       }
-      assertThat(assertSucceeds(fixture.build("--sde", "1700000000")).out())
+      assertThat(assertSucceeds(fixture.build("--source-date-epoch", "1700000000")).out())
           .contains("lacks 2 files");
       assertThat(fixture.index.requests())
           .filteredOn(request -> request.path().endsWith(DEMO_WHEEL))

@@ -93,8 +93,7 @@ class BuildWithRustCratesTest {
     byte[] wheelBytes = Files.readAllBytes(builtWheelPath());
 
     Path bundle = tempDir.resolve("bundle.tar");
-    Result bundleResult =
-        fixture.run("bundle", "-r", requirements.toString(), "-o", bundle.toString());
+    Result bundleResult = fixture.run("bundle", requirements.toString(), "-o", bundle.toString());
     assertThat(bundleResult.exitCode()).as(bundleResult.err()).isZero();
     Files.delete(builtWheelPath());
     Result offlineResult = fixture.buildWithCache("empty", "--bundle", bundle.toString());

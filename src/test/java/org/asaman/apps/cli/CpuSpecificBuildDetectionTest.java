@@ -77,7 +77,7 @@ final class CpuSpecificBuildDetectionTest {
     PreparedCache.populateNewCache(tempDir.resolve("store"), environment);
     List<String> arguments = new ArrayList<>(List.of(subcommand));
     arguments.addAll(
-        List.of("-s", sdist.toString(), "--store", tempDir.resolve("store").toString()));
+        List.of("-s", sdist.toString(), "--cache-dir", tempDir.resolve("store").toString()));
     if (subcommand.length == 0) {
       arguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
     }

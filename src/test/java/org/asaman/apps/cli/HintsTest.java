@@ -17,7 +17,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.legacy.LegacyCommandTranslator;
 import org.asaman.apps.cli.terminal.Console;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -42,7 +41,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> COMMANDS_BY_FILE_PATTERN =
       List.of(
           mapFilesToCommands(
-              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|ReasonCode|CpuSpecificCodeDetector|PatchParser|HiddenChanges|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|CommandLineRunner",
+              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|ReasonCode|CpuSpecificCodeDetector|PatchParser|HiddenChanges|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|CommandLineRunner",
               ""),
           mapFilesToCommands("sync/(asamangenerate|verifiedfile)/\\w+|GenerateCommand", "generate"),
           mapFilesToCommands("apps/serve/\\w+|PackageIndexServerRunner|ServeCommand", "serve"),
@@ -51,7 +50,7 @@ class HintsTest {
           mapFilesToCommands("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
           mapFilesToCommands(
               "SdistFinder|PackageSelectionOptions", "sync build stress lock bundle"),
-          mapFilesToCommands("CanonicaliseCommand", "canonicalize"),
+          mapFilesToCommands("CanonicalizeCommand", "canonicalize"),
           mapFilesToCommands("CachePurgeRunner", "cache"),
           mapFilesToCommands("FailedBuildDirectory|KeepFailedOption", "sync build stress lock"),
           mapFilesToCommands("WheelSizeCheck", "sync build"),
@@ -113,9 +112,7 @@ class HintsTest {
     SUGGESTED_COMMAND
         .matcher(message)
         .results()
-        .filter(match ->
-            !commands.containsKey(match.group(1))
-                && !LegacyCommandTranslator.LEGACY_COMMANDS.containsKey(match.group(1)))
+        .filter(match -> !commands.containsKey(match.group(1)))
         .forEach(match -> errors.add("no command " + match.group(1)));
     String currentCommands = commandNames;
     for (MatchResult token : COMMAND_OR_OPTION_TOKEN.matcher(message).results().toList()) {

@@ -166,7 +166,7 @@ final class LockCommandTest {
     assertThat(fixture.build("--build-deps=source").err())
         .contains("the build lock was created without `--build-deps=source`")
         .contains("asaman lock --build-deps=source");
-    assertThat(fixture.build("--as-of", "2024-01-01").err())
+    assertThat(fixture.build("--exclude-newer", "2024-01-01").err())
         .contains("`--exclude-newer` has no effect on the versions locked in");
     assertThat(fixture.run("-s", tempDir.resolve("demo-1.0.tar.gz").toString(), "--locked").err())
         .contains("`--locked` cannot be used with a source distribution, which has no lock file");

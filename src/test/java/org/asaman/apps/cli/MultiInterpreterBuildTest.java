@@ -52,7 +52,7 @@ final class MultiInterpreterBuildTest {
     List<String> allArguments = new ArrayList<>(List.of(arguments));
     allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
     PreparedCache.populateNewCache(tempDir.resolve("store"), environment);
-    allArguments.addAll(List.of("--store", tempDir.resolve("store").toString()));
+    allArguments.addAll(List.of("--cache-dir", tempDir.resolve("store").toString()));
     int exitCode =
         new CommandLineRunner("asaman", console).run(allArguments.toArray(String[]::new));
     return new CommandResult(exitCode, out.toString(UTF_8), err.toString(UTF_8));

@@ -262,7 +262,7 @@ final class PerPackageBuildSettingsTest {
     assertSucceeds(fixture.lock());
     String bundle = tempDir.resolve("b.tar").toString();
     String requirements = tempDir.resolve("requirements.txt").toString();
-    assertSucceeds(fixture.run("bundle", "-r", requirements, "-o", bundle));
+    assertSucceeds(fixture.run("bundle", requirements, "-o", bundle));
     assertThat(fixture.build("--bundle", bundle).err())
         .contains("`allow-network` is set for demo, but `--bundle` builds offline");
   }

@@ -43,7 +43,7 @@ final class StressCommandTest {
 
   @Test
   void reportsDeterministicBuildAsReproducible() throws IOException {
-    JsonNode wheel = runStress(0, new ScriptedSdist("clean", "pass"), "--naked");
+    JsonNode wheel = runStress(0, new ScriptedSdist("clean", "pass"), "--without-asaman");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
     assertThat(
             wheel.path("rebuilds").valueStream().map(rebuild -> rebuild.path("sha256").asString()))
@@ -98,7 +98,7 @@ final class StressCommandTest {
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
   void explainsWhyPipStyleBuildIsNotReproducible(String cause, String code) throws IOException {
-    JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--naked");
+    JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--without-asaman");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
     assertThat(readCauses(wheel, "causes")).isEmpty();
     assertThat(readCauses(wheel, "naked")).containsExactly(cause);
@@ -108,7 +108,7 @@ final class StressCommandTest {
   @Test
   void allowsBuildBackendToReconfigureStdout() throws IOException {
     ScriptedSdist project = new ScriptedSdist("clean", "sys.stdout.reconfigure(errors='replace')");
-    assertThat(readCauses(runStress(0, project, "--naked"), "naked")).isEmpty();
+    assertThat(readCauses(runStress(0, project, "--without-asaman"), "naked")).isEmpty();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -139,7 +139,7 @@ final class StressCommandTest {
           """)
   void findsTwoReasonsWhyPipStyleBuildIsNotReproducible(String expectedCauses, String code)
       throws IOException {
-    JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--naked");
+    JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--without-asaman");
     assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));
   }
 

@@ -1,6 +1,5 @@
 package org.asaman.formats.requirements;
 
-import org.asaman.apps.cli.legacy.LegacyVersionParserDebugTool;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -8,12 +7,12 @@ import tools.jackson.databind.json.JsonMapper;
 /// given the same test cases, encoded as JSON.
 final class PypaPackagingComparison {
   private final JsonMapper json = new JsonMapper();
-  private final LegacyVersionParserDebugTool pep440Command = new LegacyVersionParserDebugTool();
+  private final PackagingQueryEvaluator evaluator = new PackagingQueryEvaluator();
 
   /// Runs a test case, such as "parse this version", through asaman's parsers. Returns `{"ok":
   /// result}` or `{"error": message}`.
   JsonNode evaluate(JsonNode query) {
-    return json.readTree(pep440Command.handleQuery(query.toString()));
+    return json.readTree(evaluator.handleQuery(query.toString()));
   }
 
   /// Returns true if asaman's result (`actual`) agrees with that of Python's `packaging` library

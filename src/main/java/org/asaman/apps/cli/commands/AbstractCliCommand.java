@@ -52,7 +52,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
 
   /// Like [#removeOptions], and also removes the options that only a build needs.
   void removeBuildOptions(String... otherOptionNames) {
-    removeOptions("--sde", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
+    removeOptions(
+        "--source-date-epoch", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
     removeOptions(otherOptionNames);
   }
 
@@ -65,9 +66,9 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
   /// Adapts the build options to a command that verifies published wheels.
   void adaptOptionsForPublishedWheels() {
     // `--source-date-epoch` is removed, because verification detects each wheel's timestamp.
-    removeOptions("--sde", "--no-hash");
+    removeOptions("--source-date-epoch", "--no-hash");
     setOptionDescription(
-        "--as-of",
+        "--exclude-newer",
         "First try build dependencies released before this date (default: the day each"
             + " wheel was uploaded).");
     setOptionDescription(
@@ -80,16 +81,11 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     return spec.commandLine().getParseResult();
   }
 
-  /// Converts the parsed options back into arguments such as `--jobs=4`, for forwarding to another
-  /// command.
-  public static List<String> formatMatchedOptions(
-      ParseResult parsed, List<String> excludedOptions) {
+  /// Converts the parsed options back into arguments such as `--jobs=4`.
+  List<String> formatMatchedOptions() {
     List<String> arguments = new ArrayList<>();
-    for (OptionSpec option : parsed.matchedOptionsSet()) {
+    for (OptionSpec option : parseResult().matchedOptionsSet()) {
       String name = option.longestName();
-      if (excludedOptions.contains(name)) {
-        continue;
-      }
       if (option.arity().max() == 0) {
         arguments.add(name);
       } else {

@@ -89,12 +89,15 @@ public final class BuildInputOptions {
   BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
   @Option(
-      names = {"--no-isolation", "--no-build-isolation"},
+      names = "--no-isolation",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Disable build isolation. Build dependencies must already be installed.")
   boolean noIsolation;
 
-  @Option(names = "--skip-build-deps", hidden = true)
+  @Option(
+      names = "--skip-build-deps",
+      order = CommandHelpFormatter.ADVANCED_SECTION,
+      description = "Do not build the build dependencies from source. This is the default.")
   boolean skipBuildDeps;
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();

@@ -123,7 +123,7 @@ public final class CacheCommand extends AbstractCliCommand {
   boolean repair;
 
   @Option(
-      names = {"--cache-dir", "--store"},
+      names = "--cache-dir",
       paramLabel = "DIR",
       description = "The cache directory (default: your system's, such as ~/.cache/asaman).")
   Optional<Path> cacheDirectory = Optional.empty();

@@ -103,7 +103,7 @@ public final class CommonCommandOptions {
   List<String> pythons = List.of();
 
   @Option(
-      names = {"--exclude-newer", "--as-of"},
+      names = "--exclude-newer",
       paramLabel = "DATE",
       converter = ExcludeNewerOptionConverter.class,
       order = CommandHelpFormatter.BUILD_SECTION,
@@ -159,7 +159,7 @@ public final class CommonCommandOptions {
   Optional<String> toolchainMirror = Optional.empty();
 
   @Option(
-      names = {"--cache-dir", "--store"},
+      names = "--cache-dir",
       paramLabel = "DIR",
       order = CommandHelpFormatter.GENERAL_SECTION,
       description = "The cache directory (default: your system's, such as ~/.cache/asaman).")

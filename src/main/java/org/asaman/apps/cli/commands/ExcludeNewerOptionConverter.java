@@ -5,7 +5,7 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Parses the value of `--exclude-newer` (alias `--as-of`), and rejects dates in the future.
+/// Parses the value of `--exclude-newer`, and rejects dates in the future.
 final class ExcludeNewerOptionConverter implements ITypeConverter<ExcludeNewerCutoff> {
   @Override
   public ExcludeNewerCutoff convert(String text) {

@@ -18,8 +18,7 @@ import picocli.CommandLine.ParseResult;
 /// @param defaults the options to omit because they come from the project's settings, such as
 ///   `--python=3.12`
 record RepeatableVerifyArguments(ParseResult parsed, List<String> defaults) {
-  /// The options to leave out of a suggested command: those that write files or format the output,
-  /// and `--requirement`, whose files are already among the positional arguments.
+  /// The options to leave out of a suggested command: those that write files or format the output.
   private static final Set<String> OMITTED_OPTIONS =
       Set.of(
           "--accept",
@@ -31,8 +30,7 @@ record RepeatableVerifyArguments(ParseResult parsed, List<String> defaults) {
           "--sign",
           "--evidence",
           "--recipes",
-          "--quiet",
-          "--requirement");
+          "--quiet");
 
   private static final Set<String> INDEX_OPTIONS =
       Set.of("--index-url", "--extra-index-url", "--find-links", "--no-index", "--trusted-host");
@@ -63,12 +61,8 @@ record RepeatableVerifyArguments(ParseResult parsed, List<String> defaults) {
   private List<String> format(List<String> targets, Predicate<String> filter) {
     List<String> arguments = new ArrayList<>(targets);
     for (OptionSpec option : parsed.matchedOptionsSet()) {
-      String name =
-          Stream.of(option.names())
-              .filter(alias -> alias.startsWith("--"))
-              .findFirst()
-              .orElseThrow();
-      if (Stream.of(option.names()).anyMatch(OMITTED_OPTIONS::contains) || !filter.test(name)) {
+      String name = option.longestName();
+      if (OMITTED_OPTIONS.contains(name) || !filter.test(name)) {
         continue;
       }
       if (option.arity().max() == 0) {

@@ -106,7 +106,7 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   @Override
   protected void adaptSharedOptions() {
-    removeBuildOptions("--no-hash", "--as-of", "--html");
+    removeBuildOptions("--no-hash", "--exclude-newer", "--html");
     setOptionDescription(
         "--verbose", "Show every finding, each file's reason, and the wheels read.");
     setOptionDescription(
@@ -337,7 +337,7 @@ public final class ReviewCommand extends AbstractCliCommand {
   /// Returns the options for reviewing `file`: those that the user typed, plus the settings of the
   /// project that contains `file`. The root project's settings are left out.
   private CommonCommandOptions parseOptionsFor(Path file) {
-    List<String> arguments = new ArrayList<>(formatMatchedOptions(parseResult(), List.of()));
+    List<String> arguments = new ArrayList<>(formatMatchedOptions());
     readDefaultArguments().forEach(arguments::remove);
     Set<String> names =
         arguments.stream().map(argument -> argument.split("=", 2)[0]).collect(Collectors.toSet());

@@ -7,35 +7,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The `FILE` argument (or `-r FILE`) of commands that take a single requirements or lock file.
+/// The `FILE` argument of commands that take a single requirements or lock file.
 final class SingleRequirementsFileOption {
   @Parameters(
       paramLabel = "FILE",
       description = "The lock or requirements file (default: found in the current directory).")
-  List<Path> positionalFiles = List.of();
-
-  @Option(
-      names = {"-r", "--requirement"},
-      paramLabel = "FILE",
-      hidden = true)
-  List<Path> optionFiles = List.of();
-
-  private List<Path> allFiles() {
-    return Stream.of(positionalFiles, optionFiles).flatMap(List::stream).toList();
-  }
+  List<Path> files = List.of();
 
   boolean isEmpty() {
-    return allFiles().isEmpty();
+    return files.isEmpty();
   }
 
   /// Returns the command's input file, such as `requirements.txt`, so that the project's settings
@@ -45,15 +33,15 @@ final class SingleRequirementsFileOption {
         ? findDefaultFile().orElse(Path.of("pyproject.toml"))
         : findProjectDirectory()
             .map(directory -> directory.resolve("pyproject.toml"))
-            .orElse(allFiles().getFirst());
+            .orElse(files.getFirst());
   }
 
   Path resolveFile() {
     throwUsageIf(
-        allFiles().size() > 1,
+        files.size() > 1,
         "this command accepts only one lock or requirements file",
         Hint.of("run the command once for each file"));
-    return allFiles().stream()
+    return files.stream()
         .findFirst()
         .or(SingleRequirementsFileOption::findDefaultFile)
         .or(() -> ProjectFinder.onlyInput(Path.of("")))
@@ -66,7 +54,7 @@ final class SingleRequirementsFileOption {
   /// Returns a `note:` that says that asaman is using the file `chosen`. Returns empty if the user
   /// passed that file, or if the project has no other lock or requirements file.
   Optional<Message> describeChoice(Path chosen) {
-    return allFiles().stream().allMatch(Files::isDirectory) && Files.isRegularFile(chosen)
+    return files.stream().allMatch(Files::isDirectory) && Files.isRegularFile(chosen)
         ? ProjectFinder.describeChoice(chosen)
         : Optional.empty();
   }
@@ -79,8 +67,8 @@ final class SingleRequirementsFileOption {
           ? Optional.empty()
           : BuildInputOptions.findProjectDirectory(Path.of("."));
     }
-    return allFiles().size() == 1
-        ? BuildInputOptions.findProjectDirectory(allFiles().getFirst())
+    return files.size() == 1
+        ? BuildInputOptions.findProjectDirectory(files.getFirst())
         : Optional.empty();
   }
 

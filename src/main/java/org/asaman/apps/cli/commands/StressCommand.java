@@ -63,7 +63,7 @@ public final class StressCommand extends AbstractCliCommand {
   List<String> variationNames = List.of();
 
   @Option(
-      names = {"--without-asaman", "--naked"},
+      names = "--without-asaman",
       description =
           "Also show what would change the wheel in a build without asaman (the default for"
               + " project directories whose build backend is not asaman.backend).")

@@ -38,7 +38,7 @@ final class UpgradePackagesOption {
                       || (path.toString().matches("\\.+|.*/.*")
                           && BuildInputOptions.findProjectDirectory(path).isPresent()))
               .toList();
-      inputFileOption.positionalFiles = files;
+      inputFileOption.files = files;
       packageNames =
           packageNames.stream()
               .map(name ->

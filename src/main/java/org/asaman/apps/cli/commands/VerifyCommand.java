@@ -100,12 +100,6 @@ public class VerifyCommand extends AbstractCliCommand {
   List<String> targets = List.of();
 
   @Option(
-      names = {"-r", "--requirement"},
-      paramLabel = "FILE",
-      hidden = true)
-  List<String> requirementsFiles = List.of();
-
-  @Option(
       names = "--quick",
       description =
           "Compare each wheel with its source distribution without building. Needs no sandbox.")
@@ -177,7 +171,7 @@ public class VerifyCommand extends AbstractCliCommand {
   boolean alwaysRebuild;
 
   @Option(
-      names = {"--no-rebuild", "--offline"},
+      names = "--no-rebuild",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
           "Do not rebuild. Rely on the signed results of the builders in `[tool.asaman.trust]`.")
@@ -273,8 +267,7 @@ public class VerifyCommand extends AbstractCliCommand {
 
   @Override
   public Optional<Path> settingsLookupPath() {
-    return Stream.of(listTargetsExceptSyncOutputs(), requirementsFiles)
-        .flatMap(List::stream)
+    return listTargetsExceptSyncOutputs().stream()
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.FILE_SUFFIX))
         .map(Path::of)
         .flatMap(path ->
@@ -295,8 +288,6 @@ public class VerifyCommand extends AbstractCliCommand {
     reportPrinter.prepare(console);
     throwUsageIf(maxBuildAttempts < 1, "`--tries` must be at least 1, but is " + maxBuildAttempts);
     Optional<VerificationResultLabel> requiredResult = parseRequiredResult();
-    checkRequirementsExist();
-    targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
     acceptOptions.checkUsage(targets);
     bundle.ifPresent(this::checkBundleUsage);
     if (hasSyncOutputDirectory() || targets.stream().anyMatch(VerifyCommand::isSyncedWheel)) {
@@ -379,15 +370,6 @@ public class VerifyCommand extends AbstractCliCommand {
                 .map(VerificationResultLabel::toString)
                 .collect(Collectors.joining(", ", "use one of: ", ""))));
     return requiredResult;
-  }
-
-  private void checkRequirementsExist() {
-    for (String file : requirementsFiles) {
-      throwUsageIf(
-          !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
-          "'" + file + "' not found",
-          Hint.of("pass the path of an existing lock or requirements file"));
-    }
   }
 
   /// The validated inputs of one `asaman verify` run.

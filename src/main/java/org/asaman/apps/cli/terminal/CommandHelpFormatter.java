@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.apps.report.LineWrapper;
@@ -150,14 +149,9 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
     return descriptions;
   }
 
-  /// Formats an option's short name, first long name and value label, such as `-o, --output DIR`.
+  /// Formats an option's names and value label, such as `-o, --output DIR`.
   private static String formatOptionNames(OptionSpec option) {
-    String names =
-        Stream.of(
-                Stream.of(option.names()).filter(name -> !name.startsWith("--")),
-                Stream.of(option.names()).filter(name -> name.startsWith("--")))
-            .flatMap(aliases -> aliases.limit(1))
-            .collect(Collectors.joining(", "));
+    String names = String.join(", ", option.names());
     String valueLabel =
         option.arity().min() == 0 ? " [" + option.paramLabel() + "]" : " " + option.paramLabel();
     return (names.startsWith("--") ? "    " + names : names)

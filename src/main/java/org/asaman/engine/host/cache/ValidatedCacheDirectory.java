@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
@@ -35,12 +34,6 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
       Signature: 8a477f597d28d172789f06886806bc55
       # This folder is a store of asaman. Delete it as a whole, when no asaman runs.
       """;
-
-  /// The subfolder to use if the cache directory holds a cache in asaman's old format.
-  ///
-  /// The old content is never read, because builds and other users could have modified it. It is
-  /// not deleted either, because unrelated files may be mixed in.
-  private static final String NESTED_CACHE_NAME = "v2";
 
   private static final Set<String> IGNORED_NAMES = Set.of("lost+found", ".gitkeep");
 
@@ -83,12 +76,6 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
           root.resolve(TAG_FILE_NAME),
           out -> out.write(TAG_CONTENT.getBytes(StandardCharsets.UTF_8)));
     }
-    if (!hasTagFile(root) && isLegacyCache(root)) {
-      if (containsOnly(root, SECTIONS::contains)) {
-        FilePermissions.set(root, FilePermissions.OWNER_ONLY);
-      }
-      return open(root.resolve(NESTED_CACHE_NAME));
-    }
     require(hasTagFile(root), requestedPath, "it is not empty, and asaman did not create it", hint);
     require(
         !UnixFileOwnership.isWritableByOthers(root),
@@ -111,33 +98,12 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// Returns true if the folder is empty, ignoring `lost+found`, `.gitkeep` and the temporary files
   /// of concurrent runs.
   private static boolean isEmpty(Path root) throws IOException {
-    return containsOnly(root, name -> name.startsWith(AtomicFile.TEMP_PREFIX));
-  }
-
-  private static boolean containsOnly(Path root, Predicate<String> isAllowedName)
-      throws IOException {
     try (Stream<Path> entries = Files.list(root)) {
       return entries
           .map(entry -> String.valueOf(entry.getFileName()))
-          .allMatch(isAllowedName.or(IGNORED_NAMES::contains));
+          .allMatch(
+              name -> name.startsWith(AtomicFile.TEMP_PREFIX) || IGNORED_NAMES.contains(name));
     }
-  }
-
-  /// Returns true if an old version of asaman used this folder as its cache. The current version
-  /// then keeps its own cache in the subfolder `v2`.
-  ///
-  /// The old version created subfolders on demand, so some may be missing. Any of these signs is
-  /// enough:
-  /// - At least two of the subfolders `ac`, `cas` and `tmp` exist.
-  /// - Apart from `v2`, there is only an empty `tmp`.
-  /// - `v2` holds a cache, which means that an earlier run found an old cache here.
-  private static boolean isLegacyCache(Path root) throws IOException {
-    Path tmp = root.resolve("tmp");
-    return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1
-        || (Files.isDirectory(tmp)
-            && isEmpty(tmp)
-            && containsOnly(root, Set.of("tmp", NESTED_CACHE_NAME)::contains))
-        || hasTagFile(root.resolve(NESTED_CACHE_NAME));
   }
 
   private static boolean hasTagFile(Path root) throws IOException {

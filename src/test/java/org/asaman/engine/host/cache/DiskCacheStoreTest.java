@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.FileOwnerChanger;
@@ -351,43 +350,6 @@ final class DiskCacheStoreTest {
     assertThat(canaryFile).exists();
     assertThat(mode(project)).isEqualTo("rwxr-xr-x");
     assertThat(mode(project.resolve("tmp"))).isNotEqualTo("rwx------");
-  }
-
-  @Test
-  void neitherReadsNorDeletesCacheInOldFormat() throws Exception {
-    Path legacyRoot = folder.resolve("any-name");
-    Digest key = Digest.ofUtf8("question");
-    try (DiskCacheStore first = DiskCacheStore.open(legacyRoot)) {
-      first.putValue(key, new byte[] {1});
-    }
-    try (var entries = Files.newDirectoryStream(legacyRoot, Files::isRegularFile)) {
-      for (Path file : entries) {
-        // Imitate the old cache format, which had no top-level files such as `CACHEDIR.TAG`.
-        Files.delete(file);
-      }
-    }
-    FilePermissions.set(legacyRoot, "rwxrwxrwx");
-    try (DiskCacheStore upgradedStore = DiskCacheStore.open(legacyRoot)) {
-      assertThat(upgradedStore.findValue(key)).isEmpty();
-      upgradedStore.putValue(key, new byte[] {2});
-    }
-    assertThat(mode(legacyRoot)).isEqualTo("rwx------");
-    assertThat(legacyRoot.resolve("ac")).isNotEmptyDirectory();
-
-    RecursiveDeleter.delete(legacyRoot.resolve("ac"));
-    RecursiveDeleter.delete(legacyRoot.resolve("cas"));
-    try (DiskCacheStore reopenedStore = DiskCacheStore.open(legacyRoot)) {
-      assertThat(reopenedStore.findValue(key).orElseThrow()).containsExactly(2);
-    }
-  }
-
-  @Test
-  void usesSubfolderIfCacheFolderHasOldLayout() throws Exception {
-    Path legacyRoot = folder.resolve("unused");
-    Files.createDirectories(legacyRoot.resolve("tmp"));
-    try (DiskCacheStore upgradedStore = DiskCacheStore.open(legacyRoot)) {
-      assertThat(upgradedStore.root()).hasParent(legacyRoot);
-    }
   }
 
   /// A new cache needs an empty folder. A folder with only `lost+found` or `.gitkeep` must count as

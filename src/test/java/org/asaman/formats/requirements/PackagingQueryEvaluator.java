@@ -1,4 +1,4 @@
-package org.asaman.apps.cli.legacy;
+package org.asaman.formats.requirements;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -6,12 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.PrereleaseMode;
-import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
@@ -21,15 +15,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Answers the JSON queries of `asaman debug pep440`. Tests use the answers to compare asaman's
-/// version and requirement parsing with Python's `packaging` library.
-public final class LegacyVersionParserDebugTool {
+/// Answers JSON queries with asaman's parsers of versions and requirements, so that tests can
+/// compare the answers with those of Python's `packaging` library.
+final class PackagingQueryEvaluator {
   private final JsonMapper jsonMapper =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
   /// Evaluates a JSON query such as `{"op": "version", "v": "1.0"}`. Returns `{"ok": RESULT}` or
   /// `{"error": MESSAGE}`.
-  public String handleQuery(String query) {
+  String handleQuery(String query) {
     ObjectNode response = jsonMapper.createObjectNode();
     try {
       response.set("ok", jsonMapper.valueToTree(evaluateQuery(jsonMapper.readTree(query))));

@@ -29,7 +29,7 @@ import org.asaman.testing.CliTestRunner.Result;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class CanonicaliseCommandTest {
+final class CanonicalizeCommandTest {
   private static final String SDIST_FILE_NAME = "demo-1.0.tar.gz";
   private static final int RACE_ATTEMPTS = 200;
   private static final Path SAMPLE_WHEELS_DIR =
@@ -41,7 +41,7 @@ final class CanonicaliseCommandTest {
   @TempDir Path tempDir;
 
   private Result run(String... arguments) {
-    List<String> allArguments = new ArrayList<>(List.of("canonicalise"));
+    List<String> allArguments = new ArrayList<>(List.of("canonicalize"));
     Collections.addAll(allArguments, arguments);
     return new CliTestRunner(
             tempDir,
@@ -154,12 +154,17 @@ final class CanonicaliseCommandTest {
     }
     byte[] originalBytes = Files.readAllBytes(wheel);
     Path output = tempDir.resolve("new/place");
-    Result result = run(wheel.toString(), "-o", output.toString(), "--sde", "2020-01-01");
+    Result result =
+        run(wheel.toString(), "-o", output.toString(), "--source-date-epoch", "2020-01-01");
     assertThat(result.exitCode()).as(result.toString()).isZero();
     assertThat(wheel).hasBinaryContent(originalBytes);
     Path outputWheel = output.resolve(wheel.getFileName());
-    assertThat(run("--check", "--sde", "2020-01-01", outputWheel.toString()).exitCode()).isZero();
-    assertThat(run("--check", "--sde", "2020-01-02", outputWheel.toString()).exitCode()).isOne();
+    assertThat(
+            run("--check", "--source-date-epoch", "2020-01-01", outputWheel.toString()).exitCode())
+        .isZero();
+    assertThat(
+            run("--check", "--source-date-epoch", "2020-01-02", outputWheel.toString()).exitCode())
+        .isOne();
   }
 
   /// An attacker could plant a symlink to trick a privileged user into overwriting the file that

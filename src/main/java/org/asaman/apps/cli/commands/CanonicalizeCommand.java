@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "0:success",
       "1:a file is not a valid wheel or sdist, or `--check` found one that would change"
     })
-public final class CanonicaliseCommand extends AbstractCliCommand {
+public final class CanonicalizeCommand extends AbstractCliCommand {
   @Parameters(
       paramLabel = "ARCHIVE",
       arity = "1..*",
@@ -62,7 +62,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
   boolean checkOnly;
 
   @Option(
-      names = {"--source-date-epoch", "--sde"},
+      names = "--source-date-epoch",
       paramLabel = "TIME",
       converter = SourceDateEpochConverter.class,
       description =

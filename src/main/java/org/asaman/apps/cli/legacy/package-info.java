@@ -1,4 +1,0 @@
-/// Keeps the commands of earlier releases working.
-///
-/// Start at [LegacyCommandTranslator]. `apps/cli/legacy/legacy_root.py` implements `asaman root`.
-package org.asaman.apps.cli.legacy;
