@@ -269,6 +269,5 @@ public final class CachedGitClone implements AutoCloseable {
   public void close() {
     historiesByFormat.values().forEach(history -> history.objectReader().close());
     submodules.values().forEach(CachedGitClone::close);
-    client.close();
   }
 }

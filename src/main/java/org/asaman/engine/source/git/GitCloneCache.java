@@ -60,18 +60,8 @@ public record GitCloneCache(
   }
 
   /// Opens the cached clone of `remote`, without any network access.
-  ///
-  /// @throws AsamanException if the policy is to fail fast, and the server is known to be down
   public CachedGitClone open(GitRemote remote) {
-    sharedState.outages.throwIfUnreachable(remote, this::readRewriteRules);
     return new CachedGitClone(this, remote, /* isSubmodule= */ false);
-  }
-
-  private GitUrlRewriteRules readRewriteRules() {
-    try (ScratchFolder scratch = store.createScratchFolder(CACHE_SECTION)) {
-      return GitUrlRewriteRules.read(
-          new GitRunner(scratch.path(), createGitEnvironment(), timeout, 1 << 20));
-    }
   }
 
   private Map<String, String> createGitEnvironment() {

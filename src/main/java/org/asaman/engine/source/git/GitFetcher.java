@@ -1,30 +1,23 @@
 package org.asaman.engine.source.git;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.files.PollingFileLocker;
 import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 
@@ -80,7 +73,7 @@ final class GitFetcher {
   void fetchRecentHistory(Collection<String> ids) {
     withFetchLock(() -> {
       if (git.run("for-each-ref", "--count=1").isEmpty()) {
-        fetchWithoutNegotiation(ids, INITIAL_DEPTH);
+        fetch(toRefspecs(ids), "noop", "--filter=blob:none", "--depth=" + INITIAL_DEPTH);
       } else {
         fetch(toRefspecs(findMissing(ids)), "default", "--filter=tree:0", "--update-shallow");
       }
@@ -119,112 +112,17 @@ final class GitFetcher {
       // which are missing once the lock is held.
       boolean mayBeOutdated = isContended || THREAD_LOCKS.forKey(folder).isLocked();
       withFetchLock(
-          () -> fetchWithoutNegotiation(mayBeOutdated ? findMissing(ids) : missingIds, 0));
+          () -> fetch(mayBeOutdated ? findMissing(ids) : missingIds, "noop", "--filter=blob:none"));
     }
   }
 
-  /// Fetches git objects without telling the server which commits the clone already has. In an open
-  /// HTTP session, this takes only one request.
+  /// Runs `git fetch`, unless `refspecs` is empty.
   ///
-  /// Use this only for blobs and trees, or for the first fetch into an empty clone.
-  ///
-  /// @param depth git's `--depth` for commits; 0 for blobs and trees
-  private void fetchWithoutNegotiation(Collection<String> ids, int depth) {
-    if (!ids.isEmpty()) {
-      executeWithSizeLimit(remoteGit ->
-          client
-              .openSession(remoteGit)
-              .flatMap(session -> downloadPack(session, remoteGit, ids, depth))
-              .orElseGet(() ->
-                  depth == 0
-                      ? runGitFetch(remoteGit, ids, "noop", "--filter=blob:none")
-                      : runGitFetch(
-                          remoteGit,
-                          toRefspecs(ids),
-                          "noop",
-                          "--filter=blob:none",
-                          "--depth=" + depth)));
-    }
-  }
-
-  private Optional<ChildProcess.ProcessResult> downloadPack(
-      GitHttpSession session, GitRunner remoteGit, Collection<String> ids, int depth) {
-    String packBasePath = ".git/objects/pack/pack-" + UUID.randomUUID();
-    Path pack = folder.resolve(packBasePath + ".pack");
-    try {
-      Optional<ChildProcess.ProcessResult> response;
-      try (OutputStream out = Files.newOutputStream(pack)) {
-        response = session.fetch(ids, depth, out, maxBytes, git.timeout());
-      }
-      if (response.isEmpty() || response.get().exitCode() != 0) {
-        return response;
-      }
-      // A .promisor file tells git that this pack may refer to objects that have not been fetched.
-      Files.createFile(folder.resolve(packBasePath + ".promisor"));
-      String tempIndex = ".git/objects/pack/tmp_idx_new";
-      ChildProcess.ProcessResult indexResult =
-          remoteGit
-              .withConfig("pack.writeReverseIndex=false")
-              .runAllowingFailure(
-                  remote, "", "index-pack", "-o", tempIndex, packBasePath + ".pack");
-      if (indexResult.exitCode() != 0) {
-        return Optional.of(indexResult);
-      }
-      Files.move(folder.resolve(tempIndex), folder.resolve(packBasePath + ".idx"));
-      return Optional.of(
-          depth == 0
-              ? indexResult
-              : registerFetchedCommits(remoteGit, ids, response.get().stdout()));
-    } catch (IOException e) {
-      throw GitCloneCache.asCacheError(AsamanException.badFile(folder, "cannot be written", e));
-    }
-  }
-
-  /// Updates the repository after a shallow download, as `git fetch` would. Writes `.git/shallow`,
-  /// checks that all commits arrived, and creates a ref for each requested commit.
-  private ChildProcess.ProcessResult registerFetchedCommits(
-      GitRunner remoteGit, Collection<String> ids, String response) throws IOException {
-    List<String> shallowCommits =
-        response
-            .lines()
-            .filter(line -> line.matches("shallow " + GitObjectFormat.OBJECT_ID_REGEX))
-            .map(line -> line.substring("shallow ".length()) + "\n")
-            .toList();
-    if (!shallowCommits.isEmpty()) {
-      Path tempFile =
-          Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", shallowCommits));
-      Files.move(tempFile, tempFile.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
-    }
-    String refUpdates =
-        ids.stream()
-            .distinct()
-            .map(id -> "update " + FETCHED_REF_PREFIX + id + " " + id + "\n")
-            .collect(Collectors.joining());
-    ChildProcess.ProcessResult logResult =
-        remoteGit.runAllowingFailure(
-            remote,
-            String.join("\n", ids) + "\n",
-            "log",
-            "--stdin",
-            "--no-show-signature",
-            "--format=");
-    return logResult.exitCode() == 0
-        ? remoteGit.runAllowingFailure(remote, refUpdates, "update-ref", "--stdin")
-        : logResult;
-  }
-
+  /// @param negotiationAlgorithm `noop` to not tell the server which commits the clone already has
   private void fetch(Collection<String> refspecs, String negotiationAlgorithm, String... options) {
-    if (!refspecs.isEmpty()) {
-      executeWithSizeLimit(
-          remoteGit -> runGitFetch(remoteGit, refspecs, negotiationAlgorithm, options));
+    if (refspecs.isEmpty()) {
+      return;
     }
-  }
-
-  private ChildProcess.ProcessResult runGitFetch(
-      GitRunner remoteGit,
-      Collection<String> refspecs,
-      String negotiationAlgorithm,
-      String... options) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -242,23 +140,19 @@ final class GitFetcher {
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
     command.add(GitRemoteClient.REMOTE_NAME);
-    return remoteGit
-        .withConfig(
+    List<String> config =
+        List.of(
             "fetch.negotiationAlgorithm=" + negotiationAlgorithm,
             "fetch.unpackLimit=1",
-            "fetch.writeCommitGraph=false")
-        .runAllowingFailure(
-            remote, String.join("\n", refspecs) + "\n", command.toArray(String[]::new));
-  }
-
-  private void executeWithSizeLimit(Function<GitRunner, ChildProcess.ProcessResult> request) {
+            "fetch.writeCommitGraph=false");
     try {
       if (!isTooLarge()) {
         var _ =
             client.execute(
                 new GitRunner(
-                    folder, git.environment(), git.timeout(), 1 << 20, List.of(), this::isTooLarge),
-                request);
+                    folder, git.environment(), git.timeout(), 1 << 20, config, this::isTooLarge),
+                String.join("\n", refspecs) + "\n",
+                command.toArray(String[]::new));
       }
     } catch (AsamanException e) {
       if (!isTooLarge()) {

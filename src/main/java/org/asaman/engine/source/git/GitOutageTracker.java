@@ -3,20 +3,17 @@ package org.asaman.engine.source.git;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.asaman.formats.problem.AsamanException;
-import org.jspecify.annotations.Nullable;
 
 /// Tracks which git servers and repositories were unreachable in this run, so that no later request
 /// waits for them again. Nothing is saved to disk. This class is thread-safe.
 final class GitOutageTracker {
-  /// A server is treated as down once this many of its repositories fail in a row, even if it still
-  /// answers other requests.
+  /// One failure does not show whether the server is down or only one repository is broken. So a
+  /// server is treated as down once this many of its repositories fail in a row.
   private static final int MAX_CONSECUTIVE_FAILURES = 3;
 
   private final Map<String, AsamanException> errorsByUrl = new HashMap<>();
   private final Map<String, Integer> consecutiveFailuresByServer = new HashMap<>();
-  private @Nullable GitUrlRewriteRules rewriteRules;
 
   /// Returns the error that made a server or a repository count as unreachable.
   synchronized Optional<AsamanException> findError(String url) {
@@ -32,19 +29,6 @@ final class GitOutageTracker {
     if (error.isPresent()) {
       throw new AsamanException(error.get().problem(), error.get());
     }
-  }
-
-  /// Throws if `remote` or its server was unreachable earlier in this run. Applies the user's
-  /// `insteadOf` rules to the URL first. Loading those rules starts git, so it happens at most
-  /// once, and only after an outage.
-  synchronized void throwIfUnreachable(GitRemote remote, Supplier<GitUrlRewriteRules> rulesLoader) {
-    if (errorsByUrl.isEmpty()) {
-      return;
-    }
-    if (rewriteRules == null) {
-      rewriteRules = rulesLoader.get();
-    }
-    throwIfUnreachable(rewriteRules.apply(remote.url()));
   }
 
   synchronized void markReachable(String server) {

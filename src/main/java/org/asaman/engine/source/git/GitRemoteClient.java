@@ -1,6 +1,5 @@
 package org.asaman.engine.source.git;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.ScratchFolder;
@@ -32,13 +30,15 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// The URL is passed with each request instead of being saved in `.git/config`. That stops other
 /// git commands from fetching on their own and bypassing these rules.
-final class GitRemoteClient implements AutoCloseable {
+final class GitRemoteClient {
   static final String REMOTE_NAME = "asaman";
   private static final Duration LIST_REFS_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_REDIRECTS = 3;
   private static final int MAX_RETRIES = 3;
   private static final Backoff TRANSIENT_ERROR_BACKOFF =
       new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
+  private static final Backoff FAIL_FAST_BACKOFF =
+      new Backoff(Duration.ofMillis(250), Duration.ofSeconds(1));
   private static final String GITHUB_API_URL = "https://api.github.com/";
   private static final String GITHUB_URL = "https://github.com/";
 
@@ -57,14 +57,6 @@ final class GitRemoteClient implements AutoCloseable {
   private boolean onGitHub;
   private int redirectCount;
   private boolean tokenForbidden;
-  private @Nullable GitHttpSession session;
-
-  /// The watchdog of the latest request. It is null unless the policy is to fail fast.
-  private @Nullable GitRequestWatchdog watchdog;
-
-  /// The URL and environment variables that `session` was opened with. If they change, the HTTP
-  /// session is reopened.
-  private List<Object> sessionKey = List.of();
 
   /// Creates a client, without contacting the server.
   ///
@@ -92,14 +84,7 @@ final class GitRemoteClient implements AutoCloseable {
         isUserClone
             ? new String[] {"ls-remote", "--symref", REMOTE_NAME}
             : new String[] {"ls-remote", "--heads", "--tags", REMOTE_NAME};
-    return GitRefs.parse(
-        execute(
-            metadataGit,
-            git ->
-                openSession(git)
-                    .flatMap(httpSession -> httpSession.listRefs(git.timeout()))
-                    .orElseGet(() -> git.runAllowingFailure(remote, "", command))),
-        isUserClone);
+    return GitRefs.parse(execute(metadataGit, "", command), isUserClone);
   }
 
   /// Returns whether `other` is the same repository as this remote, or has the same owner. Only
@@ -147,56 +132,6 @@ final class GitRemoteClient implements AutoCloseable {
         : GitRemote.fromPackage(url).canonicalUrl();
   }
 
-  /// Returns an HTTP session with the git server, reusing the open session if possible. Returns
-  /// empty if the repository URL is not HTTP or HTTPS.
-  ///
-  /// @param git must already be configured with the repository's URL and credentials
-  Optional<GitHttpSession> openSession(GitRunner git) {
-    if (!isHttp()) {
-      return Optional.empty();
-    }
-    List<Object> key = List.of(effectiveUrl(), git.environment());
-    if (session == null || !session.isUsable() || !key.equals(sessionKey)) {
-      close();
-      session = startSession(git);
-      sessionKey = key;
-    }
-    return Optional.of(session);
-  }
-
-  private static GitHttpSession startSession(GitRunner git) {
-    try {
-      return new GitHttpSession(git);
-    } catch (IOException e) {
-      throw AsamanException.badFile("git", "cannot be started", e);
-    }
-  }
-
-  /// Starts an anonymous request for a nonexistent repository on the same server, to test whether
-  /// the server is up. Returns empty if the remote does not use HTTP.
-  private Optional<GitHttpSession> openControlSession() {
-    if (!isHttp()) {
-      return Optional.empty();
-    }
-    String url =
-        GitRemote.withoutCredentials(effectiveUrl()).replaceFirst("(?<!/)(/[^/]+)?/?$", "")
-            + "/"
-            + UUID.randomUUID();
-    GitRunner git = prepareAnonymous(url);
-    // Map the URL to itself, so that the user's `insteadOf` rules do not rewrite it a second time.
-    GitHttpSession controlSession =
-        startSession(git.withConfig("url.%1$s.insteadOf=%1$s".formatted(url)));
-    controlSession.startHandshake();
-    return Optional.of(controlSession);
-  }
-
-  @Override
-  public void close() {
-    if (session != null) {
-      session.close();
-    }
-  }
-
   private boolean isHttp() {
     return effectiveUrl().matches("https?://.*");
   }
@@ -223,21 +158,18 @@ final class GitRemoteClient implements AutoCloseable {
     return GitRemote.toServerUrl(effectiveUrl());
   }
 
-  /// Runs `request` and returns its stdout, handling retries and redirects. Each attempt gets a git
-  /// runner that is configured with the remote's URL and credentials.
+  /// Runs a git command that contacts the remote, and returns its stdout. Adds the remote's URL and
+  /// credentials to `git`, and handles retries and redirects.
   ///
   /// @throws MachineSetupException if rate limiting persists, or the server rejects the token. With
   ///   [GitRetryPolicy#FAIL_FAST], both cases throw a plain `AsamanException` instead
-  String execute(GitRunner git, Function<GitRunner, ChildProcess.ProcessResult> request) {
-    if (sharedState.retryPolicy == GitRetryPolicy.PERSISTENT || isLocal()) {
-      return executeWithRetries(git, request);
+  String execute(GitRunner git, String input, String... arguments) {
+    if (!failsFast()) {
+      return executeWithRetries(git, input, arguments);
     }
-    try (GitRequestWatchdog requestWatchdog =
-        new GitRequestWatchdog(sharedState.outages, this::effectiveUrl, this::openControlSession)) {
-      watchdog = requestWatchdog;
+    try {
       sharedState.outages.throwIfUnreachable(effectiveUrl());
-      String output =
-          executeWithRetries(git, remoteGit -> runWatched(requestWatchdog, remoteGit, request));
+      String output = executeWithRetries(git, input, arguments);
       sharedState.outages.markReachable(serverUrl());
       return output;
     } catch (MachineSetupException e) {
@@ -245,26 +177,35 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// Runs one attempt of a request. Throws if the server does not start to respond in time.
-  private ChildProcess.ProcessResult runWatched(
-      GitRequestWatchdog requestWatchdog,
-      GitRunner git,
-      Function<GitRunner, ChildProcess.ProcessResult> request) {
-    Optional<GitHttpSession> httpSession = openSession(git);
-    if (httpSession.isEmpty()) {
-      try (ScratchFolder folder = cache.store().createScratchFolder("trace")) {
-        return requestWatchdog.runWatchingPackets(git, folder.resolve("packets"), request);
-      }
-    }
-    requestWatchdog.awaitResponse(httpSession.get());
-    return httpSession
-        .get()
-        .findHandshakeFailure(metadataGit.timeout())
-        .orElseGet(() -> request.apply(git));
+  private boolean failsFast() {
+    return sharedState.retryPolicy == GitRetryPolicy.FAIL_FAST && !isLocal();
   }
 
-  private String executeWithRetries(
-      GitRunner git, Function<GitRunner, ChildProcess.ProcessResult> request) {
+  /// Runs one attempt of a command. If the policy is to fail fast, throws if the server does not
+  /// start to respond in time.
+  private ChildProcess.ProcessResult attempt(GitRunner git, String input, String... arguments) {
+    if (!failsFast()) {
+      return git.runAllowingFailure(remote, input, arguments);
+    }
+    try (ScratchFolder folder = cache.store().createScratchFolder("trace")) {
+      GitResponseTimeout timeout = new GitResponseTimeout(folder.resolve("packets"));
+      try {
+        return timeout.applyTo(git).runAllowingFailure(remote, input, arguments);
+      } catch (AsamanException e) {
+        throw timeout.hasExpired() ? markUnreachable(timeoutError()) : e;
+      }
+    }
+  }
+
+  private AsamanException timeoutError() {
+    return AsamanException.badFile(
+        serverUrl(),
+        Message.of(
+            "the server did not answer within " + GitResponseTimeout.LIMIT.toSeconds() + " seconds",
+            Hint.of("check your network, and try again")));
+  }
+
+  private String executeWithRetries(GitRunner git, String input, String... arguments) {
     int rateLimitRetries = 0;
     int errorRetries = 0;
     redirectCount = 0;
@@ -275,7 +216,7 @@ final class GitRemoteClient implements AutoCloseable {
       boolean withToken = hasToken() && (allowPrivate || isKnownPublic());
       GitServerResponse response =
           new GitServerResponse(
-              request.apply(prepare(git, remoteUrl, withToken, remote.fromUser())));
+              attempt(prepare(git, remoteUrl, withToken, remote.fromUser()), input, arguments));
       switch (response.kind()) {
         case DONE -> {
           if (!remote.fromUser()) {
@@ -299,10 +240,10 @@ final class GitRemoteClient implements AutoCloseable {
         }
         case BUSY -> {
           boolean shouldRetry =
-              watchdog == null
-                  ? TRANSIENT_ERROR_BACKOFF.awaitRetry(
-                      errorRetries++, MAX_RETRIES, response.retryAfter())
-                  : watchdog.awaitRetry(response.retryAfter());
+              failsFast()
+                  ? awaitQuickRetry(errorRetries++, response)
+                  : TRANSIENT_ERROR_BACKOFF.awaitRetry(
+                      errorRetries++, MAX_RETRIES, response.retryAfter());
           if (!shouldRetry) {
             throw markUnreachable(toException(response));
           }
@@ -320,7 +261,18 @@ final class GitRemoteClient implements AutoCloseable {
   /// Returns `error` for the caller to throw. If the policy is to fail fast, later requests for
   /// this repository fail at once.
   private AsamanException markUnreachable(AsamanException error) {
-    return watchdog == null ? error : watchdog.giveUp(error);
+    if (failsFast()) {
+      sharedState.outages.markRepositoryDown(effectiveUrl(), error);
+    }
+    return error;
+  }
+
+  /// Sleeps and returns true before the only retry that [GitRetryPolicy#FAIL_FAST] allows. Returns
+  /// false if the server asks for a longer pause.
+  private static boolean awaitQuickRetry(int previousRetries, GitServerResponse response) {
+    Optional<Duration> retryAfter = response.retryAfter();
+    return retryAfter.orElse(Duration.ZERO).compareTo(FAIL_FAST_BACKOFF.maxDelay()) <= 0
+        && FAIL_FAST_BACKOFF.awaitRetry(previousRetries, 1, retryAfter);
   }
 
   /// Returns true if a rate-limited anonymous request may be retried with the user's access token.
@@ -376,10 +328,10 @@ final class GitRemoteClient implements AutoCloseable {
                   "refuses the token", Hint.of("check " + GitHostTokens.ENVIRONMENT_VARIABLE))));
     }
     boolean shouldRetry =
-        watchdog == null
-            ? previousPauses < MAX_RETRIES
-                && rateLimiter.tryPause(previousPauses, response.retryAfter())
-            : watchdog.awaitRetry(response.retryAfter());
+        failsFast()
+            ? awaitQuickRetry(previousPauses, response)
+            : previousPauses < MAX_RETRIES
+                && rateLimiter.tryPause(previousPauses, response.retryAfter());
     if (!shouldRetry) {
       Hint hint =
           sharedState.tokens.hasToken(serverUrl())
@@ -391,7 +343,7 @@ final class GitRemoteClient implements AutoCloseable {
       AsamanException error =
           AsamanException.badFile(
               host, Message.of("the server " + reason, hint), Message.of(reason, hint));
-      throw watchdog == null ? rateLimiter.giveUp(error) : watchdog.giveUp(error);
+      throw failsFast() ? markUnreachable(error) : rateLimiter.giveUp(error);
     }
   }
 
@@ -459,7 +411,7 @@ final class GitRemoteClient implements AutoCloseable {
           .filter(JsonNode::isBoolean)
           .map(JsonNode::booleanValue);
     } catch (AsamanException e) {
-      if (watchdog != null) {
+      if (failsFast()) {
         sharedState.outages.markServerDown(apiUrl, e);
       }
       return Optional.empty();
@@ -470,12 +422,8 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Downloads `url` with the `get` command of gitremote-helpers(7), which requires git 2.38.
   private GitServerResponse download(GitRunner git, String url, Path file) {
-    // Use only half of the time left before the deadline. If this API request fails, the caller
-    // needs the other half to load the repository's web page instead.
-    GitRunner timedGit =
-        watchdog == null ? git : git.withTimeout(watchdog.remainingTime().dividedBy(2));
     return new GitServerResponse(
-        timedGit.runAllowingFailure(
+        git.runAllowingFailure(
             remote,
             "get " + url + " " + file.toAbsolutePath() + "\n\n",
             "remote-https",
@@ -522,11 +470,9 @@ final class GitRemoteClient implements AutoCloseable {
   private GitServerResponse fetchPage(String url) {
     GitRunner git = prepareAnonymous(url + "?");
     try {
-      return new GitServerResponse(
-          (watchdog == null ? git : git.withTimeout(watchdog.remainingTime()))
-              .runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
+      return new GitServerResponse(git.runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
     } catch (AsamanException e) {
-      throw watchdog == null ? e : watchdog.giveUpOnRepository(e);
+      throw markUnreachable(e);
     }
   }
 
@@ -574,8 +520,10 @@ final class GitRemoteClient implements AutoCloseable {
     effectiveUrl = null;
   }
 
+  /// Returns a runner for a web page or an API request, which sends no credentials.
   private GitRunner prepareAnonymous(String url) {
-    return prepare(metadataGit, url, /* withToken= */ false, /* withCredentialHelpers= */ false);
+    GitRunner git = failsFast() ? metadataGit.withTimeout(GitResponseTimeout.LIMIT) : metadataGit;
+    return prepare(git, url, /* withToken= */ false, /* withCredentialHelpers= */ false);
   }
 
   /// Waits for the server's rate limiter, and then returns a runner that is configured for a

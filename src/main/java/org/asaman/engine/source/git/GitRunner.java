@@ -65,7 +65,6 @@ public record GitRunner(
           "diff-index",
           "fetch",
           "for-each-ref",
-          "index-pack",
           "init",
           "log",
           "ls-files",
@@ -75,8 +74,7 @@ public record GitRunner(
           "remote-https",
           "rev-parse",
           "symbolic-ref",
-          "update-index",
-          "update-ref");
+          "update-index");
 
   private static final List<String> BASE_CONFIG =
       List.of(
@@ -290,12 +288,6 @@ public record GitRunner(
   }
 
   private static Problem toProblem(Object subject, String reason) {
-    // SARIF fingerprints include a hash of `reason`, so rewording it would change them. Only the
-    // terminal gets the clearer wording.
-    String cause =
-        reason
-            .replaceFirst("^the answer is ", "the server's response is ")
-            .replaceFirst("^no end within ", "timed out after ");
     Hint hint =
         Hint.of(
             subject instanceof GitRemote
@@ -303,7 +295,7 @@ public record GitRunner(
                 : "check that `git status` and `git log` work in this directory");
     return new Problem.BadFile(
         subject.toString(),
-        Message.of("git failed", hint).withCause(cause),
+        Message.of("git failed", hint).withCause(reason),
         Message.of("git failed").withCause(reason));
   }
 

@@ -81,7 +81,13 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
   /// Returns the server's last HTTP status in git's curl trace, or 0 if it sent none. Git's error
   /// message omits the status of a plain file download.
   int serverStatus() {
-    return GitCurlTrace.parse(result.stderr()).serverStatus();
+    // A status that comes before the first `GET` is a proxy's response to `CONNECT`.
+    int requestStart = result.stderr().indexOf("=> Send header: GET ");
+    return requestStart < 0
+        ? 0
+        : findLast("HTTP/\\S+ (\\d{3})", result.stderr().substring(requestStart))
+            .map(Integer::parseInt)
+            .orElse(0);
   }
 
   /// Returns true if git gave up because the server stopped sending.
@@ -90,8 +96,13 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
   }
 
   Optional<String> header(String name) {
-    return Pattern.compile("(?im)<= Recv header: " + name + ": *(.*\\S)")
-        .matcher(result.stderr())
+    return findLast(name + ": *(.*\\S)", result.stderr());
+  }
+
+  /// Returns the first group of the last response header in `trace` that matches `regex`.
+  private static Optional<String> findLast(String regex, String trace) {
+    return Pattern.compile("(?im)<= Recv header: " + regex)
+        .matcher(trace)
         .results()
         .map(match -> match.group(1))
         .reduce((_, last) -> last);

@@ -5,7 +5,7 @@
 ///
 /// Start at [GitCloneCache] for remote repositories, and at [LocalGitRevision] for the user's own.
 ///
-/// [GitRetryPolicy] says how long to wait for a server. To fail fast, [GitRequestWatchdog] times
+/// [GitRetryPolicy] says how long to wait for a server. To fail fast, [GitResponseTimeout] times
 /// each request, and [GitOutageTracker] tracks what is down.
 ///
 /// In a run with `--bundle`, [GitObjectImporter] fills the clones from the bundle.

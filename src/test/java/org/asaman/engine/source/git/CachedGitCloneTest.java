@@ -188,7 +188,7 @@ url = %s
                     new GitHostTokens(server.createEnvironment("")), GitRetryPolicy.PERSISTENT),
                 Optional.empty())
             .open(REMOTE)) {
-      assertThatThrownBy(clone::refs).hasMessageContaining("no end within");
+      assertThatThrownBy(clone::refs).hasMessageContaining("timed out after");
     }
   }
 

@@ -39,8 +39,8 @@ public final class FakeGitServer implements AutoCloseable {
   /// Overrides [#status] for the requests whose path starts with a key.
   final Map<String, Integer> statusByPathPrefix = new ConcurrentHashMap<>();
 
-  /// The pause between the headers and the body of the next response of `git http-backend`.
-  volatile Duration nextBodyDelay = Duration.ZERO;
+  /// The pause between the headers and the body of the next response to a `POST` request.
+  volatile Duration nextPostDelay = Duration.ZERO;
 
   public volatile boolean supportsFilters = true;
   public volatile boolean supportsProtocolV2 = true;
@@ -257,12 +257,14 @@ insteadOf = ssh://
     exchange.getResponseHeaders().add("Connection", "close");
     exchange.sendResponseHeaders(headersAndBody[0].contains("Status: 404") ? 404 : 200, 0);
     exchange.getResponseBody().flush();
-    try {
-      Thread.sleep(nextBodyDelay);
-    } catch (InterruptedException e) {
-      throw new IOException(e);
+    if (exchange.getRequestMethod().equals("POST")) {
+      try {
+        Thread.sleep(nextPostDelay);
+      } catch (InterruptedException e) {
+        throw new IOException(e);
+      }
+      nextPostDelay = Duration.ZERO;
     }
-    nextBodyDelay = Duration.ZERO;
     exchange.getResponseBody().write(headersAndBody[1].getBytes(ISO_8859_1));
   }
 

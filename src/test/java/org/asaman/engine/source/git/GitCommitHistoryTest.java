@@ -85,7 +85,7 @@ class GitCommitHistoryTest {
         assertThat(clone.findCommit(firstCommit)).isEmpty();
       }
     }
-    assertThat(countConnections()).as("one for the listing and the fetch").isEqualTo(1);
+    assertThat(countConnections()).as("one for the listing, and one for the fetch").isEqualTo(2);
     try (CachedGitClone clone = cache.open(HTTP_REMOTE)) {
       List<String> commitIds = new ArrayList<>();
       clone.walkHistory(
@@ -110,7 +110,7 @@ class GitCommitHistoryTest {
       fetchAllRefs(clone);
       assertThat(clone.isAncestor(oldCommit, tip)).isTrue();
       assertThat(clone.mayBeAncestor(unmergedCommit, tip)).isFalse();
-      assertThat(countConnections()).isEqualTo(2);
+      assertThat(countConnections()).isEqualTo(3);
     }
   }
 

@@ -272,12 +272,6 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void usesOneConnectionToListRefsAndFetch() throws Exception {
-    assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
-    assertThat(server.requests).filteredOn(path -> path.endsWith("/info/refs")).hasSize(1);
-  }
-
-  @Test
   void supportsServerWithoutProtocolV2OrPartialClone() throws Exception {
     server.supportsFilters = false;
     assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
@@ -287,7 +281,7 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void retriesWhenRateLimitedMidSession() throws Exception {
+  void retriesWhenRateLimitedBetweenFetches() throws Exception {
     try (CachedGitClone clone = createCache(server, "").open(fromPackage("demo"))) {
       GitCommitTree tree = fetchMainTree(clone);
       throttle(429, 2);

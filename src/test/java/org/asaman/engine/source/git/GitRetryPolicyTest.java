@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class GitRequestWatchdogTest {
+/// Tests [GitRetryPolicy#FAIL_FAST] against servers that fail or do not answer.
+class GitRetryPolicyTest {
   @TempDir Path folder;
   private FakeGitServer server;
   private DiskCacheStore store;
@@ -85,10 +87,13 @@ class GitRequestWatchdogTest {
     assertThat(remote(name).isNotFoundError(error)).as(error.getMessage()).isTrue();
   }
 
-  /// Asserts that a second repository fails with the first one's error, so without a request.
-  private static void assertServerIsSkipped(GitCloneCache cache) {
-    AsamanException firstError = assertUnreachable(cache, "first");
-    assertThat(assertUnreachable(cache, "demo").getCause()).isSameAs(firstError);
+  /// Asserts that after three repositories have failed, a fourth fails with the error of one of
+  /// them, so without a request.
+  private static void assertServerIsSkipped(GitCloneCache cache) throws InterruptedException {
+    List<AsamanException> errors =
+        ParallelTasks.map(
+            3, List.of("first", "second", "third"), name -> assertUnreachable(cache, name));
+    assertThat(assertUnreachable(cache, "demo").getCause()).isIn(errors);
   }
 
   @ParameterizedTest
@@ -96,7 +101,7 @@ class GitRequestWatchdogTest {
   void skipsFailingServerForOneRun(int status) throws Exception {
     server.status = status;
     assertServerIsSkipped(createCache());
-    assertThat(server.requests).hasSizeLessThanOrEqualTo(5);
+    assertThat(server.requests).hasSizeLessThanOrEqualTo(6);
     server.status = 200;
     fetch(createCache(), "demo");
   }
@@ -171,8 +176,7 @@ class GitRequestWatchdogTest {
 
   @Test
   void waitsForSlowServerOnceItHasAnswered() throws Exception {
-    server.supportsProtocolV2 = false;
-    server.nextBodyDelay = Duration.ofSeconds(5);
+    server.nextPostDelay = Duration.ofSeconds(5);
     fetch(createCache(), "demo");
   }
 

@@ -1,0 +1,54 @@
+package org.asaman.engine.source.git;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Stops a git command if the server sends no packet within [#LIMIT].
+///
+/// Git has no setting for this. Its `http.lowSpeedTime` does not cover SSH or connecting, and a
+/// limit for the whole command would also stop a large download.
+final class GitResponseTimeout {
+  static final Duration LIMIT = Duration.ofSeconds(4);
+  private static final int MAX_TRACE_BYTES = 1 << 16;
+
+  private final Path traceFile;
+  private final long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
+
+  /// Starts the clock.
+  ///
+  /// @param traceFile a new file, to which git logs the packets
+  GitResponseTimeout(Path traceFile) {
+    this.traceFile = traceFile;
+  }
+
+  /// Returns a copy of `git` whose command is killed once this timeout has expired.
+  GitRunner applyTo(GitRunner git) {
+    Map<String, String> environment = new HashMap<>(git.environment());
+    environment.put("GIT_TRACE_PACKET", traceFile.toAbsolutePath().toString());
+    return new GitRunner(
+        git.folder(),
+        environment,
+        git.timeout(),
+        git.maxOutputBytes(),
+        git.config(),
+        () -> hasExpired() || git.sizeLimitExceeded().getAsBoolean());
+  }
+
+  boolean hasExpired() {
+    if (System.nanoTime() < deadlineNanos) {
+      return false;
+    }
+    try (InputStream trace = Files.newInputStream(traceFile)) {
+      return !new String(trace.readNBytes(MAX_TRACE_BYTES), ISO_8859_1).contains("< ");
+    } catch (IOException _) {
+      return true; // Git creates the file when it logs the first packet.
+    }
+  }
+}
