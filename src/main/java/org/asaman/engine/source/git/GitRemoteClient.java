@@ -90,13 +90,20 @@ final class GitRemoteClient {
   /// Returns whether `other` is the same repository as this remote, or has the same owner. Only
   /// this remote's server is asked for redirects, because the owner of `other` could redirect it
   /// anywhere.
+  ///
+  /// @throws AsamanException if the server does not say whether the repository was renamed
   RepositoryRelation relateTo(GitRemote other) {
     String target = normalizeLocation(applyInsteadOf(other.url()));
     String original = normalizeLocation(applyInsteadOf(remote.url()));
     GitRefs _ = listRefs();
     String current = normalizeLocation(effectiveUrl());
     if (!current.equals(target) && isHttp()) {
-      current = findPageRedirect().orElse(current);
+      current =
+          askGitHubApi()
+              .flatMap(GitHubRepository::fullName)
+              .map(name -> normalizeLocation(applyInsteadOf(GITHUB_URL + name)))
+              .or(this::findPageRedirect)
+              .orElse(current);
     }
     if (current.equals(target)) {
       return RepositoryRelation.SAME;
@@ -111,19 +118,37 @@ final class GitRemoteClient {
   /// Returns the URL that the repository's web page redirects to, if any. After a rename, GitHub
   /// and GitLab redirect the web page, but still answer git requests at the old URL.
   private Optional<String> findPageRedirect() {
-    GitServerResponse response = fetchPage(remoteUrl.replaceFirst("(\\.git)?/?$", "/"));
-    if (response.kind() == Kind.THROTTLED || response.kind() == Kind.BUSY) {
-      throw toException(response);
-    }
-    return response
-        .header("location")
-        .filter(_ -> response.kind() == Kind.MOVED)
+    return Optional.of(fetchPageWithRetries(remoteUrl.replaceFirst("(\\.git)?/?$", "/")))
+        .filter(response -> response.kind() == Kind.MOVED)
+        .flatMap(response -> response.header("location"))
         .map(url -> url.replaceFirst("/?(\\?.*)?$", ""))
         .map(url -> url.matches("/[^/].*") ? serverUrl() + url.substring(1) : url)
         .filter(url -> url.matches("https?://.*"))
         // `serverUrl()` is the result of git's `insteadOf` rules, so a redirect to the same server
         // must not be rewritten a second time.
         .map(url -> normalizeLocation(url.startsWith(serverUrl()) ? url : applyInsteadOf(url)));
+  }
+
+  /// Requests the page of a repository that git can read, and throws if the server keeps failing.
+  /// This retries even if the policy is to fail fast, because a failure stops an update.
+  private GitServerResponse fetchPageWithRetries(String url) {
+    for (int retries = 0; ; retries++) {
+      GitServerResponse response = fetchPage(url);
+      boolean hasFailed =
+          switch (response.kind()) {
+            case DONE, PAGE, MOVED, NOT_FOUND -> false;
+            // GitHub shows the page of every public repository. Other servers may have no pages.
+            case UNAUTHORIZED, FORBIDDEN -> onGitHub;
+            case FAILED -> response.serverStatus() == 0 || response.isStalled();
+            case THROTTLED, BUSY -> true;
+          };
+      if (!hasFailed) {
+        return response;
+      }
+      if (!TRANSIENT_ERROR_BACKOFF.awaitRetry(retries, MAX_RETRIES, response.retryAfter())) {
+        throw toException(response);
+      }
+    }
   }
 
   private static String normalizeLocation(String url) {
@@ -360,34 +385,43 @@ final class GitRemoteClient {
   /// Asks GitHub's API first if the user has a token. Loading the repository's web page is only the
   /// fallback, because GitHub rate-limits such anonymous requests.
   private Kind probeVisibility() {
-    Optional<Boolean> isPrivate =
-        !isKnownPublic() && onGitHub && hasToken() ? fetchPrivateFlag() : Optional.empty();
-    if (isPrivate.isEmpty()) {
+    Optional<GitHubRepository> repository =
+        !isKnownPublic() && hasToken() ? askGitHubApi() : Optional.empty();
+    if (repository.isEmpty()) {
       return probeWebPage();
     }
-    if (isPrivate.get()) {
+    if (repository.get().isPrivate()) {
       return Kind.NOT_FOUND;
     }
     sharedState.publicRepositories.add(effectiveUrl());
     return Kind.PAGE;
   }
 
-  /// Asks GitHub's API whether the repository is private. A missing repository counts as private.
-  /// Returns empty if the API gives no answer.
-  private Optional<Boolean> fetchPrivateFlag() {
+  /// What GitHub's API says about a repository.
+  ///
+  /// @param isPrivate also true if the repository does not exist
+  /// @param fullName the current `owner/name`, which differs from the URL's after a rename
+  private record GitHubRepository(boolean isPrivate, Optional<String> fullName) {}
+
+  /// Asks GitHub's API about the repository, with the user's token if there is one. Returns empty
+  /// if the repository is on another host, or if the API gives no answer.
+  private Optional<GitHubRepository> askGitHubApi() {
     String apiUrl = applyInsteadOf(GITHUB_API_URL);
     Matcher repositoryMatcher =
         Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(effectiveUrl());
     // Send the access token only to the server that it is for. If git's `insteadOf` setting
     // replaces GitHub with a mirror, the token is for the mirror and must not reach api.github.com.
-    if (!repositoryMatcher.find()
+    if (!onGitHub
+        || !repositoryMatcher.find()
         || sharedState.outages.findError(apiUrl).isPresent()
         || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
       return Optional.empty();
     }
     GitRunner anonymousGit = prepareAnonymous(apiUrl);
     Map<String, String> environment = new HashMap<>(anonymousGit.environment());
-    sharedState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
+    if (hasToken()) {
+      sharedState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
+    }
     GitRunner git =
         anonymousGit.withConfig(List.of("http." + apiUrl + ".followRedirects=false"), environment);
     try (ScratchFolder folder = cache.store().createScratchFolder("api")) {
@@ -405,11 +439,15 @@ final class GitRemoteClient {
         response = download(git, redirectUrl.get(), file);
       }
       if (response.kind() != Kind.DONE) {
-        return response.serverStatus() == 404 ? Optional.of(true) : Optional.empty();
+        return response.serverStatus() == 404
+            ? Optional.of(new GitHubRepository(/* isPrivate= */ true, Optional.empty()))
+            : Optional.empty();
       }
-      return Optional.of(JsonMapper.shared().readTree(file).path("private"))
-          .filter(JsonNode::isBoolean)
-          .map(JsonNode::booleanValue);
+      JsonNode json = JsonMapper.shared().readTree(file);
+      return json.path("private")
+          .booleanValueOpt()
+          .map(isPrivate ->
+              new GitHubRepository(isPrivate, json.path("full_name").stringValueOpt()));
     } catch (AsamanException e) {
       if (failsFast()) {
         sharedState.outages.markServerDown(apiUrl, e);

@@ -10,6 +10,8 @@ import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.repository.DeclaredSourceRepository;
@@ -28,10 +30,13 @@ final class RepositorySelector {
   private final PreviousRelease previous;
   private final UpdateCheck.Resources resources;
   private final Map<List<GitRemote>, RepositoryRelation> relations = new HashMap<>();
-  private boolean hasUnansweredRequest;
+
+  /// The error of a host that did not say whether a repository was renamed.
+  private Optional<Problem> hostError = Optional.empty();
 
   /// @param candidates the repositories to compare the update with
-  /// @param change the change of repository that the user must accept
+  /// @param change the change of repository that the user must accept, or the failure of the host
+  ///   that could have shown it to be a rename
   /// @param move a new repository of the same owner, which is used instead if
   ///   [RepositoryChanges#continuesProject] confirms the move
   record Selection(
@@ -66,6 +71,22 @@ final class RepositorySelector {
 
   /// @param source opens the update's sdist
   Selection select(SdistOrWheelWithGitBlobIds wheel, Supplier<SdistOrWheelWithGitBlobIds> source) {
+    Selection selection = selectByClaims(wheel, source);
+    if (hostError.isEmpty() || selection.change().isEmpty()) {
+      return selection;
+    }
+    // The change may be a mere rename. Report the host's failure instead, which also stops the
+    // update, but accuses nobody and cannot be accepted.
+    String detail =
+        "cannot check for a rename: " + ProblemFormatter.oneLine(hostError.orElseThrow());
+    return new Selection(
+        selection.candidates(),
+        selection.basis(),
+        Optional.of(new RepositoryProblem(ProblemReason.UNREACHABLE, detail)));
+  }
+
+  private Selection selectByClaims(
+      SdistOrWheelWithGitBlobIds wheel, Supplier<SdistOrWheelWithGitBlobIds> source) {
     ProjectName name = update.name().name();
     RepositoryClaims configured = resources.findConfigured(name);
     if (!configured.isEmpty()) {
@@ -149,7 +170,7 @@ final class RepositorySelector {
         detail + ", and version " + update.release().version() + " names " + newUrl.get();
     // If a host did not answer, the new URL may still turn out to be a rename, so stay with the old
     // repository.
-    if (hasUnansweredRequest || declared.isEmpty()) {
+    if (hostError.isPresent() || declared.isEmpty()) {
       return keep(expected, declared, Optional.of(fullDetail));
     }
     boolean isComparedUrl =
@@ -279,10 +300,12 @@ final class RepositorySelector {
         _ -> {
           try {
             return resources.repositories().get().relate(old, target);
-          } catch (AsamanException | MachineSetupException _) {
-            hasUnansweredRequest = true;
-            return RepositoryRelation.UNRELATED;
+          } catch (AsamanException e) {
+            hostError = Optional.of(e.problem());
+          } catch (MachineSetupException e) {
+            hostError = Optional.of(e.error().problem());
           }
+          return RepositoryRelation.UNRELATED;
         });
   }
 }

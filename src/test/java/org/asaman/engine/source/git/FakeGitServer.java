@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +65,9 @@ public final class FakeGitServer implements AutoCloseable {
   /// The HTTP status with which the server rejects rate-limited requests. Two values are special:
   /// 200 sends a git protocol error in the body, and 0 closes the connection.
   public volatile int throttleStatus = 429;
+
+  /// The number of upcoming requests for a web page to reject with [#throttleStatus].
+  public final AtomicInteger pagesToThrottle = new AtomicInteger();
 
   public volatile String retryAfter = "0";
 
@@ -152,6 +156,8 @@ insteadOf = ssh://
           && authorization == null
           && requestsToThrottle.getAndDecrement() > 0) {
         sendThrottleResponse(exchange);
+      } else if (isWebPage && pagesToThrottle.getAndDecrement() > 0) {
+        sendThrottleResponse(exchange);
       } else if (redirectTarget != null) {
         exchange
             .getResponseHeaders()
@@ -172,25 +178,28 @@ insteadOf = ssh://
   }
 
   private void handleApiRequest(HttpExchange exchange, String path) throws IOException {
-    List<String> repositoriesById = redirects.values().stream().sorted().toList();
+    Map<String, String> renames = new HashMap<>(redirects);
+    renames.putAll(pageRedirects);
+    List<String> repositoriesById = renames.values().stream().sorted().toList();
     String pathSuffix = path.replaceFirst("/api/\\w+", "");
     String repository =
         path.startsWith("/api/repos/")
             ? pathSuffix
             : repositoriesById.get(Integer.parseInt(pathSuffix.substring(1)));
-    if (redirects.containsKey(repository)) {
+    if (renames.containsKey(repository)) {
       exchange
           .getResponseHeaders()
           .add(
               "Location",
-              url() + "api/repositories/" + repositoriesById.indexOf(redirects.get(repository)));
+              url() + "api/repositories/" + repositoriesById.indexOf(renames.get(repository)));
       send(exchange, 301, "application/json", "{}");
     } else {
       send(
           exchange,
           Files.exists(root.resolve("." + repository)) ? 200 : 404,
           "application/json",
-          "{\"private\": " + privateRepositories.contains(repository) + "}");
+          "{\"private\": %s, \"full_name\": \"%s\"}"
+              .formatted(privateRepositories.contains(repository), repository.substring(1)));
     }
   }
 

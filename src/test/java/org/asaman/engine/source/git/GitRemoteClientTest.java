@@ -156,6 +156,24 @@ class GitRemoteClientTest {
     assertThat(fetchTestFile(cache, fromPackage("old"))).isEqualTo("public");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void readsRenameFromGitHubApiIfPagesAreRateLimited(boolean hasToken) throws Exception {
+    server.servesApiAndThrottlesPages = true;
+    server.commit("o/new", Map.of("a", "public"));
+    server.pageRedirects.put("/o/demo", "/o/new");
+    server.pagesToThrottle.set(100);
+    GitCloneCache cache = hasToken ? createCacheWithToken() : createCache(server, "");
+    try (CachedGitClone clone = cache.open(fromPackage("demo"))) {
+      assertThat(clone.relateTo(fromPackage("new"))).isEqualTo(RepositoryRelation.SAME);
+      assertThat(clone.relateTo(GitRemote.fromPackage("https://github.com/stranger/demo")))
+          .isEqualTo(RepositoryRelation.UNRELATED);
+    }
+    assertThat(server.pagesToThrottle).hasValue(100);
+    assertThat(server.authorizationByPath.get("/api/repos/o/demo"))
+        .isEqualTo(hasToken ? "Bearer " + TOKEN : null);
+  }
+
   @Test
   void waitsOnlyOnceForSilentApiWhenFailingFast() throws Exception {
     retryPolicy = GitRetryPolicy.FAIL_FAST;

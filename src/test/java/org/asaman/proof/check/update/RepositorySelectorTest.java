@@ -114,6 +114,24 @@ final class RepositorySelectorTest {
     assertThat(check(update, locked(old))).isEqualTo(COPY);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {429, 403})
+  void retriesAThrottledPageAndThenBlamesTheHost(int status) throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update = demo.release("1.1").commitTo(REAL).naming(COPY).upload();
+    GitTestCommands.git(demo.hostDirectory, "clone", "-q", "team/demo", "stranger/demo");
+    demo.host.pageRedirects.put("/team/demo", "/stranger/demo");
+    demo.host.throttleStatus = status;
+    demo.host.pagesToThrottle.set(100);
+    assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
+    assertThat(result.changes().isUnreachable()).isTrue();
+    assertThat(result.changes().problems().getFirst().detail())
+        .contains("cannot check for a rename", String.valueOf(status));
+
+    demo.host.pagesToThrottle.set(1);
+    assertThat(check(update, locked(old))).isEqualTo(COPY);
+  }
+
   @Test
   void followsAMoveWithinTheSameOwner() throws Exception {
     Upload old = demo.publish("1.0");
@@ -368,7 +386,7 @@ final class RepositorySelectorTest {
     Upload update = demo.release("1.1").commitTo(COPY).naming(COPY).upload();
     assertThat(check(update, commented(old, SILENT, RepositoryEvidence.COMPARED)))
         .isEqualTo("pending");
-    assertThat(check(update, locked(old))).isEqualTo(MOVED);
+    assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
   }
 
   @Test
