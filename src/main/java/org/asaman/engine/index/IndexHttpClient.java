@@ -30,8 +30,11 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors. Redirects are followed
-/// manually, so that credentials are never sent to another origin.
+/// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors.
+///
+/// Apache HttpClient's own retries end with the response headers, so they would not cover a
+/// download that breaks off. Its redirects read each redirect's whole body, and cannot choose the
+/// credentials for each origin.
 public final class IndexHttpClient {
   private static final int MAX_REDIRECTS = 10;
 

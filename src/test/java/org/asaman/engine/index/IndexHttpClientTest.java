@@ -3,7 +3,9 @@ package org.asaman.engine.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -250,6 +252,25 @@ class IndexHttpClientTest {
         .isPresent();
     assertThat(server.requests().getFirst().header("authorization")).contains(BASIC_AUTH_HEADER);
     assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
+  }
+
+  @Test
+  void followsRedirectWhoseBodyNeverEnds() throws IOException {
+    HttpServer redirector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    redirector.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("Location", server.url(PAGE_PATH).toString());
+          exchange.sendResponseHeaders(302, 0);
+          exchange.getResponseBody().flush();
+        });
+    redirector.start();
+    try {
+      URI url = URI.create("http://127.0.0.1:" + redirector.getAddress().getPort() + "/simple/");
+      assertThat(createClient(url, Map.of()).findProject(FOO)).isPresent();
+    } finally {
+      redirector.stop(0);
+    }
   }
 
   @Test
