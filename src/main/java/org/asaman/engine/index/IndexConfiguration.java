@@ -16,7 +16,6 @@ import org.asaman.engine.index.auth.Netrc;
 import org.asaman.engine.index.auth.UvCredentialStore;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpConnectionSettings;
-import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
@@ -158,7 +157,7 @@ public record IndexConfiguration(
   }
 
   boolean isTrustedHost(URI url) {
-    return ServerCertificateVerifier.isTrustedHost(trustedHosts, url.getHost(), Urls.port(url));
+    return isTrustedHost(url.getHost(), Urls.port(url));
   }
 
   /// Returns a copy with `url` as an additional package index. A URL that is not HTTP(S) is

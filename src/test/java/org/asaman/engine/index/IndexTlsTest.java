@@ -14,6 +14,7 @@ import java.util.Optional;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
@@ -80,9 +81,14 @@ class IndexTlsTest {
 
   private static boolean canFindProject(
       FakeIndex index, ClientSettings settings, Map<String, String> environment) {
+    return canFindProject(index.indexUrl(), settings, environment);
+  }
+
+  private static boolean canFindProject(
+      IndexUrl indexUrl, ClientSettings settings, Map<String, String> environment) {
     IndexConfiguration configuration =
         new IndexConfiguration(
-            List.of(index.indexUrl()),
+            List.of(indexUrl),
             new CaCertificates(settings.cert(), Optional.empty()),
             settings.clientCert(),
             settings.proxy(),
@@ -184,6 +190,19 @@ class IndexTlsTest {
     assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("the TLS connection failed");
+  }
+
+  @Test
+  void checksHostNameUnlessHostIsTrusted() {
+    IndexUrl otherName =
+        IndexUrl.of(server.indexUrl().toString().replace("127.0.0.1", "localhost"));
+    ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificateFile());
+
+    assertThatThrownBy(() -> canFindProject(otherName, settings, Map.of()))
+        .hasMessageContainingAll("the TLS connection failed", "matching localhost")
+        .hasMessageNotContaining("tried");
+    assertThat(canFindProject(otherName, settings.withTrustedHosts("localhost"), Map.of()))
+        .isTrue();
   }
 
   @Test

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -57,22 +56,18 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         || findExplicitBundle(environment, FileSystems.getDefault()).isPresent()) {
       return findBundle(environment);
     }
-    Certificate[] certificates =
-        createTrustManager(environment, FileSystems.getDefault()).getAcceptedIssuers();
-    return certificates.length == 0
+    List<Certificate> certificates = load(environment, FileSystems.getDefault());
+    return certificates.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            PemCertificates.write(List.of(certificates), tempFolder.resolve("authorities.pem")));
+        : Optional.of(PemCertificates.write(certificates, tempFolder.resolve("authorities.pem")));
   }
 
-  /// Creates a trust manager for the chosen CA certificates. If there are none, it rejects every
-  /// server.
-  X509ExtendedTrustManager createTrustManager(
-      Map<String, String> environment, FileSystem fileSystem) {
-    return createTrustManager(environment, fileSystem, SystemCertificates::load);
+  /// Returns the chosen CA certificates. The list is empty if this machine has none.
+  List<Certificate> load(Map<String, String> environment, FileSystem fileSystem) {
+    return load(environment, fileSystem, SystemCertificates::load);
   }
 
-  X509ExtendedTrustManager createTrustManager(
+  List<Certificate> load(
       Map<String, String> environment,
       FileSystem fileSystem,
       Supplier<List<Certificate>> systemCertificates) {
@@ -83,7 +78,7 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         .or(() -> findDefaultBundle(fileSystem))
         .map(PemCertificates::load)
         .ifPresent(certificates::addAll);
-    return PemCertificates.createTrustManager(certificates);
+    return certificates.stream().distinct().toList();
   }
 
   private Optional<Path> findExplicitBundle(

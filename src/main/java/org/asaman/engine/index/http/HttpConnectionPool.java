@@ -14,8 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.hc.client5.http.HttpRoute;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
@@ -28,9 +26,6 @@ import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
-import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
-import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
-import org.apache.hc.client5.http.ssl.NoopHostnameVerifier;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
@@ -57,16 +52,15 @@ public final class HttpConnectionPool {
   public HttpConnectionPool(HttpConnectionSettings settings, Map<String, String> environment) {
     proxySelector = new HttpProxySelector(settings.proxy(), environment);
     timeout = settings.timeout();
-    X509ExtendedTrustManager trustManager =
-        settings.caCertificates().createTrustManager(environment, FileSystems.getDefault());
-    TlsSocketStrategy verifyingTls = createTlsStrategy(settings, Optional.of(trustManager));
+    TlsSocketStrategy verifyingTls =
+        TlsStrategies.verifying(
+            settings.caCertificates().load(environment, FileSystems.getDefault()),
+            settings.clientCert());
     Lazy<TlsSocketStrategy> insecureTls =
-        new Lazy<>(() -> createTlsStrategy(settings, Optional.empty()));
+        new Lazy<>(() -> TlsStrategies.insecure(settings.clientCert()));
     TlsSocketStrategy tls =
         (socket, host, port, attachment, context) ->
-            (ServerCertificateVerifier.isTrustedHost(settings.trustedHosts(), host, port)
-                    ? insecureTls.get()
-                    : verifyingTls)
+            (settings.isTrustedHost(host, port) ? insecureTls.get() : verifyingTls)
                 .upgrade(socket, host, port, attachment, context);
     // Create sockets through `SocketChannel`, so that `Thread.interrupt()` can abort a blocked
     // call. The `null` arguments select HttpClient's defaults.
@@ -108,15 +102,6 @@ public final class HttpConnectionPool {
             .disableConnectionState()
             .disableAuthCaching()
             .build();
-  }
-
-  /// Creates a TLS strategy without HttpClient's host name verifier, because the JDK already
-  /// verifies the host name.
-  private static TlsSocketStrategy createTlsStrategy(
-      HttpConnectionSettings settings, Optional<X509ExtendedTrustManager> trustManager) {
-    SSLContext context = ServerCertificateVerifier.createSslContext(settings, trustManager);
-    return new DefaultClientTlsStrategy(
-        context, HostnameVerificationPolicy.BUILTIN, NoopHostnameVerifier.INSTANCE);
   }
 
   private HttpRoute planRoute(URI url) {

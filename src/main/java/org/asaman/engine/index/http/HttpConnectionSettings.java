@@ -18,4 +18,10 @@ public interface HttpConnectionSettings {
   List<String> trustedHosts();
 
   Duration timeout();
+
+  default boolean isTrustedHost(String host, int port) {
+    return trustedHosts().stream()
+        .anyMatch(
+            entry -> entry.equalsIgnoreCase(host) || entry.equalsIgnoreCase(host + ":" + port));
+  }
 }

@@ -108,7 +108,7 @@ public final class NetworkErrorClassifier {
       case SSLException e ->
           new Cause(
               "the TLS connection failed: " + text,
-              e.getCause() instanceof ServerCertificateVerifier.NoCertificatesException cause
+              e.getCause() instanceof TlsStrategies.NoCertificatesException cause
                   ? ReasonCode.NO_CERTIFICATES.with(
                       new CodedReason.Quote(text.replace(String.valueOf(cause.getMessage()), "")))
                   : ReasonCode.TLS_FAILED.with(new CodedReason.Quote(text)));

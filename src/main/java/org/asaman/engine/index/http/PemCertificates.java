@@ -21,10 +21,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -50,17 +46,13 @@ final class PemCertificates {
 
   private PemCertificates() {}
 
-  /// Creates a trust manager that trusts only the given CA certificates.
-  static X509ExtendedTrustManager createTrustManager(List<Certificate> caCertificates) {
+  static KeyStore toTrustStore(List<Certificate> caCertificates) {
     try {
       KeyStore keyStore = createKeyStore();
       for (Certificate certificate : caCertificates) {
         keyStore.setCertificateEntry("authority-" + keyStore.size(), certificate);
       }
-      TrustManagerFactory factory =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(keyStore);
-      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+      return keyStore;
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("every Java platform takes a store of certificates", e);
     }
@@ -97,7 +89,7 @@ final class PemCertificates {
   }
 
   /// Loads a client certificate chain and its unencrypted private key from one PEM file.
-  static KeyManager[] loadKeyManagers(Path file) {
+  static KeyStore loadKeyStore(Path file) {
     return translateErrors(
         file,
         () -> {
@@ -108,10 +100,7 @@ final class PemCertificates {
               readPrivateKey(file),
               noPassword,
               parseCertificates(file, readAllText(file)).toArray(Certificate[]::new));
-          KeyManagerFactory factory =
-              KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-          factory.init(keyStore, noPassword);
-          return factory.getKeyManagers();
+          return keyStore;
         });
   }
 

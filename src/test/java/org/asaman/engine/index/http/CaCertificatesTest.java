@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -12,6 +13,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.asaman.testing.FakeIndex;
 import org.asaman.testing.FileSystemStyle;
 import org.asaman.testing.SelfSignedCertificate;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,12 +43,9 @@ class CaCertificatesTest {
                 new ByteArrayInputStream(pem.replaceFirst("#.*\n", "").getBytes()));
   }
 
-  private static List<X509Certificate> acceptedIssuers(
+  private static List<Certificate> acceptedIssuers(
       CaCertificates caCertificates, Map<String, String> environment, Path folder) {
-    return List.of(
-        caCertificates
-            .createTrustManager(environment, folder.getFileSystem())
-            .getAcceptedIssuers());
+    return caCertificates.load(environment, folder.getFileSystem());
   }
 
   @ParameterizedTest
@@ -78,35 +79,31 @@ class CaCertificatesTest {
     assertThat(acceptedIssuers(caCertificates, Map.of(), folder))
         .containsExactly(parseCertificate(secondPem));
     List<Certificate> systemStore = List.of(parseCertificate(firstPem));
-    assertThat(
-            caCertificates
-                .createTrustManager(Map.of(), folder.getFileSystem(), () -> systemStore)
-                .getAcceptedIssuers())
+    assertThat(caCertificates.load(Map.of(), folder.getFileSystem(), () -> systemStore))
         .containsExactlyInAnyOrder(parseCertificate(firstPem), parseCertificate(secondPem));
     assertThat(
-            caCertificates
-                .createTrustManager(
-                    Map.of("SSL_CERT_FILE", pipBundle.toString()),
-                    folder.getFileSystem(),
-                    () -> systemStore)
-                .getAcceptedIssuers())
+            caCertificates.load(
+                Map.of("SSL_CERT_FILE", pipBundle.toString()),
+                folder.getFileSystem(),
+                () -> systemStore))
         .containsExactly(parseCertificate(secondPem));
   }
 
   @Test
-  void rejectsServersWhenNoCaCertificatesExist() throws Exception {
+  void rejectsServersWhenNoCaCertificatesExist(@TempDir Path folder) throws Exception {
     Path emptyFolder = FileSystemStyle.LINUX.createInMemoryFolder();
-    ServerCertificateVerifier verifier =
-        new ServerCertificateVerifier(
-            Optional.of(
-                CaCertificates.DEFAULT.createTrustManager(Map.of(), emptyFolder.getFileSystem())));
-    X509Certificate[] chain = {parseCertificate(firstPem)};
+    TlsSocketStrategy tls =
+        TlsStrategies.verifying(
+            CaCertificates.DEFAULT.load(Map.of(), emptyFolder.getFileSystem()), Optional.empty());
 
-    assertThatThrownBy(() ->
-            verifier.checkServerTrusted(
-                chain,
-                "RSA",
-                javax.net.ssl.SSLContext.getDefault().createSSLEngine("127.0.0.1", 443)))
-        .hasMessage("no CA certificates were found on this machine");
+    try (FakeIndex server =
+            new FakeIndex(SelfSignedCertificate.create(folder).sslContext(), false);
+        Socket socket = new Socket("127.0.0.1", server.url("/").getPort())) {
+      assertThatThrownBy(() ->
+              tls.upgrade(socket, "127.0.0.1", socket.getPort(), null, HttpClientContext.create()))
+          .cause()
+          .isInstanceOf(TlsStrategies.NoCertificatesException.class)
+          .hasMessage("no CA certificates were found on this machine");
+    }
   }
 }
