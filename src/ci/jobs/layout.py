@@ -61,9 +61,11 @@ def require_inside_repository(path: Path) -> Path:
 
 
 def parse_toml(file: Path) -> dict[str, Any]:
-    text = file.read_text(encoding="utf-8-sig", errors="replace")
     try:
+        text = file.read_text(encoding="utf-8-sig")
         return tomllib.loads(text)
+    except UnicodeDecodeError as error:
+        raise JobError(f"{file} is not UTF-8", "save it as UTF-8", cause=str(error)) from None
     except tomllib.TOMLDecodeError:
         # asaman reads TOML 1.1, which tomllib does only since Python 3.15.
         sys.path.insert(0, str(install_pinned("tomli.txt")))

@@ -1,7 +1,7 @@
 """Tests that `asaman sync` applies `git format-patch` output to the sdist of a dependency."""
 
 import pytest
-from harness.packages import read_archive
+from harness.packages import file_hashes, read_archive, sha256
 from harness.scripted import scripted_sdist
 
 SYNC_NO_INSTALL = "asaman sync --no-install"
@@ -49,3 +49,22 @@ def test_sync_fails_on_patch_conflict_in_test_module_that_the_wheel_contains(pro
     upstream_repository.run(f"git format-patch --stdout -1 > {project}/fix.patch")
     project.run(SYNC_NO_INSTALL, "because the wheel installs demo/test/client.py", "- timeout = 2", "1 timeout = 1", code=1)
     assert not list(project.path.glob("wheels/*.whl"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+def test_utf16_patch_without_byte_order_mark_applies_only_if_the_lock_pins_it(project, upstream_repository, encoding):
+    patch = "--- a/demo/core.py\n+++ b/demo/core.py\n@@ -1 +1 @@\n-safe = False\n+safe = '\u00e9'\n"
+    unmarked, marked = patch.encode(encoding), ("\ufeff" + patch).encode(encoding)
+    project.write({"fix.patch": unmarked}).run(SYNC_NO_INSTALL, "this line is not UTF-8 text", code=(1, 2))
+
+    project.write({"fix.patch": marked}).run(SYNC_NO_INSTALL)
+    assert read_archive(project.find_one("wheels/*.whl"))["demo/core.py"].decode() == "safe = '\u00e9'\n"
+    wheels = file_hashes(project / "wheels")
+
+    # asaman 1.2.0 accepted the patch without the mark, and wrote the same lock with that file's hash.
+    lock, marked_hash = project.read("requirements.build.toml"), sha256(project / "fix.patch")
+    assert marked_hash in lock
+    project.write({"fix.patch": unmarked})
+    project.write({"requirements.build.toml": lock.replace(marked_hash, sha256(project / "fix.patch"))})
+    project.run(f"rm -r wheels; {SYNC_NO_INSTALL}; asaman verify wheels")
+    assert file_hashes(project / "wheels") == wheels

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.text.TextDecoder;
 
 /// Reads and validates source archives, such as sdists.
 public final class SourceArchiveReader {
@@ -140,7 +141,7 @@ public final class SourceArchiveReader {
       throw rules.badArchive(member.name(), "is a link with a target that is too long");
     }
     String target =
-        TarHeader.decodeUtf8(content.readAllBytes())
+        TextDecoder.tryDecodeUtf8(content.readAllBytes())
             .orElseThrow(
                 () -> rules.badArchive(member.name(), "is a link with a malformed target"));
     return rules.validateLinkTarget(member.name(), target);

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.text.TextDecoder;
 
 /// Collects the extended headers that precede a tar member and override fields of its header: GNU
 /// long names and PAX records (POSIX.1-2001).
@@ -54,7 +55,7 @@ final class TarExtendedHeaderParser {
   }
 
   private String parseLongName(byte[] content) {
-    return TarHeader.decodeUtf8(content)
+    return TextDecoder.tryDecodeUtf8(content)
         .map(text -> text.endsWith("\0") ? text.substring(0, text.length() - 1) : text)
         .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
         .orElseThrow(() -> rules.badArchive("has a malformed long name"));
@@ -77,7 +78,7 @@ final class TarExtendedHeaderParser {
         throw malformedPaxHeader();
       }
       String key =
-          TarHeader.decodeUtf8(
+          TextDecoder.tryDecodeUtf8(
                   Arrays.copyOfRange(bytes, prefixMatcher.start(2), prefixMatcher.end(2)))
               .orElseThrow(this::malformedPaxHeader);
       if (key.startsWith("GNU.sparse.") || key.equals("SCHILY.realsize")) {
@@ -99,7 +100,7 @@ final class TarExtendedHeaderParser {
   private String decodeValue(String key, byte[] value) {
     return switch (key) {
       case "path", "linkpath", "size" ->
-          TarHeader.decodeUtf8(value)
+          TextDecoder.tryDecodeUtf8(value)
               .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
               .orElseThrow(() -> rules.badArchive("has a PAX header with a malformed " + key));
       case "mtime", "uid", "gid", "uname", "gname" ->

@@ -6,10 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.Adler32;
-import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.text.TextDecoder;
 
 /// A 512-byte tar header in the ustar (POSIX.1-1988), GNU or older v7 format.
 ///
@@ -138,23 +137,13 @@ record TarHeader(
     while (end > offset && block[end - 1] == 0) {
       end--;
     }
-    return decodeUtf8(Arrays.copyOfRange(block, offset, end))
+    return TextDecoder.tryDecodeUtf8(Arrays.copyOfRange(block, offset, end))
         .filter(text -> text.indexOf(0) < 0)
         .orElseThrow(() ->
             rules.badArchive(
                 new String(block, offset, length, StandardCharsets.US_ASCII)
                     .replaceAll("\\x00+$", ""),
                 "has a " + fieldName + " that is not UTF-8, or with bytes after its NUL"));
-  }
-
-  /// Decodes `bytes`, or returns empty if they are not valid UTF-8.
-  static Optional<String> decodeUtf8(byte[] bytes) {
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    if (text.indexOf('\ufffd') < 0) {
-      return Optional.of(text);
-    }
-    return ExceptionTranslator.tryRead(
-        () -> StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
   }
 
   private static long parseNumber(

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import org.asaman.formats.text.TextDecoder;
 
 /// Reads a ZIP member's central directory header and local header, and checks that they agree.
 record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
@@ -79,7 +80,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
         (flags & ZipConstants.FLAG_UTF8) == 0,
         asciiName,
         "has a name that is not said to be UTF-8");
-    return TarHeader.decodeUtf8(rawName)
+    return TextDecoder.tryDecodeUtf8(rawName)
         .orElseThrow(() -> rules.badArchive(asciiName, "has a name that is not UTF-8"));
   }
 

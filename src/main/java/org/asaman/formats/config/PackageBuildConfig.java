@@ -42,6 +42,7 @@ public record PackageBuildConfig(
   /// @param fixes the advisories that the user says the patch fixes, such as `CVE-2025-27516`. They
   ///   do not affect the wheel, so the build lock stores only whether there are any
   /// @param allowUnused the sorted files and directories whose changes may be absent from the wheel
+  /// @param isPinned whether a build lock or a build record already has this patch's hash
   public record Patch(
       String name,
       Path file,
@@ -49,7 +50,8 @@ public record PackageBuildConfig(
       Digest content,
       List<String> fixes,
       List<String> allowUnused,
-      PatchLocking locking) {
+      PatchLocking locking,
+      boolean isPinned) {
     private static final Pattern CRLF_HEADER_PATTERN = Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n");
     private static final Pattern EDITING_HUNK_PATTERN = Pattern.compile("\n@@ -[1-9]");
 
@@ -64,7 +66,8 @@ public record PackageBuildConfig(
           Digest.of(bytes),
           fixes,
           allowUnused.stream().distinct().sorted().toList(),
-          fixes.isEmpty() ? PatchLocking.APPLIED : PatchLocking.REQUIRED);
+          fixes.isEmpty() ? PatchLocking.APPLIED : PatchLocking.REQUIRED,
+          /* isPinned= */ false);
     }
 
     /// Reads a patch file. On Windows, where git usually converts line ends, it restores them.
@@ -106,7 +109,8 @@ public record PackageBuildConfig(
           content,
           fixes,
           allowUnused,
-          PatchLocking.read(this, lockLines));
+          PatchLocking.read(this, lockLines),
+          lockLines.contains(lockLine(content)) || lockLines.contains(lockLine(digest)));
     }
 
     /// Whether `allow-unused` names this file of the source, or one of its directories.

@@ -3,11 +3,11 @@ package org.asaman.formats.evidence;
 import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.Set;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
@@ -139,12 +139,15 @@ public record InTotoStatement(
 
   static JsonNode parseJsonObject(byte[] content) throws AttestationRejectedException {
     rejectUnless(content.length <= MAX_FILE_BYTES, AttestationRejectionReason.TOO_LARGE);
+    String text =
+        TextDecoder.tryDecodeUtf8(content)
+            .orElseThrow(
+                () -> new AttestationRejectedException(AttestationRejectionReason.NOT_JSON));
     try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
       JsonNode json = JSON.readTree(text);
       rejectUnless(json.isObject(), AttestationRejectionReason.NOT_JSON);
       return json;
-    } catch (CharacterCodingException | JacksonException _) {
+    } catch (JacksonException _) {
       throw new AttestationRejectedException(AttestationRejectionReason.NOT_JSON);
     }
   }

@@ -1,5 +1,7 @@
 package org.asaman.formats.project;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// A Python script with inline metadata (PEP 723).
@@ -32,7 +35,9 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
           "the script is a symbolic link to a missing file",
           Hint.of("restore the link's target, which `ls -l` shows, or remove the link"));
     }
-    List<String> lines = ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES).lines().toList();
+    // Python cannot run a script in UTF-16, even if it has a byte order mark.
+    String text = new String(ProjectDependencyFiles.readBytes(file, MAX_SCAN_BYTES), UTF_8);
+    List<String> lines = TextDecoder.withoutByteOrderMark(text).lines().toList();
     // Also find the metadata block in a UTF-16 script, so that the wrong encoding is reported
     // below. To do so, strip the NUL and U+FFFD characters that result from reading UTF-16 as
     // UTF-8.

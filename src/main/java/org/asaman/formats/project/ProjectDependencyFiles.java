@@ -1,7 +1,5 @@
 package org.asaman.formats.project;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +9,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Locates and reads a project's locks and requirements files.
@@ -94,19 +93,19 @@ public final class ProjectDependencyFiles {
         : file;
   }
 
-  /// Reads up to `maxBytes` of a file as UTF-8, dropping any BOM. Returns `""` if it is not a
+  /// Reads up to `maxBytes` of a file with [TextDecoder#decodeLossily]. Returns `""` if it is not a
   /// regular file.
   public static String readPrefix(Path file, int maxBytes) {
-    if (!Files.isRegularFile(FileAccessTracker.track(file))) {
-      return "";
-    }
-    return ExceptionTranslator.read(
-        file,
-        () ->
-            new String(FileAccessTracker.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
+    return TextDecoder.decodeLossily(readBytes(file, maxBytes));
   }
 
-  /// Reads up to 16 MiB of a file as UTF-8. Returns an empty string if the file is missing.
+  static byte[] readBytes(Path file, int maxBytes) {
+    return Files.isRegularFile(FileAccessTracker.track(file))
+        ? ExceptionTranslator.read(file, () -> FileAccessTracker.read(file, maxBytes))
+        : new byte[0];
+  }
+
+  /// Like [#readPrefix], for up to 16 MiB.
   public static String readText(Path file) {
     return readPrefix(file, (int) TomlTableReader.MAX_LOCK_BYTES);
   }

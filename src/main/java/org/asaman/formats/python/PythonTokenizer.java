@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.python.PythonToken.Kind;
 import org.asaman.formats.requirements.PythonStringLiteral;
+import org.asaman.formats.text.TextDecoder;
 
 /// Splits Python source into tokens, dropping comments. Also used for Meson build files, which
 /// tokenize the same way.
@@ -81,7 +82,7 @@ public final class PythonTokenizer {
 
   static Tokens tokenizeScript(String text) {
     String source =
-        text.replaceFirst("^\uFEFF", "").replace("\r\n", "\n").replace('\r', '\n') + "\n";
+        TextDecoder.withoutByteOrderMark(text).replace("\r\n", "\n").replace('\r', '\n') + "\n";
     if (UNSAFE_ENCODING_PATTERN.matcher(source).lookingAt() || source.indexOf(0) >= 0) {
       throw new IllegalArgumentException("not in a usual encoding");
     }

@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.text.TextDecoder;
 
 /// A requirements file with hashes, normalized for comparison. Two files are equal if they differ
 /// only in comments, whitespace or the order of requirements.
@@ -50,8 +51,7 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
                     hints)
                 .withDetail("found: " + describeUnusablePath(file)));
       }
-      return RequirementsFileDecoder.decode(
-          FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES), _ -> UTF_8);
+      return TextDecoder.decode(FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {

@@ -2,8 +2,6 @@ package org.asaman.formats.wheel;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.text.TextDecoder;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -97,8 +96,11 @@ public record CanonicalSbom(String text, List<String> changes) {
   /// Returns the canonical form of an SBOM, or empty if the content is not CycloneDX or SPDX 2 in
   /// JSON.
   static Optional<CanonicalSbom> canonicalize(byte[] content, long epochSecond) {
+    return TextDecoder.tryDecodeUtf8(content).flatMap(text -> canonicalize(text, epochSecond));
+  }
+
+  private static Optional<CanonicalSbom> canonicalize(String text, long epochSecond) {
     try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
       if (!(JSON.readTree(text) instanceof ObjectNode root)) {
         return Optional.empty();
       }
@@ -120,7 +122,7 @@ public record CanonicalSbom(String text, List<String> changes) {
                   ? new CanonicalSbom(text, List.of())
                   : canonicalSbom)
           .filter(sbom -> StandardCharsets.UTF_8.newEncoder().canEncode(sbom.text()));
-    } catch (CharacterCodingException | JacksonException _) {
+    } catch (JacksonException _) {
       return Optional.empty();
     }
   }

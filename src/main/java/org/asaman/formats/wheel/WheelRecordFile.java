@@ -1,7 +1,5 @@
 package org.asaman.formats.wheel;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.text.TextDecoder;
 
 /// Reads and writes a wheel's RECORD, which lists every file with its hash and size.
 public final class WheelRecordFile {
@@ -45,7 +44,10 @@ public final class WheelRecordFile {
   /// @throws IllegalArgumentException if it is malformed or has more than `maxEntries` lines
   public static List<Entry> parse(byte[] content, int maxEntries) {
     List<Entry> entries = new ArrayList<>();
-    for (List<String> fields : WheelRecordCsv.parse(decodeUtf8(content), maxEntries)) {
+    String text =
+        TextDecoder.tryDecodeUtf8(content)
+            .orElseThrow(() -> new IllegalArgumentException("is not UTF-8"));
+    for (List<String> fields : WheelRecordCsv.parse(text, maxEntries)) {
       int line = entries.size() + 1;
       if (fields.size() != 3) {
         throw new IllegalArgumentException("line " + line + ": is not a path, a hash and a size");
@@ -87,13 +89,5 @@ public final class WheelRecordFile {
   /// Encodes a hash as RECORD requires: URL-safe Base64 without padding.
   public static String encodeHash(byte[] hash) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-  }
-
-  private static String decodeUtf8(byte[] content) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("is not UTF-8", e);
-    }
   }
 }

@@ -16,6 +16,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedComments;
@@ -126,7 +127,7 @@ public record GeneratedFile(
 
   /// Git and editors on Windows may add a byte order mark and carriage returns.
   private static List<String> lines(String text) {
-    return Stream.of(text.replaceFirst("^\uFEFF", "").split("\r?\n"))
+    return Stream.of(TextDecoder.withoutByteOrderMark(text).split("\r?\n"))
         .filter(line -> !HEADERS.contains(line) && !VerifiedComments.hasUnknownInputs(line))
         .toList();
   }

@@ -297,11 +297,15 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void rejectsInvalidUtf8OutsideComments() throws IOException {
-    Files.writeString(folder.resolve("r.txt"), "-f caf\u00e9\n", ISO_8859_1);
-    assertThat(readErrorMessages())
-        .containsExactly(
-            "r.txt: the file is not UTF-8 text;"
-                + " check that it is a requirements file, and save it as UTF-8");
+  void rejectsInvalidUtf8UnlessAnotherEncodingIsDeclared() throws IOException {
+    for (String line : List.of("-f caf\u00e9", "# caf\u00e9")) {
+      Files.writeString(folder.resolve("r.txt"), "six\n" + line, ISO_8859_1);
+      assertThat(readErrorMessages())
+          .containsExactly(
+              "r.txt: line 2 is not UTF-8 text;"
+                  + " check that it is a requirements file, and save it as UTF-8");
+      Files.writeString(folder.resolve("r.txt"), "# coding: latin-1\nsix\n" + line, ISO_8859_1);
+      assertThat(read().lines()).hasSize(1);
+    }
   }
 }

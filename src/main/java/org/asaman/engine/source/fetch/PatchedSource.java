@@ -1,5 +1,9 @@
 package org.asaman.engine.source.fetch;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -34,7 +38,8 @@ public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, Li
     /// @throws PatchException if the patch does not apply
     static Step apply(Patch patch, byte[] content, SourceTree before, DiskCacheStore store) {
       if (patch.locking() != PatchLocking.LENIENT) {
-        PatchApplier.Result result = PatchApplier.apply(patch.name(), content, before, store);
+        byte[] bytes = patch.isPinned() ? addMissingByteOrderMark(content) : content;
+        PatchApplier.Result result = PatchApplier.apply(patch.name(), bytes, before, store);
         return new Step(patch, before, result.tree(), result.report(), Optional.empty());
       }
       PatchApplier.Result result =
@@ -45,6 +50,16 @@ public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, Li
           result.tree(),
           result.report(),
           findMisreading(patch, content, before, result.tree(), store));
+    }
+
+    /// Up to version 1.2.0, asaman read a patch as UTF-16 if exactly one of its first two bytes was
+    /// NUL. A build lock that pins such a patch must keep giving the same wheel.
+    private static byte[] addMissingByteOrderMark(byte[] patch) {
+      if (patch.length < 2 || (patch[0] == 0) == (patch[1] == 0)) {
+        return patch;
+      }
+      byte[] mark = "\uFEFF".getBytes(patch[0] == 0 ? UTF_16BE : UTF_16LE);
+      return ByteBuffer.allocate(mark.length + patch.length).put(mark).put(patch).array();
     }
 
     private static Optional<Message> findMisreading(

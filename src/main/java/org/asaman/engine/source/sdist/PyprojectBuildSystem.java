@@ -1,8 +1,5 @@
 package org.asaman.engine.source.sdist;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +12,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The `[build-system]` table of a pyproject.toml, or its default values (PEP 517, PEP 518).
@@ -94,12 +92,11 @@ public record PyprojectBuildSystem(
       throw invalidProject(
           archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
+    String text =
+        TextDecoder.tryDecodeUtf8(store.read(file))
+            .orElseThrow(() -> invalidProject(archiveName, PYPROJECT, "is not UTF-8"));
     try {
-      ByteBuffer bytes = ByteBuffer.wrap(store.read(file));
-      String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
       return parse(TomlTableReader.parse(PYPROJECT, text));
-    } catch (CharacterCodingException _) {
-      throw invalidProject(archiveName, PYPROJECT, "is not UTF-8");
     } catch (AsamanException e) {
       throw e.problem()
               instanceof Problem.InvalidInput(var _, int line, int column, Message message)

@@ -3,7 +3,6 @@ package org.asaman.proof.compare.diff;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.formats.wheel.WheelRecordFile;
@@ -253,8 +252,7 @@ public final class ChangedFileFinder {
   /// the diff.
   private static Optional<String> readText(Member member) {
     byte[] content = member.read();
-    return ExceptionTranslator.tryRead(
-            () -> UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString())
+    return TextDecoder.tryDecodeUtf8(content)
         .or(() ->
             Optional.of(new String(content, ISO_8859_1))
                 .filter(text ->

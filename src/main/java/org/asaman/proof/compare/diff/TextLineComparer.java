@@ -7,13 +7,12 @@ import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.Patch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.text.TextDecoder;
 import org.asaman.proof.result.ArchiveDifference;
 
 /// Compares two text files line by line.
@@ -77,11 +76,9 @@ public final class TextLineComparer {
     if (content.length > MAX_TEXT_BYTES) {
       throw new IOException("is too long for a text");
     }
-    String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-    if (text.indexOf('\0') >= 0) {
-      throw new IOException("has a NUL");
-    }
-    return text;
+    return TextDecoder.tryDecodeUtf8(content)
+        .filter(text -> text.indexOf('\0') < 0)
+        .orElseThrow(() -> new IOException("is not UTF-8 text"));
   }
 
   /// Returns the unified diff of two strings, truncated after [#MAX_DIFF_LINES] lines.

@@ -101,7 +101,14 @@ abstract class PatchCheckFixture implements ComparisonBuild.Builder {
     PatchedSource.Step step =
         new PatchedSource.Step(
             new PackageBuildConfig.Patch(
-                "fix.patch", directory, digest, digest, fixes, allowUnused, PatchLocking.REQUIRED),
+                "fix.patch",
+                directory,
+                digest,
+                digest,
+                fixes,
+                allowUnused,
+                PatchLocking.REQUIRED,
+                /* isPinned= */ false),
             before,
             after,
             new PatchReport(

@@ -37,7 +37,6 @@ final class PatchReaderTest extends PatchFixture {
             BYTE_ORDER_MARK + edit("a.py") + BYTE_ORDER_MARK + edit("b.py"),
             encode("\uFEFF" + crlfPatch, UTF_16LE),
             encode("\uFEFF" + edit("a.py") + "\uFEFF" + edit("b.py"), UTF_16BE),
-            encode(patch, UTF_16LE),
             patch.stripTrailing(),
             crlfPatch.stripTrailing(),
             crlfPatch + "\u001a",
@@ -50,14 +49,22 @@ final class PatchReaderTest extends PatchFixture {
   }
 
   @Test
+  void keepsTheBytesOfSourceThatIsNotUtf8() {
+    String patch = "--- a/f\n+++ b/f\n@@ -1 +1 @@\n-caf\u00e9\n+th\u00e9\n";
+    for (String savedPatch : List.of(patch, BYTE_ORDER_MARK + patch)) {
+      assertThat(applyPatch(Map.of("f", "caf\u00e9\n"), savedPatch))
+          .containsEntry("f", "th\u00e9\n");
+    }
+  }
+
+  @Test
   void refusesAPatchThatSavingHasDamaged() {
     String patch = edit("a.py").replace("+2", "+caf\u00e9");
-    String garbledPatch = new String(patch.getBytes(UTF_8), Charset.forName("cp850"));
     assertThat(applyPatch(SOURCE, encode("\uFEFF" + patch, UTF_16LE)))
         .containsEntry("a.py", encode("caf\u00e9\n", UTF_8));
     Map.of(
-            encode("\uFEFF" + garbledPatch, UTF_16LE),
-            "line 5: a Windows code page has garbled",
+            encode(patch, UTF_16LE),
+            "line 1: this line is not UTF-8",
             encode("\uFEFF" + edit("a.py"), UTF_16LE) + edit("b.py") + "\n",
             "only a part of the file is UTF-16",
             edit("a.py") + encode("\uFEFF" + edit("b.py"), UTF_16LE),
