@@ -140,6 +140,22 @@ class PipConfigurationTest {
   }
 
   @Test
+  void laterSpellingOfSettingWins() throws IOException {
+    String text = "[global]\nindex_url = http://old.example/\nindex-url = http://own.example/\n";
+    assertThat(loadWithPipConf(text).indexes()).startsWith(IndexUrl.of("http://own.example/"));
+  }
+
+  @Test
+  void reportsNumberButNotTextOfLineThatPipRejects() {
+    for (String line : List.of("secret", "= secret", "index-url = secret")) {
+      assertThatThrownBy(() -> loadWithPipConf("[global]\nindex-url = http://a.example/\n" + line))
+          .isInstanceOf(AsamanException.class)
+          .hasMessageContaining("pip.conf:3")
+          .hasMessageNotContaining("secret");
+    }
+  }
+
+  @Test
   void reportsSettingNameForInvalidValue() {
     Map.of("timeout", "NaN", "retries", "\"2\"", "cert", "a\0b")
         .forEach((name, value) ->

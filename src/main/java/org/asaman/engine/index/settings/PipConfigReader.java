@@ -1,12 +1,11 @@
 package org.asaman.engine.index.settings;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,23 +13,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.python.IniFile;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
+import org.asaman.formats.text.TextDecoder;
 
 /// Reads pip's configuration files and `PIP_*` environment variables, with pip's order of
 /// precedence. pip need not be installed.
 public final class PipConfigReader {
   private static final long MAX_FILE_BYTES = 1 << 20;
   private static final String ENVIRONMENT_SECTION = ":env:";
-  private static final Pattern SECTION_PATTERN = Pattern.compile("\\[(.+)].*");
-  private static final Pattern SETTING_PATTERN = Pattern.compile("([^=:]+)[=:](.*)");
   private static final Map<String, String> ALIASES =
       Map.of("default-timeout", "timeout", "pypi-url", "index-url");
 
@@ -52,7 +49,8 @@ public final class PipConfigReader {
     configFiles(prefix).stream()
         .map(FileAccessTracker::track)
         .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
-        .forEach(this::parseFile);
+        .map(PipConfigReader::readFile)
+        .forEach(this::addValues);
     TrackedEnvironmentVariables.of(environment)
         .matching("PIP_.*")
         .forEach((name, value) ->
@@ -179,52 +177,17 @@ public final class PipConfigReader {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
   }
 
-  /// Parses an INI file as Python's `configparser` does: a line with deeper indentation continues
-  /// the previous value.
-  private void parseFile(Path file) {
-    Map<Key, StringBuilder> fileValues = new HashMap<>();
-    List<String> sections = new ArrayList<>();
-    StringBuilder value = new StringBuilder();
-    int valueIndent = Integer.MAX_VALUE;
-    int lineNumber = 0;
-    for (String line : readLines(file)) {
-      lineNumber++;
-      String text = line.strip();
-      if (text.isEmpty() || text.startsWith("#") || text.startsWith(";")) {
-        continue;
-      }
-      int indent = line.length() - line.stripLeading().length();
-      Matcher section = SECTION_PATTERN.matcher(text);
-      Matcher setting = SETTING_PATTERN.matcher(text);
-      if (indent > valueIndent) {
-        value.append('\n').append(text);
-      } else if (section.matches()) {
-        sections.add(section.group(1));
-        valueIndent = Integer.MAX_VALUE;
-      } else if (setting.matches() && !sections.isEmpty()) {
-        value = new StringBuilder(setting.group(2));
-        valueIndent = indent;
-        fileValues.put(new Key(sections.getLast(), setting.group(1).strip()), value);
-      } else {
-        // The invalid line may contain a password, so leave its text out of the error message.
-        throw new AsamanException(
-            new Problem.InvalidInput(
-                file.toString(),
-                lineNumber,
-                0,
-                "invalid line, expected a `[section]` or a `key = value` inside one",
-                Hint.of("correct or remove this line of pip's configuration")));
-      }
-    }
-    fileValues.forEach((key, text) -> {
-      if (key.section().equals("DEFAULT")) {
-        sections.forEach(section -> values.put(new Key(section, key.name()), text.toString()));
-      }
-    });
-    fileValues.forEach((key, text) -> values.put(key, text.toString()));
+  /// Adds a file's values. As in Python's `configparser`, each section inherits from `[DEFAULT]`.
+  private void addValues(IniFile file) {
+    Map<String, String> defaults = file.sections().getOrDefault("DEFAULT", Map.of());
+    file.sections()
+        .forEach((section, options) -> {
+          defaults.forEach((name, value) -> values.put(new Key(section, name), value));
+          options.forEach((name, value) -> values.put(new Key(section, name), value));
+        });
   }
 
-  private static List<String> readLines(Path file) {
+  private static IniFile readFile(Path file) {
     try {
       if (Files.size(file) > MAX_FILE_BYTES) {
         throw AsamanException.badFile(
@@ -232,12 +195,20 @@ public final class PipConfigReader {
             "pip's configuration file is larger than 1 MiB",
             Hint.of("shorten the file, or set `PIP_CONFIG_FILE` to another one"));
       }
-      return new String(Files.readAllBytes(file), UTF_8)
-          .replaceFirst("^\uFEFF", "")
-          // Replace non-breaking spaces, which pip's parser treats as whitespace but Java does not.
-          .replaceAll("[\u00A0\u2007\u202F]", " ")
-          .lines()
-          .toList();
+      String text = TextDecoder.decode(Files.readAllBytes(file));
+      // Replace non-breaking spaces, which pip's parser treats as whitespace but Java does not.
+      return IniFile.parseOrThrow(text.replaceAll("[\u00A0\u2007\u202F]", " "));
+    } catch (ParseException e) {
+      throw new AsamanException(
+          new Problem.InvalidInput(
+              file.toString(),
+              e.getErrorOffset(),
+              0,
+              String.valueOf(e.getMessage()),
+              Hint.of("correct or remove this line of pip's configuration")));
+    } catch (IllegalArgumentException e) {
+      throw AsamanException.badFile(
+          file, String.valueOf(e.getMessage()), Hint.of("save it as UTF-8"));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
