@@ -16,6 +16,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.text.WildcardMatcher;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.FileTree;
 
@@ -127,7 +128,14 @@ final class ProjectFileReader {
   }
 
   boolean matchesAny(Collection<String> patterns, String text) {
-    return patterns.stream().anyMatch(pattern -> PathGlobMatcher.fnmatch(pattern, text, this));
+    return patterns.stream().anyMatch(pattern -> fnmatch(pattern, text));
+  }
+
+  /// Returns true if the text matches the pattern. As in Python's `fnmatch`, `*` also matches a
+  /// slash.
+  boolean fnmatch(String pattern, String text) {
+    return new WildcardMatcher(pattern, WildcardMatcher.Dialect.FNMATCH, this::consumeSteps)
+        .matches(text);
   }
 
   /// Returns the files and directories that match a glob.
@@ -152,8 +160,7 @@ final class ProjectFileReader {
                   includeHidden
                       || segment.startsWith(".")
                       || !ArchiveMemberPaths.fileName(child).startsWith("."))
-              .filter(child ->
-                  PathGlobMatcher.fnmatch(segment, ArchiveMemberPaths.fileName(child), this))
+              .filter(child -> fnmatch(segment, ArchiveMemberPaths.fileName(child)))
               .forEach(segment.equals("**") ? pendingPaths::add : nextMatches::add);
         }
       }

@@ -282,7 +282,7 @@ final class SetuptoolsFileSelector {
         .flatMap(key -> excludePatterns.getOrDefault(key, Map.of()).entrySet().stream())
         .anyMatch(pattern ->
             pattern.getValue() == ExpectedPresence.ALWAYS
-                && PathGlobMatcher.fnmatch(sourceDirectory + pattern.getKey(), path, projectFiles));
+                && projectFiles.fnmatch(sourceDirectory + pattern.getKey(), path));
   }
 
   /// Predicts the data files that setuptools' `include_package_data` option adds to the wheel. Each

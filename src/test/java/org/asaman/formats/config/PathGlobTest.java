@@ -16,7 +16,14 @@ final class PathGlobTest {
     "a/**, ab, false",
     "**/x.mo, x.mo, true",
     "**/x.mo, a/b/x.mo, true",
-    "**/x.mo, ax.mo, false"
+    "**/x.mo, ax.mo, false",
+    "a/**.js, a/b/c.js, true",
+    "**/a/*.js, a/b/a/c.js, true",
+    "**/a/*.js, a/b/c.js, false",
+    "[id]/*.js, [id]/a.js, true",
+    "[id]/*.js, i/a.js, false",
+    "a?.js, ab.js, false",
+    "a\\*.js, a\\b.js, true"
   })
   void matchesWildcardsAgainstEntirePath(String pattern, String path, boolean shouldMatch) {
     assertThat(new PathGlob(pattern).matches(path)).isEqualTo(shouldMatch);
