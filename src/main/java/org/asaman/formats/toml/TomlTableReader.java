@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,6 +26,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -37,6 +36,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.text.TextDecoder;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlParseError;
@@ -101,7 +101,7 @@ public final class TomlTableReader {
     return new TomlTableReader(file.toString(), root.collapser, root.table, root.position);
   }
 
-  /// Reads a UTF-8 file of at most `maxBytes` without parsing it.
+  /// Reads a file of at most `maxBytes` without parsing it. TOML allows only UTF-8.
   public static String readText(Path file, long maxBytes, Hint... hints) {
     try {
       if (!Files.isRegularFile(file)) {
@@ -116,16 +116,20 @@ public final class TomlTableReader {
             Message.of("the file is larger than " + (maxBytes >> 20) + " MiB", hints),
             Hint.of("check that it is the right file, and shorten it: the limit cannot be raised"));
       }
-      return UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(FileAccessTracker.read(file, (int) maxBytes)))
-          .toString();
-    } catch (CharacterCodingException _) {
-      throw fileError(
-          file, Message.of("the file is not UTF-8", hints), Hint.of("save it as UTF-8"));
+      byte[] content = FileAccessTracker.read(file, (int) maxBytes);
+      return ExceptionTranslator.parse(
+          () -> TextDecoder.decodeAs(content, UTF_8), cause -> encodingError(file, cause, hints));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be read", e, hints);
     }
+  }
+
+  private static AsamanException encodingError(Path file, String cause, Hint... hints) {
+    Message message = Message.of("the file is not UTF-8", hints);
+    return AsamanException.badFile(
+        file,
+        message.withCause(cause).withHints(Hint.onlyIf(hints.length == 0, "save it as UTF-8")),
+        message);
   }
 
   /// Returns an error for which the terminal shows `defaultHint` if `message` has no hints.
@@ -181,30 +185,33 @@ public final class TomlTableReader {
 
   /// Parses `text`, or returns empty if it exceeds [#MAX_STATEMENT_LINES].
   private static Optional<TomlParseResult> parseWithinLimit(String text) {
-    long statementLines =
-        text.lines()
-            .map(String::strip)
-            .filter(line -> !line.isEmpty() && !line.startsWith("{") && !line.startsWith("#"))
-            .count();
-    return statementLines > MAX_STATEMENT_LINES
+    return statementLines(text).count() > MAX_STATEMENT_LINES
         ? Optional.empty()
         : Optional.of(Toml.parse(text, TomlVersion.V1_1_0));
+  }
+
+  /// Returns the lines that may start a key or a table.
+  private static Stream<String> statementLines(String text) {
+    return text.lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty() && !line.startsWith("{") && !line.startsWith("#"));
   }
 
   /// Truncates the text shortly after its first syntax error, if any. Otherwise the TOML parser
   /// would try to recover from the error, which takes quadratic time.
   private static String truncateAfterSyntaxError(String text) {
-    return findSyntaxError(text)
+    return findSyntaxErrorInLongText(text)
         .map(token -> token.getInputStream().getText(Interval.of(0, token.getStopIndex() + 1000)))
         .orElse(text);
   }
 
   /// Returns the token at the first syntax error, if any. Short texts are not checked, because
   /// tomlj recovers from their errors fast enough.
+  private static Optional<Token> findSyntaxErrorInLongText(String text) {
+    return text.length() < MIN_LENGTH_TO_TRUNCATE ? Optional.empty() : findSyntaxError(text);
+  }
+
   private static Optional<Token> findSyntaxError(String text) {
-    if (text.length() < MIN_LENGTH_TO_TRUNCATE || PlainTomlScanner.isPlain(text)) {
-      return Optional.empty();
-    }
     TomlParser parser = new TomlParser(new CommonTokenStream(TomlCommentCollapser.newLexer(text)));
     parser.removeErrorListeners();
     parser.setErrorHandler(new BailErrorStrategy());
@@ -224,14 +231,19 @@ public final class TomlTableReader {
             line -> Integer.toString(collapser.originalLine(Integer.parseInt(line.group()))));
   }
 
-  /// Parses possibly corrupt TOML without throwing, and omits whatever cannot be parsed. Line
-  /// numbers may then be wrong.
+  /// Parses possibly corrupt TOML without throwing, and omits whatever cannot be parsed. Of a long
+  /// corrupt text, it keeps only the lines that are valid by themselves. Line numbers may then be
+  /// wrong.
   public static TomlTableReader parseLeniently(String file, String text) {
     TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
     try {
-      if (findSyntaxError(collapser.text()).isPresent()) {
-        collapser =
-            TomlCommentCollapser.forReading(PlainTomlScanner.keepPlainStatements(collapser.text()));
+      if (findSyntaxErrorInLongText(collapser.text()).isPresent()) {
+        String validLines =
+            statementLines(collapser.text())
+                .limit(MAX_STATEMENT_LINES)
+                .filter(line -> findSyntaxError(line).isEmpty())
+                .collect(Collectors.joining("\n"));
+        collapser = TomlCommentCollapser.forReading(validLines);
       }
       TomlTable table =
           parseWithinLimit(collapser.text()).map(TomlTable.class::cast).orElse(EMPTY_TABLE);

@@ -4,7 +4,7 @@
 /// Start at [TomlTableReader] for reading, or at [TomlEdit] for editing.
 ///
 /// tomlj is slow on long runs of comments, which [TomlCommentCollapser] works around. It also
-/// recovers slowly from syntax errors, so a long text is checked for errors before it is parsed.
-/// [PlainTomlScanner] speeds up that check for typical lock files. The alternative, jtoml 1.8.2,
-/// accepts invalid TOML and does not report the positions of keys.
+/// recovers slowly from syntax errors, so a long text is checked for errors before it is parsed. Of
+/// the alternatives, jtoml 1.8.2 accepts invalid TOML, and neither it nor Jackson reports the
+/// positions of keys. Accepted findings also hash tomlj's messages.
 package org.asaman.formats.toml;

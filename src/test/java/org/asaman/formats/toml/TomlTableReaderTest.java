@@ -79,10 +79,21 @@ class TomlTableReaderTest {
   @ParameterizedTest
   @ValueSource(strings = {"a = 1 1\n", "a = [\n", "a = {\n", "[a\n", "a = \"\n"})
   void lenientParsingSkipsManySyntaxErrors(String line) {
-    String text = "first = 1\n" + line.repeat(200_000) + "[last]\nkey = 'value'";
+    String text = "first = 1\n" + line.repeat(199_000) + "[last]\nkey = 'value'";
     TomlTableReader root = TomlTableReader.parseLeniently("file", text);
     assertThat(root.keys()).containsExactly("first", "last");
     assertThat(root.table("last").string("key")).isEqualTo("value");
+  }
+
+  @Test
+  void lenientParsingKeepsKeysAfterUnclosedArrayInLongText() {
+    String text =
+        "[[targets]]\nfiles = [\n"
+            + "    { name = 'a' },\n".repeat(1000)
+            + "[targets.toolchain]\nspec = 'python=3.12'\n";
+    TomlTableReader target =
+        TomlTableReader.parseLeniently("file", text).tables("targets").getFirst();
+    assertThat(target.table("toolchain").string("spec")).isEqualTo("python=3.12");
   }
 
   @ParameterizedTest
