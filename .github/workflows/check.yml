@@ -6,6 +6,7 @@ on:
   push:
     branches: [main]
 permissions: {}
+cache-mode: none
 jobs:
   list:
     runs-on: ubuntu-24.04

@@ -6,6 +6,7 @@ on:
     tags: ["v*"]
   workflow_dispatch:
 permissions: {}
+cache-mode: none
 jobs:
   # The sdist, the portable wheel, and the wheel for x86-64 Linux, all reproducible.
   package:
@@ -39,6 +40,7 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: dist
+          overwrite: true
           path: dist/
 
   # The sdist has all libraries, so these need a JDK and no Maven.
@@ -88,6 +90,7 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: wheel-${{ matrix.runner }}
+          overwrite: true
           path: wheels/
 
   publish:

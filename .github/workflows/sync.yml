@@ -56,6 +56,8 @@ concurrency:
   cancel-in-progress: true
 
 permissions: {}
+# `permissions` does not cover the Actions cache, where a package's code could leave files for other workflows.
+cache-mode: none
 
 env:
   ASAMAN_CI_DIRECTORY: ${{ inputs.directory }}
@@ -96,6 +98,7 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: ${{ steps.fetch.outputs.artifact }}-wheel
+          overwrite: true
           path: ${{ runner.temp }}/asaman-wheel
           compression-level: 0
           retention-days: 1
@@ -103,6 +106,7 @@ jobs:
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: ${{ steps.fetch.outputs.artifact }}-fetched
+          overwrite: true
           path: ${{ runner.temp }}/asaman-fetched
           if-no-files-found: ignore
           retention-days: 1
@@ -142,6 +146,7 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: ${{ needs.fetch.outputs.artifact }}-synced
+          overwrite: true
           path: ${{ runner.temp }}/asaman-synced
           retention-days: 1
 

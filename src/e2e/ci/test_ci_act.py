@@ -20,7 +20,7 @@ DOWNLOADS = "OWNER/asaman/releases/download/v7.0.0"
 COMPILATION = "building the program for its first run"
 # This stands in for `gh release create`. It puts the files where GitHub would serve them.
 GH_SCRIPT = '#!/bin/sh\nfor argument; do case $argument in asaman-*|SHA256SUMS) cp "$argument" "$DOWNLOADS" ;; esac; done\n'
-STAND_IN_INPUTS = "ref fetch-depth lfs persist-credentials name pattern path client-id private-key".split()
+STAND_IN_INPUTS = "ref fetch-depth lfs persist-credentials name overwrite pattern path client-id private-key".split()
 # act asks the kernel for a route to the internet whenever it starts, so it gets a network namespace that has none.
 ACT_COMMAND = """unshare --map-current-user --keep-caps --net {python} {offline_host} {host} {host}/app.git
     {act} pull_request --workflows ../caller.yml --eventpath ../event.json
@@ -75,6 +75,8 @@ def write_local_repositories(folder, release):
     """Writes asaman's repository and the stand-ins for GitHub's actions. Returns the options that make act use them."""
     # act does not know `$/`, so the copy spells out the repository and commit that GitHub would fill in.
     workflow = release.read("tagged/.github/workflows/sync.yml").replace("uses: $/src/ci", f"uses: OWNER/asaman/src/ci@{ASAMAN_COMMIT}")
+    # act rejects the key `cache-mode`. It runs without a cache server here.
+    workflow = workflow.replace("\ncache-mode: none\n", "\n")
     copy = folder.at("asaman")
     copy.run(f"git -C {release}/tagged archive HEAD | tar -x")
     copy.write({".github/workflows/sync.yml": workflow})

@@ -54,6 +54,17 @@ def test_only_jobs_without_builds_have_secrets_or_write_access(shared):
     assert {step["with"]["retention-days"] for step in steps if "upload-artifact@" in step.get("uses", "")} == {1}
 
 
+@pytest.mark.parametrize("file", sorted(WORKFLOW.parent.iterdir()), ids=lambda file: file.name)
+def test_no_job_has_access_to_the_actions_cache(shared, file):
+    workflow = parse_yaml(shared, file.read_text())
+    assert {job.get("cache-mode", workflow.get("cache-mode")) for job in workflow["jobs"].values()} == {"none"}
+
+
+def test_repeated_job_may_replace_its_artifacts(shared):
+    jobs = [job for file in WORKFLOW.parent.iterdir() for job in parse_yaml(shared, file.read_text())["jobs"].values()]
+    assert {step["with"].get("overwrite") for job in jobs for step in job["steps"] if "upload-artifact@" in step.get("uses", "")} == {True}
+
+
 def test_caller_has_at_most_20_lines_with_an_app_a_login_a_wheel_and_a_wheelhouse():
     caller, more_inputs = read_guide_examples()[:2]
     assert "merge_group" in caller and len((caller + more_inputs).splitlines()) <= 20

@@ -102,4 +102,6 @@ def test_workflows_pass_actionlint(shared, project, workflows_directory):
     workflows_directory.write({"action-steps.yml": f"on:\n  workflow_call:\n    inputs:\n{declared}{JOB}{steps}"})
     # actionlint checks the inputs only of local actions and workflows, and does not know `$/` yet. So each reference to asaman becomes a path.
     workflows_directory.run(r"sed -i -E 's#uses: OWNER/asaman/?([^@]*)@.*#uses: ./\1#; s#uses: [$]/#uses: ./#' *")
+    # actionlint does not know `cache-mode` yet either. zizmor checks that key.
+    workflows_directory.run("sed -i -E '/^( {4})?cache-mode: (none|read)( |$)/d' *")
     project.run([shared.install_program("actionlint", "1.7.12", "github.com/rhysd/actionlint/cmd/actionlint")])
