@@ -20,6 +20,7 @@ from runner import SECRETS, JobError, Secret, get_input, run_git
 from asaman.messages import Hint, Message
 
 RETRY_HINT = "run this job again"
+SIGN_HINT = Hint("if your branch requires signatures, amend the commit with `git commit --amend -S`")
 
 
 @contextlib.contextmanager
@@ -46,7 +47,7 @@ def request_commit(tree: str, parent: str, message: str) -> str:
     except (OSError, http.client.HTTPException, ValueError, KeyError, TypeError) as error:
         raise JobError("cannot create the commit through GitHub's API", RETRY_HINT, cause=str(error)) from None
     if not is_verified:
-        warn(Message("GitHub did not sign the commit", Hint("if your branch requires signatures, amend the commit with `git commit --amend -S`")))
+        warn(Message("GitHub did not sign the commit", SIGN_HINT))
     return str(commit)
 
 
@@ -57,7 +58,7 @@ def read_tree_and_parents(commit: str) -> list[str]:
 def create_signed_copy(commit: str, message: str) -> str:
     """Returns the hash of a commit with the same files and parent, which GitHub has signed. No branch has it yet.
 
-    If GitHub refuses the upload, this returns the unsigned commit, because the pull request's branch may still take it.
+    If GitHub refuses the upload or the download, this returns the unsigned commit, because the pull request's branch may still take it.
     """
     tree, parent = read_tree_and_parents(commit)
     # This ref is no branch or tag, so the push starts no workflow.
@@ -72,7 +73,9 @@ def create_signed_copy(commit: str, message: str) -> str:
         copy = request_commit(tree, parent, message)
         # The API could move the branch too, but only git can refuse to do so after somebody has reset the branch.
         if not run_with_token(["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"], copy):
-            raise JobError(f"cannot fetch the commit {copy}, which GitHub has created", RETRY_HINT)
+            # No ref has the copy yet, and GitHub does not promise to serve such a commit.
+            warn(Message(f"the commit is not signed, because git cannot fetch GitHub's signed copy {copy}", SIGN_HINT))
+            return commit
     if read_tree_and_parents(copy) != [tree, parent]:
         raise JobError(f"refusing to push GitHub's commit {copy}", RETRY_HINT, cause="it has other files or another parent than this job asked for")
     return copy

@@ -55,6 +55,13 @@ def test_commit_goes_out_unsigned_if_github_refuses_the_temporary_ref(job, origi
     assert job.run(SHOW_CHANGES) == EXPECTED_CHANGES and api.authorizations == []
 
 
+def test_commit_goes_out_unsigned_if_github_serves_no_commit_without_a_ref(job, origin, api):
+    # With version 0 of git's protocol, a server refuses to send a commit that no ref has.
+    commit_results(job.at(GIT_CONFIG_COUNT="1", GIT_CONFIG_KEY_0="protocol.version", GIT_CONFIG_VALUE_0="0"), "git cannot fetch GitHub's signed copy")
+    assert job.run(SHOW_CHANGES) == EXPECTED_CHANGES and api.authorizations == ["Bearer made-up"]
+    assert origin.run("git for-each-ref --format='%(refname)'").split() == ["refs/heads/main", "refs/heads/update"]
+
+
 @pytest.mark.parametrize("change", ["-D update", "-f update main", "-f update $(git commit-tree -m other -p update main^{tree})"])
 def test_signed_commit_leaves_branch_that_changed_meanwhile(job, origin, change):
     push_files(job, {"requirements.txt": "new"})
