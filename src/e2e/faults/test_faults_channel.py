@@ -8,11 +8,14 @@ import base64
 import hashlib
 import io
 import json
+import re
 import tarfile
 import threading
 import time
+from pathlib import Path
 
 import pytest
+from harness import CHECKOUT
 from harness.index import Index
 from harness.packages import make_sdist
 
@@ -88,6 +91,37 @@ def test_lock_command_retries_failed_downloads_from_flaky_conda_mirror(project, 
     project.run(lock_command, ERROR_AFTER_ALL_DOWNLOADS, code=2)
     assert "bash-2.0" in completed_downloads[-1], "without a cooldown the newest comes"
     project.run(f"NETRC=/dev/null {lock_command} --upgrade", "requires credentials", code=2)
+
+
+def test_client_finds_libraries_of_dependencies_in_brackets(shared, project, conda_mirror):
+    """CEP 48 spells a dependency as `name[version="..."]`."""
+    library = 'libdb[version=">=2,<3"]'
+    dependencies = {"demo": ['python[version=">=3"]', library, 'helper[version="2.*"]'], "helper": ["python"], "libdb": [], "python": []}
+    records = {f"{name}-2-0": {"name": name, "version": "2", "build": "0", "build_number": 0, "depends": depends, "subdir": "linux-64"}
+               for name, depends in dependencies.items()}
+    for folder, packages in (("linux-64", records), ("noarch", {})):
+        conda_mirror.files[f"{folder}/repodata.json"] = json.dumps({"info": {"subdir": folder}, "v3": {"conda": packages}}).encode()
+    version = re.search(r"py_rattler-(.*?)-", next(CHECKOUT.glob("src/main/java/**/RattlerCondaClient.java")).read_text())[1]
+    rattler = shared.create_once("py-rattler", f"python3 -m pip install -q --target . py-rattler=={version}")
+    tasks = [("libraries", ["demo"]), ("solve", [library])]
+    answers = project.at(CHANNEL=f"{conda_mirror.root}/").run(
+        ["python3", CHECKOUT / "src/main/resources/org/asaman/engine/toolchain/client.py", rattler, "linux-64"],
+        input="".join(json.dumps({"task": task, "items": items}) + "\n" for task, items in tasks),
+    )
+    libraries, solution = (json.loads(answer)["lines"] for answer in answers.splitlines())
+    assert libraries == [library, 'python[version=">=3"]']
+    assert [line.split()[0] for line in solution] == ["linux-64/libdb-2-0.conda"]
+
+
+@pytest.mark.parametrize("dependency", ["db 2 0", 'db[version="2"]'])
+def test_repair_finds_licence_in_package_that_a_library_depends_on(project, dependency):
+    project.write({"info/db/licenses/COPYING": "", "info/libdb/index.json": ""})
+    packages = {"db": {"version": "2"}, "libdb": {"version": "2", "depends": [dependency]}}
+    # The script imports auditwheel and runs only inside a build's root, so this test takes one function from it.
+    script = (CHECKOUT / "src/main/resources/org/asaman/engine/repair/shipping.py").read_text()
+    names = {"Path": Path, "INFO": project / "info", "PREFIX": project.path, "about": packages.get, "files_in": lambda folder: folder.glob("*")}
+    exec(re.search(r"(?ms)^def licence_texts.*?\n\n\n", script)[0], names)
+    assert list(names["licence_texts"]("libdb")) == [Path("COPYING")]
 
 
 def test_sync_prefetches_compiler_for_c_sdist_while_python_is_still_downloading(project, conda_mirror):

@@ -160,8 +160,11 @@ final class NativeLibraryVersionCheck {
     return siblingNamesCache.computeIfAbsent(
         pin,
         _ -> {
+          // A dependency is spelled `name 2.15 build` or `name[version="2.15",build="build"]`.
           Pattern sameVersion =
-              Pattern.compile("\\S+ (==)?" + Pattern.quote(pin.version().orElse("")) + "( .*)?");
+              Pattern.compile(
+                  "[^ \\[]+ (==)?%1$s([ \\[].*)?|[^\\[]+\\[(.*, *)?version=([\"']?)(==)?%1$s\\4[,\\]].*"
+                      .formatted(Pattern.quote(pin.version().orElse(""))));
           return readDependencies(pin)
               .filter(sameVersion.asMatchPredicate())
               .map(PackageBuildConfig::libraryName)

@@ -206,7 +206,7 @@ def licence_texts(package: str) -> dict[Path, Path]:
     """A project that conda-forge splits may have its texts in only one package. Its parts have one version, and one needs the other."""
 
     def needs(one: str, other: str) -> bool:
-        return any(requirement.split()[0] == other for requirement in about(one).get("depends", ()))
+        return any(requirement.replace("[", " ").split()[0] == other for requirement in about(one).get("depends", ()))
 
     same_version = [folder.name for folder in sorted(INFO.iterdir()) if about(folder.name)["version"] == about(package)["version"]]
     for name in (package, *(other for other in same_version if needs(other, package) or needs(package, other))):

@@ -119,11 +119,11 @@ async def find_native_dependencies(channel: ChannelView, name_and_version: list[
         version = rattler.Version(name_and_version[1])
         compiled_records = ([record for record in compiled_records if record.version <= version] or compiled_records[:1])[-1:]
     dependencies = {spec for record in compiled_records for spec in record.depends if not spec.startswith("_")}
-    dependency_names = {spec.split()[0] for spec in dependencies}
+    dependency_names = set(map(get_requirement_name, dependencies))
     dependency_records = await fetch_package_records(channel, *dependency_names)
     native_names = ({record.name.normalized for record in dependency_records}
                     - {record.name.normalized for record in dependency_records if does_conda_package_depend_on_python(record)})
-    return {spec for spec in dependencies if spec.split()[0] in native_names}
+    return {spec for spec in dependencies if get_requirement_name(spec) in native_names}
 
 
 async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: Sequence[str] = ()) -> dict[str, Any]:

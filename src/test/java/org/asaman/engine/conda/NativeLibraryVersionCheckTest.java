@@ -36,6 +36,10 @@ final class NativeLibraryVersionCheckTest {
           old-1         | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | old 1 contains its own
           libdb-core-1  | lib/libcore.so     | ''        | libdb-core 1 does not satisfy libdb=2
           libdb-devel-1 | include/more.h     | libdb 1 0 | libdb-devel 1 does not satisfy libdb=2
+          libdb-devel-1 | include/more.h     | libdb[version=\\"==1\\"]      | libdb-devel 1 does not satisfy
+          libdb-devel-1 | include/more.h     | libdb[build=0, version=1]  | libdb-devel 1 does not satisfy
+          user-1        | lib/libuser.so     | libdb[version=\\"1.*\\"]      | ''
+          user-1        | lib/libuser.so     | libdb[version=\\">=1\\"]      | ''
           libdb-devel-2 | lib/libdb.so       | libdb 2 0 | ''
           libdb1-1      | lib/libdb.so.1     | ''        | ''
           user-1        | lib/libuser.so     | libdb >=1 | ''
