@@ -26,6 +26,8 @@ final class SyncWarningsTest {
           no-build-package = ['absent', 'Demo']   | --jobs=1            | true
           no-build-package = ['absent', 'Demo']   | --only-binary=demo  | false
           no-build-isolation-package = ['absent'] | --jobs=1            | false
+          index = [{ name = 'a', url = 'file:///a', explicit = true, exclude-newer = false }] | --jobs=1 | true
+          index = [{ name = 'a', url = 'file:///a', explicit = true, exclude-newer-package = { b = false } }] | --jobs=1 | true
           pip.only-binary = [':all:']             | --jobs=1            | true
           pip.no-binary = [':all:']               | --jobs=1            | true
           pip.no-binary = [':all:']               | --build-deps=source | false

@@ -112,12 +112,14 @@ public final class UnsupportedSettingDetector {
   void checkUv(List<TomlTableReader> files, PackageManagerConfigReader settings) {
     for (TomlTableReader file : files) {
       UNSUPPORTED_UV_KEYS.forEach(key -> warnIfSet(file, key.name(), key.hint()));
-      if (file.tables("index").stream().anyMatch(index -> index.has("exclude-newer"))) {
-        warn(
-            Message.of(
-                    "asaman does not apply a per-index `exclude-newer`",
-                    Hint.of("set `exclude-newer-package` for its packages instead"))
-                .at(file.file()));
+      for (String key : List.of("exclude-newer", "exclude-newer-package")) {
+        if (file.tables("index").stream().anyMatch(index -> index.has(key))) {
+          warn(
+              Message.of(
+                      "asaman does not apply a per-index `" + key + "`",
+                      Hint.of("set the top-level `exclude-newer-package` for its packages instead"))
+                  .at(file.file()));
+        }
       }
     }
     List<UnsupportedKey> variableKeys = new ArrayList<>(UNSUPPORTED_UV_KEYS);
