@@ -29,10 +29,10 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   static PdmLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
     String version = metadata.string("lock_version");
-    if (!version.matches("[34](\\.[0-9.]+)?")) {
+    if (!version.matches("3(\\.[0-9.]+)?|4(\\.[0-5](\\.[0-9]+)?)?")) {
       throw metadata.error(
           "lock_version",
-          "unsupported pdm.lock version " + version + " (expected 3.x or 4.x)",
+          "unsupported pdm.lock version " + version + " (expected 3.x to 4.5.x)",
           Hint.of("upgrade asaman if the file is newer, or else regenerate it with `pdm lock`"));
     }
     return new PdmLock(file, metadata, root.tables("package"));

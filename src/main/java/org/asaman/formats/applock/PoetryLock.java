@@ -38,10 +38,10 @@ record PoetryLock(
   static PoetryLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
     String version = metadata.string("lock-version");
-    if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
+    if (!version.matches("[12]\\.[01]")) {
       throw metadata.error(
           "lock-version",
-          "unsupported poetry.lock version " + version + " (expected 1.x or 2.x)",
+          "unsupported poetry.lock version " + version + " (expected 1.0 to 2.1)",
           Hint.of("upgrade asaman if the file is newer, or else regenerate it with `poetry lock`"));
     }
     List<TomlTableReader> entries = root.tables("package");

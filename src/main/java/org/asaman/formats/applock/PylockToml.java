@@ -31,7 +31,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
 
   static PylockToml of(Path file, TomlTableReader root) {
     String version = root.string("lock-version");
-    if (!version.matches("1\\.[0-9]+")) {
+    if (!version.equals("1.0")) {
       throw root.error(
           "lock-version",
           "unsupported pylock.toml version " + version + " (expected 1.0)",

@@ -34,6 +34,7 @@ record UvLock(
     boolean isMemberSubset,
     Map<CacheKey, RequirementLine> requirementCache)
     implements ParsedLockFile {
+  private static final int MAX_REVISION = 5;
   private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
   record CacheKey(TomlTableReader entry, LockFileReadMode readMode) {}
@@ -45,6 +46,21 @@ record UvLock(
           "version",
           "unsupported uv.lock version " + version + " (expected 1)",
           Hint.of("upgrade asaman if the file is newer, or else regenerate it with `uv lock`"));
+    }
+    // A revision can change what uv installs. For example, revision 5 added the default groups.
+    long revision = root.optionalNumber("revision").orElse(0);
+    if (revision > MAX_REVISION) {
+      throw root.error(
+          "revision",
+          "unsupported uv.lock revision " + revision + " (expected at most " + MAX_REVISION + ")",
+          Hint.of("upgrade asaman, or regenerate the file with an older uv"));
+    }
+    List<String> previewFeatures = root.parseEach("requires-preview-features", name -> name);
+    if (!previewFeatures.isEmpty()) {
+      throw root.error(
+          "requires-preview-features",
+          "unsupported preview features of uv: " + String.join(", ", previewFeatures),
+          Hint.of("upgrade asaman, or turn them off and run `uv lock`"));
     }
     return new UvLock(
         root,
