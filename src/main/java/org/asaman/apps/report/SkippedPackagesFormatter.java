@@ -41,7 +41,6 @@ final class SkippedPackagesFormatter {
       case UNCHANGED_WHEEL -> wheelCountText + " unchanged";
       case UNLISTED -> packageCountText + " not listed";
       case OWN_PROJECT -> packageCountText + " of your own";
-      case VARIANT -> "the wheel variant " + ProblemFormatter.abbreviateList(names, 1);
       case SDIST -> "the source distribution " + ProblemFormatter.abbreviateList(names, 1);
       case HASH -> names.size() + (names.size() == 1 ? " hash" : " hashes") + " not in the index";
       case NO_LOCK -> "the comparison with a lock file (none found)";

@@ -188,9 +188,6 @@ public record InstallableWheelFinder(
   }
 
   private VerificationScope.SkipReason findSkipReason(DistributionFile wheel) {
-    if (nameMatcher.isVariant(wheel.filename())) {
-      return VerificationScope.SkipReason.VARIANT;
-    }
     return includesAllPlatforms || nameMatcher.isInstallable(wheel)
         ? VerificationScope.SkipReason.KIND
         : VerificationScope.SkipReason.PLATFORM;
@@ -320,11 +317,7 @@ public record InstallableWheelFinder(
   }
 
   private List<DistributionFile> filterByKindAndPlatform(List<DistributionFile> wheels) {
-    List<DistributionFile> wheelsOfKind =
-        wheels.stream()
-            .filter(wheel -> !nameMatcher.isVariant(wheel.filename()))
-            .filter(wheelFilter::accepts)
-            .toList();
+    List<DistributionFile> wheelsOfKind = wheels.stream().filter(wheelFilter::accepts).toList();
     List<DistributionFile> installableWheels =
         wheelsOfKind.stream().filter(nameMatcher::isInstallable).toList();
     return includesAllPlatforms

@@ -21,7 +21,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
 /// Decides from a wheel's file name whether a given Python can install the wheel. Accepts malformed
-/// names too if some installer does.
+/// names and wheel variants too, because some installers do.
 public final class InstallableWheelNameMatcher {
   private static final Pattern PADDED_NUMBER_PATTERN =
       Pattern.compile("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)");
@@ -61,39 +61,13 @@ public final class InstallableWheelNameMatcher {
   /// Returns true if at least one installer would accept the file as a wheel for the target Python
   /// and platform.
   boolean isInstallable(DistributionFile file) {
-    return file.isWheel()
-        && !isVariant(file.filename())
-        && hasSupportedTag(splitFileName(file.filename()));
-  }
-
-  /// Returns true if the wheel name ends in a variant label, such as `x86_64_v3` in
-  /// `demo-1.0-py3-none-any-x86_64_v3.whl`. Installers pick variant wheels only on request.
-  boolean isVariant(String filename) {
-    List<String> parts = splitFileName(filename);
-    int partCount = parts.size();
-    return filename.endsWith(".whl")
-        && (partCount == 6 || partCount == 7)
-        && parts.get(2).matches("\\d.*") == (partCount == 7)
-        && parts.get(partCount - 4).matches("[a-z]+\\d[\\w.]*")
-        && parts.getLast().matches("[0-9a-z_.]+")
-        && !hasSupportedTag(
-            Stream.concat(parts.stream().limit(2), parts.stream().skip(partCount - 3L)).toList())
-        // Older pip reads the variant label as part of the last platform tag, so it still installs
-        // the wheel if another of its platform tags matches.
-        && !hasSupportedTag(
-            List.of(
-                "",
-                "",
-                parts.get(partCount - 4),
-                parts.get(partCount - 3),
-                parts.get(partCount - 2) + "-"));
+    return file.isWheel() && hasSupportedTag(splitFileName(file.filename()));
   }
 
   /// Returns true if `filename` names a wheel that no installer would pick for the target Python
   /// and platform.
   boolean isForOtherPlatform(String filename) {
-    return filename.endsWith(".whl")
-        && (isVariant(filename) || !hasSupportedTag(splitFileName(filename)));
+    return filename.endsWith(".whl") && !hasSupportedTag(splitFileName(filename));
   }
 
   /// Returns true if the wheel is for the target platform, even if it needs another Python.

@@ -16,8 +16,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// A wheel or sdist that asaman cannot verify, because it is missing from the configured indexes or
-/// has an invalid name.
+/// A wheel or sdist that asaman cannot verify, because it is missing from the configured indexes,
+/// has an invalid name, or is a wheel variant.
 ///
 /// @param filename empty if the lock file lists only hashes
 /// @param origin the index that the user would have to add to get the file, if known
@@ -25,6 +25,12 @@ public record UnavailableDistributionFile(
     String filename, List<Hash> hashes, Optional<LockedPackageIndex> origin) {
   static boolean isValidName(String filename) {
     return !filename.endsWith(".whl") || WheelName.tryParse(filename).isPresent();
+  }
+
+  /// Whether the name ends in a variant label (PEP 825), as in `demo-1.0-py3-none-any-v3.whl`.
+  public boolean isVariant() {
+    return !isValidName(filename)
+        && WheelName.tryParse(filename.replaceFirst("-[0-9a-z_.]+\\.whl$", ".whl")).isPresent();
   }
 
   public WheelVerificationResult toUnknownResult(Release release) {
@@ -56,6 +62,12 @@ public record UnavailableDistributionFile(
   /// Returns a message that explains why the file cannot be verified and, for a missing file, how
   /// to add its index.
   public Message describe() {
+    if (isVariant()) {
+      return Message.of("cannot verify " + filename)
+          .withCause("asaman does not read wheel variants, but an installer may choose this one")
+          .withHints(
+              Hint.of("pin only the hashes of the other files, or build the package from source"));
+    }
     if (!isValidName(filename)) {
       return Message.of("cannot verify " + filename)
           .withCause("the wheel has an invalid name, but some installers accept it")

@@ -103,9 +103,6 @@ public record VerificationScope(
   public enum SkipReason {
     /// A wheel that is incompatible with the target Python version or platform.
     PLATFORM,
-    /// A wheel with a variant label, such as a build for specific hardware. Installers select such
-    /// wheels only on request.
-    VARIANT,
     /// A wheel of a kind that the user excluded, such as a platform-specific wheel under `--wheels
     /// pure`.
     KIND,

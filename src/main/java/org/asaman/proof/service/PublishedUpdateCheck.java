@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
@@ -150,9 +149,7 @@ record PublishedUpdateCheck(
     OtherFiles otherFiles =
         new OtherFiles(
             files.sdistUse(),
-            Stream.of(VerificationScope.SkipReason.PLATFORM, VerificationScope.SkipReason.VARIANT)
-                .flatMap(reason -> files.wheels().listLeftOut(reason).stream())
-                .toList(),
+            files.wheels().listLeftOut(VerificationScope.SkipReason.PLATFORM),
             files.wheels().listLeftOut(VerificationScope.SkipReason.HASH));
     Comparator<WheelToVerify.Published> order =
         Comparator.comparing(wheel -> wheel.name().isForAnyPlatform());

@@ -83,7 +83,13 @@ record VenvToPublishedWheelsComparer(
             .stream()
             .toList(),
         List.of(),
-        candidates.missing(),
+        // A wheel variant does not matter if the installed files come from another wheel.
+        candidates.missing().stream()
+            .filter(file ->
+                !file.isVariant()
+                    || candidates.wheels().stream()
+                        .noneMatch(wheel -> matchesInstalledFiles(release, fetchWheel(wheel))))
+            .toList(),
         candidates.yanked());
   }
 

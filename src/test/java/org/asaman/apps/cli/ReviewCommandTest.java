@@ -180,6 +180,15 @@ class ReviewCommandTest extends ReviewTestBase {
   }
 
   @Test
+  void doesNotPassAnUpdateWithAWheelVariant() throws Exception {
+    start(demo.publish("1.0"));
+    project.lock(demo.publish("1.1"));
+    addHash(demo.release("1.1").wheelFor("py3-none-any-v3").withMarker().uploadWheel());
+
+    assertExitCode(1, runReview(), "demo-1.1-py3-none-any-v3.whl", "does not read wheel variants");
+  }
+
+  @Test
   void readsAWheelThatTheLockGainsForAnOldRelease() throws Exception {
     start(demo.publish("1.0"));
     addHash(demo.release("1.0").wheelFor(WINDOWS).withMarker().uploadWheel());

@@ -88,7 +88,11 @@ final class VerifyWithoutBuildingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"any-x86_64_v3, 0, the wheel variant", "any.other-v3, 1, has an invalid name"})
+  @CsvSource({
+    "any-x86_64_v3, 1, does not read wheel variants",
+    "any.other-v3, 1, does not read wheel variants",
+    "any-a-b, 1, has an invalid name"
+  })
   void reportsWheelWithNonStandardFileName(
       String fileNameSuffix, int exitCode, String expectedMessage) throws IOException {
     IndexFile variant =

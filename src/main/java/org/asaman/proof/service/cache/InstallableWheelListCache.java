@@ -64,7 +64,7 @@ public final class InstallableWheelListCache {
     ProjectName name = dependency.release().name();
     Digest key =
         Digest.ofLines(
-            "selection by rules " + FindingType.RULES_VERSION,
+            "selection 2 by rules " + FindingType.RULES_VERSION,
             settingsCacheKey,
             dependency.release() + " " + dependency.hashes() + dependency.files());
     Optional<CacheEntry> cachedEntry =
