@@ -10,6 +10,7 @@ import sys
 
 import pytest
 from harness import locktools
+from harness.packages import make_sdist, make_wheel
 from harness.project import Project
 
 # These two packages install commands in different ways, so both ways get tested: jmespath ships a script, and tabulate declares an entry point.
@@ -212,6 +213,44 @@ def test_verify_checks_virtualenv_against_pylock(app_project):
     app_project.write_package_source("hatchling")
     app_project.run("virtualenv .venv; .venv/bin/pip --python .venv install -e .; uv export -o pylock.toml; rm uv.lock")
     app_project.assert_verify_detects_drift_from_lock_file("pylock.toml")
+
+
+@pytest.mark.parametrize("app_project", [".", pytest.param("with some spaces", marks=pytest.mark.heavy)], indirect=True)
+def test_verify_accepts_launchers_of_old_and_new_installers(app_project, subtests):
+    pip = "-m pip install -q --no-index --no-compile wheels/tabulate*"
+    commands = {f"pip=={version}": pip for version in ("23.0.1", "25.2", "26.3.1")}
+    commands |= {f"installer=={version}": "-m installer --no-compile-bytecode wheels/tabulate*" for version in ("0.7.0", "1.1.0")}
+    for installer, arguments in commands.items():
+        with subtests.test(installer):
+            app_project.run(f"rm -rf .venv tool; uv venv -q; uv pip install -q --python .venv --target tool {installer}")
+            app_project.run(f"PYTHONPATH=tool .venv/bin/python {arguments}; .venv/bin/tabulate --help")
+            assert app_project.verify_venv("1 of 1") == {}
+
+
+def test_verify_rejects_launcher_with_code_in_its_shebang(app_project, subtests):
+    app_project.run(f"uv venv; uv pip install --python .venv {PINS[1]}")
+    launcher, python = app_project.venv / "bin/tabulate", app_project.venv / "bin/python"
+    body = launcher.read_text().partition("# -*-")[2].partition("\n")[2]
+    wrapper = """#!/bin/sh\n'''exec' {} "$0" "$@"\n' '''\n"""
+    for header, is_clean in {
+        wrapper.format(python): True,
+        wrapper.format(f"{python} -c 'print(1)'"): False,
+        wrapper.format(f"$(echo){python}"): False,
+        wrapper.format(python).replace("\n", "\n'echo'\n", 1): False,
+        f"#!{python} -cprint(1)\n": False,
+        "'echo'\n": False,
+    }.items():
+        with subtests.test(header):
+            launcher.write_text(header + body)
+            assert list(app_project.verify_venv(code=0 if is_clean else 1).values()) == ([] if is_clean else ["installed-launcher"])
+
+
+def test_verify_ignores_wheel_variant_only_if_another_wheel_is_installed(app_project, index):
+    wheel = make_wheel("demo", "1", {"demo.py": ""})
+    index.publish(wheel | make_sdist("demo", "1", {"demo.py": ""}) | {"demo-1-py3-none-any-v3.whl": b"unread"})
+    app_project.write(wheel).run("uv venv; uv pip install --python .venv --no-index -f . demo")
+    app_project.run(f"asaman verify --quick .venv --index-url {index.url}", "1 of 1")
+    app_project.run(f"asaman verify --quick demo==1 --index-url {index.url}", "unknown", "does not read wheel variants", code=1)
 
 
 @pytest.mark.heavy

@@ -4,7 +4,7 @@
 ///
 /// Every file must come from one of three origins:
 ///
-/// - a wheel ([InstalledWheelComparer], [EntryPointScript])
+/// - a wheel ([InstalledWheelComparer], [EntryPointScript], [LauncherSyntaxCheck])
 /// - the user's own project ([LocalProjectInstallationVerifier])
 /// - Python itself ([VenvBaseInterpreter])
 ///
