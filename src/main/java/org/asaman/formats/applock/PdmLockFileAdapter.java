@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -47,7 +48,7 @@ final class PdmLockFileAdapter extends LockFileAdapter {
 
   @Override
   public String environmentExpression(CommandSuggestionInputs inputs) {
-    return ShellQuoter.quote(inputs.project().resolve(".venv"));
+    return ShellQuoter.quote(VenvRedirect.follow(inputs.project().resolve(".venv")));
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Locates the virtual environment of a uv project without running uv.
@@ -11,6 +12,6 @@ public final class UvProjectEnvironment {
   public static Path locate(Path project, Map<String, String> variables) {
     return PortablePath.parse(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
         .map(project::resolve)
-        .orElse(project.resolve(".venv"));
+        .orElseGet(() -> VenvRedirect.follow(project.resolve(".venv")));
   }
 }

@@ -22,6 +22,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.Release;
@@ -65,7 +66,11 @@ public final class VerifyCommandArgumentParser {
   }
 
   private void addArgument(String argument, InputStream stdin) {
-    Path path = Path.of(argument);
+    Path path = VenvRedirect.follow(Path.of(argument));
+    throwUsageIf(
+        path.endsWith(".venv") && Files.isRegularFile(path),
+        path + " is a file that does not point to a virtual environment",
+        Hint.of("pass the directory of the environment"));
     if (argument.endsWith(RebuildRecipe.FILE_SUFFIX)) {
       targets.wheelsAndRecipes.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {

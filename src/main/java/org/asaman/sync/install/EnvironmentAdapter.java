@@ -10,6 +10,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.input.venv.VirtualEnvironment;
@@ -55,7 +56,7 @@ interface EnvironmentAdapter {
 
   /// Returns the environment's likely folder without running the manager.
   default Path guessLocation(Path project, Map<String, String> variables) {
-    Path dotVenv = project.resolve(".venv");
+    Path dotVenv = VenvRedirect.follow(project.resolve(".venv"));
     Optional<Path> alternative = alternativeLocation(project);
     return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
         .or(() ->

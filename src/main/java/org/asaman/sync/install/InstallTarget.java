@@ -48,6 +48,7 @@ public record InstallTarget(
   private static InstallTarget of(SyncPlan plan, BuildPlanner planner) {
     SyncRequest request = plan.request();
     ProjectEnvironment environment = ProjectEnvironment.find(request, planner.resources());
+    environment.requireNotChosenByCommit(planner.resources().environment());
     DependencyFileReader.ParsedFile input = plan.project().input();
     Path cwd = PathCanonicalizer.of(Path.of(""));
     PackageInstallFilter part =

@@ -18,6 +18,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -57,6 +59,11 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
     Path folder = environment.folder();
     if (!environment.isProjectLocal() || Files.isSymbolicLink(folder)) {
       return Optional.of("other projects may use it");
+    }
+    Path dotVenv = environment.request().root().resolve(".venv");
+    if (Files.isRegularFile(dotVenv)
+        && VenvRedirect.follow(dotVenv).equals(PathCanonicalizer.of(folder))) {
+      return Optional.of("the file `.venv` points to it");
     }
     if (!FileAccessTracker.isRegularFile(folder.resolve(VirtualEnvironment.MANIFEST_FILE_NAME))) {
       return Optional.of("asaman has never installed into it");

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -13,8 +14,12 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.VenvRedirect;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncRequest;
 
 /// The virtual environment that the project's package manager would use. It may not exist yet.
@@ -35,7 +40,7 @@ public record ProjectEnvironment(
             : tool.get()
                 .environment()
                 .or(() ->
-                    Optional.of(dotVenv)
+                    Optional.of(VenvRedirect.follow(dotVenv))
                         .filter(folder ->
                             adapter.fallsBackToDotVenv() && FileAccessTracker.exists(folder)));
     return new ProjectEnvironment(
@@ -71,6 +76,31 @@ public record ProjectEnvironment(
                 .isPresent()
             && !folder().endsWith(".venv");
     return !isProjectLocal() && !dedicated;
+  }
+
+  /// Throws if a committed `.venv` file or link may have chosen the environment, unless that is a
+  /// folder next to it. Otherwise, a stranger's branch could install into any environment.
+  void requireNotChosenByCommit(Map<String, String> variables) {
+    Path root = PathCanonicalizer.of(request.root());
+    Path dotVenv = root.resolve(".venv");
+    Path folder = PathCanonicalizer.of(folder());
+    boolean isNextToDotVenv = place.isPresent() && root.equals(folder.getParent());
+    boolean isChosenByUser =
+        Stream.of("VIRTUAL_ENV", "UV_PROJECT_ENVIRONMENT")
+            .flatMap(name -> PortablePath.parse(variables.getOrDefault(name, "")).stream())
+            .anyMatch(path -> PathCanonicalizer.of(root.resolve(path)).equals(folder));
+    if (!isNextToDotVenv
+        && !isChosenByUser
+        && (Files.isSymbolicLink(dotVenv) || Files.isRegularFile(dotVenv))
+        && new ProjectGit(root, variables).tracks(".venv")) {
+      throw AsamanException.badFile(
+          request.root().resolve(".venv"),
+          Message.of("refusing to install where a committed `.venv` points")
+              .withCause("it names no environment next to it, so it could lead to another project")
+              .withHints(
+                  Hint.of("check where it points, and delete it if that is not your environment"),
+                  Hint.of("to keep using it, stop tracking it with `git rm --cached .venv`")));
+    }
   }
 
   /// Whether the environment exists. A partly created environment does not count.

@@ -61,6 +61,13 @@ public record ProjectGit(Path root, Map<String, String> environment) {
         .isPresent();
   }
 
+  /// Returns true if git tracks this file of the root folder, in any spelling of its name.
+  public boolean tracks(String name) {
+    return ExceptionTranslator.tryGet(() -> git().run("ls-files", "--", ":(literal,icase)" + name))
+        .filter(files -> !files.isBlank())
+        .isPresent();
+  }
+
   /// The files that differ from git's index.
   ///
   /// @param untracked those of them that git neither tracks nor ignores

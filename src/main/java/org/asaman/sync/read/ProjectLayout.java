@@ -18,6 +18,7 @@ import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -131,7 +132,8 @@ public record ProjectLayout(
   /// The folder that holds the project's `.venv`.
   public Path root() {
     Path beside = ProjectDependencyFiles.projectFolderOf(input);
-    return source == ChoiceSource.LOCK || FileAccessTracker.isDirectory(beside.resolve(".venv"))
+    return source == ChoiceSource.LOCK
+            || FileAccessTracker.isDirectory(VenvRedirect.follow(beside.resolve(".venv")))
         ? beside
         : ProjectRootFinder.find(input);
   }
