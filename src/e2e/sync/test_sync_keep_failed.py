@@ -3,7 +3,6 @@
 import re
 from pathlib import Path
 
-import pytest
 from harness.packages import make_wheel
 from harness.scripted import scripted_sdist
 

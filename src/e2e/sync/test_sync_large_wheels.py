@@ -2,7 +2,6 @@
 
 import random
 
-import pytest
 from harness.packages import make_wheel
 
 

@@ -1,6 +1,5 @@
 """Tests the import check that `asaman sync` runs after a build. The check must find undeclared but locked packages."""
 
-import pytest
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 
 SYNC_NO_INSTALL = "asaman sync --no-install --jobs 1"

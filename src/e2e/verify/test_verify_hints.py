@@ -1,6 +1,5 @@
 """Tests that `asaman verify wheels` suggests `asaman sync`, not `asaman lock`, if the project uses `asaman sync`."""
 
-import pytest
 from harness import packages
 
 BACKEND_NEEDING_NETWORK = "raise SystemExit('ERROR: could not get https://example.invalid/a.zip; is the internet available?')\n"
