@@ -45,7 +45,7 @@ public final class WheelChecks {
           FINAL.runs(ReproducibilityCheck::new),
           FINAL.runs(LockedDependencyCheck::new),
           ACCEPTED.runs(PostponedComparisonCheck::new),
-          ACCEPTED.runs(CopiedVersionCheck::new),
+          
           ACCEPTED.runs(OnlyBinarySdistCheck::new));
 
   private WheelChecks() {}

@@ -58,12 +58,12 @@ final class ExtraneousPackages {
   /// The packages that uv, Poetry or a similar tool may have installed, which asaman leaves alone.
   private final Supplier<Set<ProjectName>> allowed;
 
-  /// @param built the packages that asaman had built when this sync began
+  
   ExtraneousPackages(
       SyncRequest request,
       PackageInstallFilter part,
       DependencyFileReader.ParsedFile input,
-      Set<ProjectName> built,
+      
       Map<String, String> markers) {
     this.tool = request.installer();
     this.isLock = input.lock().isPresent();
@@ -89,7 +89,7 @@ final class ExtraneousPackages {
                       input, request.build().packages().selection().withAllGroups(), markers)
                   : input.allEntries();
           return Stream.concat(
-                  lines.stream().filter(line -> line.project().filter(built::contains).isEmpty()),
+                  lines.stream(),
                   otherFiles.get().stream())
               .filter(line -> !part.isExcludedProject(line, request.root()))
               .flatMap(line -> line.project().stream())

@@ -113,21 +113,13 @@ public final class InstallStep {
   }
 
   public EnvironmentReport run() throws InterruptedException {
-    // Older versions kept no list of their installs, so assume they installed all that they built.
-    Set<ProjectName> oldLock =
-        project.committedLock().stream()
-            .flatMap(lock -> lock.locks().stream())
-            .flatMap(lock -> lock.releases().stream())
-            .map(Release::name)
-            .collect(Collectors.toSet());
-
     DependencyFileReader.ParsedFile parsed = project.input();
     List<Release> before =
         Stream.concat(deleted.stream(), environment.releases().stream()).toList();
     try {
       EnvironmentReport report =
           converge(
-              new ExtraneousPackages(request, target.part(), parsed, oldLock, python.markers()));
+              new ExtraneousPackages(request, target.part(), parsed, python.markers()));
       UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
