@@ -10,7 +10,7 @@ from released.sample_groups import for_each_distinct_stored_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 
-# The asaman version that wrote this project saved no `[tool.asaman.sync]` table, so later versions warn and suggest adding one.
+# The asaman version that wrote this project saved no `[tool.asaman.sync]` table, so later versions derive one, and a sync saves it.
 OLDEST_PROJECT = EARLIER_VERSIONS_DIR / "dfaa0efc/synced"
 for_each_stored_project = for_each_distinct_stored_project("synced", "*")
 
@@ -25,21 +25,27 @@ def stored_project_dir(project, request):
 
 
 @for_each_stored_project
-def test_commands_change_no_files_in_project_synced_by_earlier_asaman_version(project, asaman):
+def test_commands_change_no_files_in_project_synced_by_earlier_asaman_version(project, asaman, stored_project_dir):
     asaman("sync --locked", "4 wheels for Python 3.11, 3.12: 4 kept\n  not built from source: closed\n")
     project.run(".venv/bin/python -c 'import web, closed, driver'")
+    project.run(f"asaman-generate --check; {ASSERT_CLEAN_TREE}")
+    if stored_project_dir == OLDEST_PROJECT:
+        project.run("asaman sync; git diff --exit-code -- . ':!pyproject.toml'; grep -F '[tool.asaman.sync.' pyproject.toml")
+        # `asaman lock` notes in the build lock that the settings have the table.
+        project.run("asaman lock; git diff --exit-code -I '^(created-by|#)' -- . ':!pyproject.toml'")
+        project.commit()
     project.run(f"asaman sync; asaman lock; asaman-generate --check; asaman-generate; {ASSERT_CLEAN_TREE}")
 
 
 @for_each_stored_project
 def test_verify_accepts_wheels_synced_by_earlier_asaman_version(asaman, stored_project_dir):
     output = asaman("verify wheels", "3 of 3 wheels match", "published wheels: 1 of 1")
-    assert ("run `asaman sync --fix`, or add to" in output) == (stored_project_dir == OLDEST_PROJECT)
+    assert ("run `asaman sync`, or add to" in output) == (stored_project_dir == OLDEST_PROJECT)
 
 
 @pytest.mark.parametrize("stored_project_dir", [OLDEST_PROJECT], ids=["dfaa0efc"], indirect=True)
 def test_adding_suggested_table_to_pyproject_silences_sync_warning(project, asaman):
-    hint = asaman("sync --no-install", "or add to pyproject.toml:").partition("or add to pyproject.toml:")[2]
+    hint = asaman("sync --locked --no-install", "or add to pyproject.toml:").partition("or add to pyproject.toml:")[2]
     table = re.match(r"(\n(  .*)?)+", hint)[0]
     project.write({"pyproject.toml": project.read("pyproject.toml") + textwrap.dedent(table)}).commit()
     assert "warning" not in project.run(f"asaman sync --no-install; asaman sync --locked --no-install; {ASSERT_CLEAN_TREE}")

@@ -83,7 +83,7 @@ public record BuildInventory(
       try {
         List<SyncPlan> plans = new ArrayList<>();
         for (ProjectLayout project : output.projects()) {
-          plans.add(ListedPlan.read(project, output.outputOf(project), variables, host));
+          plans.add(ListedPlan.read(project, output.folder(), variables, host));
         }
         plans.forEach(
             plan -> plan.wheels().forEach(planned -> synced.addAll(describe(planned, plan))));

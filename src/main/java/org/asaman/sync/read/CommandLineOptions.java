@@ -75,7 +75,7 @@ public record CommandLineOptions(
   private SyncRequest resolveRequest() {
     BuildLockOptions stored = storedKind();
     BuildLockOptions kind =
-        planner.resolveLockOptions(request.with(stored, Set.of(), true).build(), request.upgrade());
+        planner.resolveLockOptions(request.with(stored, Set.of()).build(), request.upgrade());
     boolean named = !request.build().pythons().isEmpty();
     if (!kind.hermetic()) {
       kind =
@@ -102,17 +102,9 @@ public record CommandLineOptions(
         kind = kind.oldestFirst();
       }
     }
-    // Leave an older project's settings alone, unless an option changes or --fix is given.
-    ProjectLayout layout = request.layout();
-    boolean staysInLock =
-        layout.source() == ProjectLayout.ChoiceSource.LOCK
-            && request.mode() != SyncRequest.Mode.FIX
-            && layout.rootSettings().syncConfigs().isEmpty()
-            && kind.equals(stored)
-            && layout.storedChoice().options().equals(request.build().packages().options());
-    SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
-    Optional<MultiTargetBuildLock> lock = lock().tryRead();
-    return layout.hasTable() || lock.isEmpty()
+    SyncRequest resolved = request.with(kind, onlyBinary());
+Optional<MultiTargetBuildLock> lock = lock().tryRead();
+    return request.layout().hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());
   }
@@ -124,7 +116,7 @@ public record CommandLineOptions(
     return switch (request.layout().source()) {
       case TABLE -> tableKind();
       case DELETED_TABLE -> locked.withPythons(List.of());
-      case LOCK, NONE -> locked;
+      case DERIVED_TABLE, NONE -> locked;
     };
   }
 

@@ -30,8 +30,7 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Reads a project into a [SyncProject]. Every command that works on a synced project starts here.
 ///
-/// It converts the projects of older asaman versions, so later steps see one kind. It downloads
-/// nothing.
+/// It downloads nothing.
 public final class ProjectReader {
   private ProjectReader() {}
 
@@ -79,9 +78,8 @@ public final class ProjectReader {
           candidates.stream()
               // A pointer of Git LFS stays, so that an error can name it as the cause.
               .filter(wheel -> listed.has(wheel) || GitLfsPointerDetector.isPointer(wheel.file()))
-              // In an older project, only its record shows that a wheel is outdated.
-              .map(wheel -> request.layout().hasTable() ? wheel.withoutRecordFile() : wheel)
-              .toList());
+              .map(WheelFile::withoutRecordFile)
+.toList());
     }
     return wheels;
   }
@@ -147,14 +145,14 @@ public final class ProjectReader {
       BuildRequest options, MultiTargetBuildLock lock, BuildPlanner planner) {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());
     planner.inputFiles().preload(layout.input(), layout.root(), layout.settings());
-    BuildSettings settings =
-        options
+    DependencySelectionOptions.SyncSettings saved = options.packages().syncSettings().orElseThrow();
+    BuildSettings settings = options
             .settings()
             .withConfig(layout.settings())
-            .withOutput(layout.output())
+            .withOutput(saved.output())
             .withEpoch(options.settings().epoch());
     BuildLockOptions kind = BuildLockOptions.of(lock);
-    BuildLockOptions stated = options.packages().syncSettings().orElseThrow().lockOptions();
+    BuildLockOptions stated = saved.lockOptions();
     BuildRequest build = options.withRequirementsAndSettings(options.requirements(), settings);
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)
@@ -183,14 +181,11 @@ public final class ProjectReader {
     }
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
     DependencySelectionOptions inLock = lock.header().get().selection();
-    DependencySelectionOptions chosen = request.build().packages();
+    
     // Compare the groups and extras only if the lock stores them, which the oldest locks do not.
     if ((inLock.isSynced() || !inLock.options().isEmpty())
-        && (!inLock.selection().equals(chosen.selection())
-            || (!request.usesTable()
-                && inLock.isSynced()
-                && !inLock.onlyBinary().equals(chosen.onlyBinary())))) {
-      String options =
+        && !inLock.selection().equals(request.build().packages().selection())) {
+String options =
           inLock.options().isEmpty() ? "no options" : String.join(" ", inLock.options());
       differences.add(
           new BuildLockStalenessReport.Difference(

@@ -100,8 +100,7 @@ record RequirementSelector(
         files.select(request.input(), request.build().noHash(), python.markers(host));
     OutputAsInputGuard folder = new OutputAsInputGuard(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
-      if (request.usesTable()
-          && line.hashes().isEmpty()
+      if ( line.hashes().isEmpty()
           && line.wheelHashes().isEmpty()
           && folder.isSourceOf(line)) {
         throw line.origin()

@@ -9,11 +9,8 @@ import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
@@ -76,9 +73,8 @@ public record SavedOptions(
             host);
     SyncRequest resolved =
         layout.hasTable()
-            ? request.with(kind, choice.onlyBinary(), true)
-            : selector.withFullVersions(
-                withRecordedOptions().with(kind, choice.onlyBinary(), true), lock);
+            ? request.with(kind) : selector.withFullVersions(
+                SyncTableConverter.withRecordedOptions(request).with(kind), lock);
     return new BuildMatrix(resolved, selector.select(resolved, Optional.of(lock)));
   }
 
@@ -86,34 +82,4 @@ public record SavedOptions(
     return AsamanException.outdated(request.lockFile(), problem, List.of(), request.updateHint());
   }
 
-  /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each
-  /// wheel.
-  private SyncRequest withRecordedOptions() throws InterruptedException {
-    List<WheelWithBuildRecord> recorded =
-        WheelFile.readAll(request.output()).values().stream()
-            .flatMap(List::stream)
-            .filter(ProjectReader.verifiedFile(request)::has)
-            .flatMap(wheel -> wheel.recorded().stream())
-            .toList();
-    if (recorded.isEmpty()) {
-      return request;
-    }
-    BuildRequest build = request.build();
-    BuildSettings settings =
-        build
-            .settings()
-            .forRebuild(
-                request.output(),
-                recorded.getFirst().record().inputs().sourceDateEpoch(),
-                build.settings().buildDeps(),
-                recorded.stream()
-                    .map(WheelWithBuildRecord::repairSettings)
-                    .filter(repair -> !repair.isNone())
-                    .findFirst()
-                    .orElse(WheelRepairSettings.NONE));
-    return SyncRequest.of(
-        request.layout(),
-        build.withRequirementsAndSettings(build.requirements(), settings),
-        request.mode());
-  }
 }

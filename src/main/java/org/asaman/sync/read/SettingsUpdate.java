@@ -41,8 +41,8 @@ import org.asaman.formats.toml.TomlTableReader;
 public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   private static final long LIMIT = 4L << 20;
 
-  /// Computes the settings to save. For a project from an older asaman version, this includes the
-  /// options that were stored only in the build lock.
+  /// Computes the settings to save. For a project without a table, this includes the options
+  /// that only the build lock has.
   public static SettingsUpdate of(SyncProject project, SyncRequest request) {
     return of(request, project.committedLock().filter(_ -> !request.layout().hasTable()));
   }
@@ -50,7 +50,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   /// Returns the settings that this sync must save; empty if the file stays unchanged.
   public static Optional<SettingsUpdate> pending(SyncProject project, SyncRequest request) {
     return Optional.of(of(project, request))
-        .filter(update -> request.usesTable() && !request.locked() && !update.edits().isEmpty());
+        .filter(update ->  !request.locked() && !update.edits().isEmpty());
   }
 
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
@@ -215,7 +215,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         PathCanonicalizer.resolveParent(path));
   }
 
-  /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.
+  /// Warns if the `[tool.asaman.sync]` table is derived from the generated files.
   public static void warnOfMissingTable(SyncProject project, ProgressListener listener) {
     if (project.request().layout().hasTable()) {
       return;
@@ -234,7 +234,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     listener.warn(
         Message.of("some sync options are stored only in the generated file " + lock)
             .withDetail("whoever edits that file can change what is installed")
-            .withHints(Hint.snippet("run `asaman sync --fix`, or add to " + file, lines())));
+            .withHints(Hint.snippet("run `asaman sync`, or add to " + file, lines())));
   }
 
   /// The text that a settings file would have after these edits.

@@ -30,18 +30,10 @@ import org.asaman.sync.verifiedfile.OutputFormat;
 /// folder, and then from the output folder's parent. It ignores settings inside the output folder.
 ///
 /// @param projects the lock or requirements files whose wheels are in this folder
+/// @param isSynced true if `asaman sync` wrote the folder, so that every file in it must belong to
+///   a project. If `asaman build` wrote it, each wheel is verified by itself
 public record SyncOutputFolder(
-    Path folder, Path root, List<ProjectLayout> projects, StrayPolicy strays) {
-  /// What `verify wheels` does with a file in the folder that no plan has.
-  public enum StrayPolicy {
-    /// The settings describe the whole folder.
-    FAIL,
-    /// An older version synced the project, and allowed other files.
-    WARN,
-    /// `asaman build` wrote the folder, so each wheel is verified by itself.
-    IGNORE
-  }
-
+    Path folder, Path root, List<ProjectLayout> projects, boolean isSynced) {
   private static final int MAX_SEARCH_DEPTH = 4;
 
   /// Finds the wheel folder at `path`, and the project's other wheel folders. `path` may be missing
@@ -134,7 +126,7 @@ public record SyncOutputFolder(
                 ProjectFinder.withTables(root).stream()
                     .filter(project -> isSamePath(project.output(), folder))
                     .toList(),
-                StrayPolicy.FAIL));
+                /* isSynced= */ true));
   }
 
   private static Optional<SyncOutputFolder> findByGeneratedFiles(
@@ -149,7 +141,7 @@ public record SyncOutputFolder(
         .or(() -> isLikelyOutput ? findInSubprojects(folder, parent) : Optional.empty());
   }
 
-  /// Finds subprojects such as `services/api`, whose wheels older versions kept at the top level.
+  /// Finds subprojects such as `services/api`, that have no table, and wheels at the top level.
   private static Optional<SyncOutputFolder> findInSubprojects(Path folder, Path parent) {
     List<SyncOutputFolder> found =
         descendants(parent, folder, 2).stream()
@@ -166,7 +158,7 @@ public record SyncOutputFolder(
                 folder,
                 first.root,
                 found.stream().flatMap(candidate -> candidate.projects.stream()).toList(),
-                StrayPolicy.WARN));
+                /* isSynced= */ true));
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
@@ -176,7 +168,7 @@ public record SyncOutputFolder(
     boolean isDefault =
         isSamePath(
             settings.option("--output").map(Path::of).orElse(root.resolve("wheels")), folder);
-    // Older versions did not save `--output`, so recognise the folder by the wheels in it.
+    // Without a table, `--output` is not saved, so recognise the folder by the wheels in it.
     return (isDefault && !verifiedFiles(root).isEmpty())
             || synced.stream()
                 .anyMatch(project ->
@@ -185,7 +177,7 @@ public record SyncOutputFolder(
                             && hasAllWheels(folder, project.verifiedFile())))
         ? Optional.of(
             new SyncOutputFolder(
-                folder, root, synced, synced.isEmpty() ? StrayPolicy.IGNORE : StrayPolicy.WARN))
+                folder, root, synced, !synced.isEmpty()))
         : Optional.empty();
   }
 
@@ -230,15 +222,11 @@ public record SyncOutputFolder(
     return PathCanonicalizer.of(first).equals(PathCanonicalizer.of(second));
   }
 
-  /// Whether `asaman sync` wrote this folder, as opposed to `asaman build`.
-  public boolean isSynced() {
-    return strays != StrayPolicy.IGNORE;
-  }
 
   /// Whether a build would add wheels to this folder that `verify wheels` rejects, because they are
   /// not from one of the synced lock or requirements files.
   public boolean rejectsWheelsOf(BuildRequest build) {
-    return strays == StrayPolicy.FAIL
+    return isSynced
         && isSamePath(folder, build.settings().output())
         && (!build.projects().isEmpty()
             || !build.sdists().isEmpty()
@@ -254,22 +242,11 @@ public record SyncOutputFolder(
     return root.resolve("pyproject.toml");
   }
 
-  /// Returns the folder of one project's wheels. Older versions did not save `--output`.
-  public Path outputOf(ProjectLayout project) {
-    return project.hasTable() ? folder : folderOf(project.verifiedFile());
-  }
 
-  /// Returns the verified files that must not exist, as the settings have no table for them.
-  public List<Path> orphanedVerifiedFiles() {
-    return strays == StrayPolicy.FAIL ? otherVerifiedFiles() : List.of();
-  }
 
-  /// Returns the verified files that `asaman-generate` wrote for the wheels of `asaman build`.
-  public List<Path> unmanagedVerifiedFiles() {
-    return strays == StrayPolicy.FAIL ? List.of() : otherVerifiedFiles();
-  }
 
-  private List<Path> otherVerifiedFiles() {
+  /// Returns the verified files that belong to no synced lock or requirements file.
+  public List<Path> otherVerifiedFiles() {
     Set<Path> known =
         Stream.concat(
                 tables(root).stream().map(SyncCommandConfig::input).filter(Files::isRegularFile),

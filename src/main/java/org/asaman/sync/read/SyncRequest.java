@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.lock.file.LockfileCreatorCommand;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.BuildSettings;
@@ -68,19 +67,10 @@ public record SyncRequest(
   }
 
   /// Returns a copy with these Pythons, platforms and `only-binary` packages.
-  ///
-  /// @param inSettings true to save them in the settings, and false to keep them in the build lock
-  SyncRequest with(
-      BuildLockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary, boolean inSettings) {
+  SyncRequest with(BuildLockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary) {
     BuildSettings settings = build.settings();
     DependencySelectionOptions packages =
-        new DependencySelectionOptions(
-            build.packages().selection(),
-            onlyBinary,
-            inSettings ? LockfileCreatorCommand.SYNC : LockfileCreatorCommand.EARLIER_SYNC,
-            inSettings
-                ? Optional.of(new DependencySelectionOptions.SyncSettings(newKind, output()))
-                : Optional.empty());
+        DependencySelectionOptions.ofSync(build.packages().selection(), onlyBinary, newKind, output());
     BuildDepsInstallMode tools =
         newKind.fromSource() ? BuildDepsInstallMode.SOURCE : BuildDepsInstallMode.BINARY;
     return new SyncRequest(
@@ -98,7 +88,7 @@ public record SyncRequest(
   }
 
   SyncRequest with(BuildLockOptions newKind) {
-    return with(newKind, build.packages().onlyBinary(), usesTable());
+    return with(newKind, build.packages().onlyBinary());
   }
 
   /// Returns a copy that builds all groups and extras of the settings, if it names only some of
@@ -123,14 +113,14 @@ public record SyncRequest(
   public boolean fixesBuilds() {
     return mode == Mode.FIX
         || (mode == Mode.DEFAULT
-            && usesTable()
+            
             && build.bundle().isEmpty()
             && !FileAccessTracker.exists(verifiedFile()));
   }
 
   /// Returns a copy whose oldest Python builds first, and whose settings say so.
   public SyncRequest oldestFirst() {
-    return with(kind.oldestFirst(), build.packages().onlyBinary(), true);
+    return with(kind.oldestFirst());
   }
 
   /// Whether this sync saves `build-tag = "auto"`. Only the first sync of a project with a
@@ -151,10 +141,6 @@ public record SyncRequest(
         && InlineScriptMetadata.readForLock(input()).isEmpty();
   }
 
-  /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.
-  public boolean usesTable() {
-    return build.packages().syncSettings().isPresent();
-  }
 
   public boolean locked() {
     return mode != Mode.DEFAULT && mode != Mode.FIX;

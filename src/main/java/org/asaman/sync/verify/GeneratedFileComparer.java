@@ -37,9 +37,6 @@ record GeneratedFileComparer(
     SyncOutputFolder folder, GeneratedFileErrors errors, ProgressListener listener) {
   private static final Hint REVIEW_LINES_HINT =
       Hint.of("first delete the lines that you cannot explain, as a sync downloads what is listed");
-  private static final Hint REGENERATE_HINT =
-      Hint.of("see what changed, then delete this file or regenerate it the way you created it");
-
   /// The result of rebuilding the wheels of one lock or requirements file.
   ///
   /// @param files the expected generated files; empty if a wheel failed
@@ -53,6 +50,12 @@ record GeneratedFileComparer(
   /// Returns `targets` plus the wheels that `asaman sync` did not build, for a separate check.
   VerifyTargets compare(List<RebuildResult> inputs, VerifyTargets targets)
       throws InterruptedException {
+    if (!folder.isSynced()) {
+      for (Path file : folder.otherVerifiedFiles()) {
+        targets = checkUnplanned(file, targets);
+      }
+      return targets;
+    }
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
     Map<Path, List<Hint>> pylockHints = new TreeMap<>();
     Set<String> wheelNames = new HashSet<>();
@@ -81,14 +84,12 @@ record GeneratedFileComparer(
         errors.addOutdated(wheel);
         wheelNames.add(String.valueOf(wheel.getFileName()));
       }
-      if (project.request().output().equals(folder.folder())) {
-        wheelNames.addAll(input.wheelNames());
-      }
+      wheelNames.addAll(input.wheelNames());
     }
-    // Requirements files in one folder share one pylock file, so it may match any of them.
+// Requirements files in one folder share one pylock file, so it may match any of them.
     pylocks.forEach(
         (file, candidates) -> compare(candidates, _ -> pylockHints.getOrDefault(file, List.of())));
-    for (Path file : folder.orphanedVerifiedFiles()) {
+    for (Path file : folder.otherVerifiedFiles()) {
       errors.add(
           file,
           Message.of("the file belongs to no lock file that this project syncs")
@@ -96,11 +97,8 @@ record GeneratedFileComparer(
               .withHints(
                   Hint.of("delete it, or pass its lock or requirements file to `asaman sync`")));
     }
-    for (Path file : folder.unmanagedVerifiedFiles()) {
-      targets = checkUnplanned(file, wheelNames, targets);
-    }
-    if (folder.isSynced() && inputs.size() == folder.projects().size()) {
-      checkStrays(StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames));
+    if (inputs.size() == folder.projects().size()) {
+      StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames).forEach(this::addStray);
     }
     return targets;
   }
@@ -132,9 +130,9 @@ record GeneratedFileComparer(
         candidates.getFirst().path(), error.withoutHints().withHints(hintSelector.apply(error)));
   }
 
-  /// Checks a verified file that the older command `asaman-generate` wrote. Each wheel that it
-  /// lists must exist, and is added to the returned targets to be compared with a rebuild.
-  private VerifyTargets checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
+  /// Checks a verified file that `asaman-generate` wrote for the wheels of `asaman build`. Each
+  /// wheel that it lists must exist. Those in another folder are added to the returned targets.
+  private VerifyTargets checkUnplanned(Path file, VerifyTargets targets)
       throws InterruptedException {
     VerifiedFileIndex listed;
     try {
@@ -144,7 +142,7 @@ record GeneratedFileComparer(
       return targets;
     }
     Path wheelFolder = folder.folderOf(file);
-    boolean sameFolder = wheelFolder.equals(folder.folder());
+    
     Set<Hash> hashes = listed.allHashes();
     List<WheelFile> wheels =
         WheelFile.readAll(wheelFolder).values().stream()
@@ -157,34 +155,20 @@ record GeneratedFileComparer(
           file,
           Message.of(
               "the file permits wheels that are not in " + wheelFolder,
-              folder.isSynced()
-                  ? REGENERATE_HINT
-                  : Hint.of(
+               Hint.of(
                       "check who changed the file or the wheels, then run `asaman-generate`")));
     }
-    if (folder.isSynced() || !sameFolder) {
+    if (!wheelFolder.equals(folder.folder())) {
       for (WheelFile wheel : wheels) {
-        if (!sameFolder || wheelNames.add(wheel.fileName())) {
-          targets = targets.withWheel(wheel.file());
-        }
+        targets = targets.withWheel(wheel.file());
       }
     }
     return targets;
   }
 
-  private void checkStrays(List<Path> strays) {
-    if (folder.strays() == SyncOutputFolder.StrayPolicy.FAIL) {
-      strays.forEach(file ->
-          errors.add(
-              file,
-              Message.of("pip or uv could install this unverified file")
-                  .withCause(
-                      Files.isSymbolicLink(file)
-                          ? "it is a link"
-                          : "it is not among the wheels of your lock file")
-                  .withHints(Hint.of("find out who put it there, then move or delete it"))));
-    } else if (!strays.isEmpty()) {
-      listener.onEvent(StrayFiles.warning(strays));
-    }
+  private void addStray(Path file) {
+    errors.add(file, Message.of("pip or uv could install this unverified file")
+        .withCause(Files.isSymbolicLink(file) ? "it is a link" : "it is not among the wheels of your lock file")
+        .withHints(Hint.of("find out who put it there, then move or delete it")));
   }
 }

@@ -149,7 +149,7 @@ public final class ProjectVerifier {
         SavedOptions.of(
             layout,
             base.withRequirementsAndSettings(
-                    List.of(), base.settings().withOutput(folder.outputOf(layout)))
+                    List.of(), base.settings().withOutput(folder.folder()))
                 .withNoHash(false),
             SyncRequest.Mode.VERIFY,
             engine.environment(),

@@ -105,7 +105,6 @@ record TrustedRevision(
             .filter(settings ->
                 ExceptionTranslator.tryGet(() ->
                         keepsWheels(
-                            copy.file(),
                             settings.forInput(copy.file()),
                             now.forInput(request.input()),
                             request))
@@ -162,10 +161,9 @@ record TrustedRevision(
 
   /// Returns false if a setting that affects all wheels has changed.
   private static boolean keepsWheels(
-      Path oldInput, ProjectConfig before, ProjectConfig now, SyncRequest request) {
+      ProjectConfig before, ProjectConfig now, SyncRequest request) {
     BuildSettings options = request.build().settings();
-    return request.layout().storesChoicesLike(oldInput, before)
-        && options.withConfig(before).equals(options.withConfig(now))
+    return  options.withConfig(before).equals(options.withConfig(now))
         && before.hasSameVerifyPolicy(now);
   }
 

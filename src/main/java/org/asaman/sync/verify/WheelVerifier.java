@@ -1,5 +1,8 @@
 package org.asaman.sync.verify;
 
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.result.DependencyToVerify;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -141,7 +144,7 @@ final class WheelVerifier {
                 planned.lockedRelease().equals(release)
                     && planned.action() != PlannedWheel.Action.SHARE)
             .anyMatch(planned ->
-                project.request().layout().lacksPin(planned.line())
+                lacksPin(planned.line())
                     || isUnlisted(planned)
                     || isMissing(planned)
                     || rebuilds
@@ -149,6 +152,11 @@ final class WheelVerifier {
                         .map(WheelFile::file)
                         .filter(GitLfsPointerDetector::isPointer)
                         .isPresent());
+  }
+
+  /// Whether a requirement leaves its version to the build lock, which nobody reviews.
+  private static boolean lacksPin(RequirementLine line) {
+    return line.target() instanceof RequirementTarget.Named && DependencyToVerify.of(line).isEmpty();
   }
 
   private boolean isMissing(PlannedWheel planned) {
@@ -208,7 +216,7 @@ final class WheelVerifier {
     Set<WheelRebuilds.Key> seen = new HashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
       Release release = planned.lockedRelease();
-      if (project.request().layout().lacksPin(planned.line())) {
+      if (lacksPin(planned.line())) {
         errors.add(
             release,
             Message.of("your requirements do not specify an exact version")

@@ -10,7 +10,6 @@
 /// [WheelRebuilds] compares the wheels, and [GeneratedFileComparer] compares all other files.
 /// [WithdrawnReleaseCheck] looks for locked releases that the index has withdrawn.
 ///
-/// A project without a `[tool.asaman.sync]` table is checked less strictly. Unexpected files in its
-/// wheel directory cause only a warning, and a file from `asaman-generate` is checked against the
-/// build records of its wheels.
+/// For the wheels of `asaman build`, a file from `asaman-generate` is only compared with the wheels
+/// that it lists. Each of those is verified by its build record.
 package org.asaman.sync.verify;

@@ -148,19 +148,54 @@ final class VerifySyncedWheelsTest {
         0, fixture.verify("--since", "HEAD"), "1 of 1 wheel matches", "2 wheels unchanged");
   }
 
+  /// Turns the project into one that was synced without a `[tool.asaman.sync]` table.
+  private static void removeSyncTable(String settings) throws Exception {
+    fixture.write("asaman.toml", settings);
+    fixture.runShell("sed -i 's/, from the settings//' " + LOCK_FILE);
+  }
+
   @Test
-  void checksWheelHashesInProjectFromOlderAsamanVersion() throws Exception {
-    fixture.write("asaman.toml", "only-binary = ['closed']\n");
-    fixture.runShell("sed -i 's/, from the settings//' " + LOCK_FILE + "; touch wheels/index.html");
-    assertExitCode(
-        0,
-        fixture.verify(),
-        "run `asaman sync --fix`, or add to",
-        "not your locked wheels\n  index.html");
+  void checksWheelHashesInProjectWithoutTable() throws Exception {
+    removeSyncTable("only-binary = ['closed']\n");
+    assertExitCode(0, fixture.verify(), "run `asaman sync`, or add to", "2 of 2 wheels match");
     fixture.runShell("cp ../marked/" + VERIFIED_REQUIREMENTS + " .");
     assertExitCode(1, fixture.verify(), "has different hashes");
     fixture.runShell("rm " + LOCK_FILE);
     assertExitCode(1, fixture.verify(), "permits wheels that");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "touch wheels/index.html",
+        "cp ../offered/demo*.whl wheels/demo-1.0-1-py3-none-any.whl",
+        "cp " + VERIFIED_REQUIREMENTS + " verified-more.txt",
+        "cp -r wheels honest; cp ../marked/" + DEMO_WHEEL + " wheels; mv honest wheels",
+        "sed -i 's/^other==1.0/other>=1.0/' requirements.txt"
+      })
+  void failsProjectWithoutTableLikeAnyOther(String script) throws Exception {
+    removeSyncTable("only-binary = ['closed']\n");
+    fixture.runShell(script);
+    assertExitCode(1, fixture.verify(), "not-in-plan");
+  }
+
+  @Test
+  void doesNotLetBuildLockChooseWeakerCheckOfPublishedWheel() throws Exception {
+    removeSyncTable("");
+    assertThat(assertExitCode(1, fixture.verify(), "closed")).doesNotContain("checked only by hash");
+  }
+
+  @Test
+  void savesDerivedTableAndKeepsGeneratedFiles() throws Exception {
+    removeSyncTable("");
+    String lock = fixture.read(LOCK_FILE);
+    assertExitCode(0, fixture.sync("--locked"), "3 kept");
+    assertThat(fixture.read("asaman.toml")).isEmpty();
+
+    assertExitCode(0, fixture.sync(), "3 kept");
+    assertThat(fixture.read("asaman.toml")).contains("only-binary = [\"closed\"]");
+    assertThat(fixture.read(LOCK_FILE)).isEqualTo(lock);
+    assertThat(assertExitCode(0, fixture.verify())).doesNotContain("or add to");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package org.asaman.apps.cli.commands;
 
+import org.asaman.sync.read.ProjectLayout;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +36,7 @@ final class PackageSelectionOptions {
   /// command-line options with the project's settings.
   DependencySelectionOptions resolveSelection(List<Path> dependencyFiles) {
     DependencySelectionOptions previousSelection =
-        selectionFromSettings.orElseGet(() ->
-            dependencyFiles.size() == 1
-                ? DependencySelectionOptions.readFor(dependencyFiles.getFirst())
-                : DependencySelectionOptions.DEFAULT);
+        selectionFromSettings.orElseGet(() -> dependencyFiles.size() == 1 ? ProjectLayout.readSyncChoice(dependencyFiles.getFirst()) : DependencySelectionOptions.DEFAULT);
     Set<OnlyBinaryOptionValue> onlyBinaryPackages = new TreeSet<>();
     for (String text : DependencyGroupsAndExtrasOptions.dropClearedValues(onlyBinary)) {
       onlyBinaryPackages.add(

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
@@ -43,33 +42,15 @@ public record DependencySelectionOptions(
   ///   this folder
   public record SyncSettings(BuildLockOptions lockOptions, Path output) {}
 
-  /// Reads which extras, groups and `only-binary` packages the user has selected.
-  ///
-  /// The selection comes from the `[tool.asaman.sync]` settings. If those are missing, it comes
-  /// from the build lock file, where older asaman versions saved the selection.
-  ///
-  /// @param input the project's dependency file, such as `uv.lock`
-  public static DependencySelectionOptions readFor(Path input) {
-    ProjectConfig settings =
-        BuildLockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
-    return settings
-        .findSyncConfig(input)
-        .map(table -> of(table, settings))
-        .or(() ->
-            Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
-                .filter(lockedSelection ->
-                    lockedSelection.createdBy == LockfileCreatorCommand.EARLIER_SYNC))
-        .orElse(DEFAULT);
-  }
 
   public static DependencySelectionOptions of(SyncCommandConfig table, ProjectConfig settings) {
+    return ofSync(table.selection(), table.onlyBinary(), BuildLockOptions.of(table, settings), settings.forInput(table.input()).output());
+  }
+
+  public static DependencySelectionOptions ofSync(
+      GroupAndExtraSelection selection, Set<OnlyBinaryOptionValue> onlyBinary, BuildLockOptions lockOptions, Path output) {
     return new DependencySelectionOptions(
-        table.selection(),
-        table.onlyBinary(),
-        LockfileCreatorCommand.SYNC,
-        Optional.of(
-            new SyncSettings(
-                BuildLockOptions.of(table, settings), settings.forInput(table.input()).output())));
+        selection, onlyBinary, LockfileCreatorCommand.SYNC, Optional.of(new SyncSettings(lockOptions, output)));
   }
 
   /// Returns true if the build lock is maintained by `asaman sync` rather than by `asaman lock`.

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 public enum LockfileCreatorCommand {
   LOCK("asaman"),
-  /// An older version of `asaman sync` set up the project. Options such as `--extra` are stored
-  /// only in the build lock file, not in the project's settings.
+  /// A sync that saved no `[tool.asaman.sync]` table. asaman reads this value, and never writes it
+  /// into a new lock.
   EARLIER_SYNC("asaman sync"),
   /// The build lock file was written by `asaman sync`. Options such as `--extra` come from the
   /// project's settings.
