@@ -18,6 +18,7 @@ from harness.packages import sha256
 RELEASED_DIR, FROZEN_DIR = CHECKOUT / "src/test/released", CHECKOUT / "src/test/frozen"
 SAMPLE_SDISTS = [RELEASED_DIR / "index/tiny-1.0.tar.gz", RELEASED_DIR / "58ef1363/hermetic/release/asaman_speedy-1.0.tar.gz"]
 BUILD_LOCK = "requirements.build.toml"
+PYTHON_VERSION_LINE = r'(?m)^version = "3\..*'
 
 
 def lock_and_build_test_packages(project, kind, options):
@@ -25,10 +26,15 @@ def lock_and_build_test_packages(project, kind, options):
     project.write({f"index/{file.name}": file.read_bytes() for file in [*SAMPLE_SDISTS, RELEASED_DIR / "index/maker-1.0-py3-none-any.whl"]})
     project.write({"requirements.txt": "".join(f"./index/{file.name} --hash=sha256:{sha256(file)}\n" for file in SAMPLE_SDISTS)})
     project.write({"uv.toml": 'build-constraint-dependencies = ["maker==1.0"]\nextra-build-variables = { tiny = { MODE = "small" } }\n'})
-    if kind in ("hermetic", "compilers") and (FROZEN_DIR / f"{kind}.toml").exists():
-        # Start from the stored lock file, because a new one would change whenever conda-forge updates a package.
+    lock_command = "lock --upgrade tiny --exclude-newer 2024-01-01"
+    if (FROZEN_DIR / f"{kind}.toml").exists():
+        # Start from the stored lock file. A new one has today's format, and would change whenever conda-forge updates a package.
         shutil.copy(FROZEN_DIR / f"{kind}.toml", project / BUILD_LOCK)
-    for command in ("lock --upgrade tiny --exclude-newer 2024-01-01", "build"):
+        # The stored file lacks the exact version of Python, which the command fills in.
+        stored = project.read(BUILD_LOCK)
+        project.run(f"asaman {lock_command} -q --find-links index {options}")
+        project.write({BUILD_LOCK: re.sub(PYTHON_VERSION_LINE, re.search(PYTHON_VERSION_LINE, project.read(BUILD_LOCK))[0], stored)})
+    for command in (lock_command, "build"):
         project.run(f"asaman {command} -q --find-links index {options}")
     return [json.loads(file.read_text()) for file in sorted(project.path.glob("wheels/*.json"))]
 
@@ -59,7 +65,7 @@ def assert_build_output_matches_snapshots(project, kind, options):
     If the environment variable RECORD is set, the expected files are overwritten with the actual ones first.
     """
     actual = {"records": strip_machine_specific_fields(kind, lock_and_build_test_packages(project, kind, options))}
-    lock = re.sub(r'(?m)^version = "3\..*', 'version = "3.11"', project.read(BUILD_LOCK))
+    lock = re.sub(PYTHON_VERSION_LINE, 'version = "3.11"', project.read(BUILD_LOCK))
     if os.environ.get("RECORD"):
         (FROZEN_DIR / f"{kind}.json").write_text(json.dumps(actual, indent=1) + "\n")
         (FROZEN_DIR / f"{kind}.toml").write_text(lock)

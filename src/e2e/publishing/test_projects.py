@@ -105,7 +105,7 @@ def test_lock_file_becomes_outdated_only_when_build_requirements_change(project,
     asaman("build .", "then run:\n  asaman lock .", code=2)
     asaman("lock .")
     lock = project.read("pyproject.build.toml")
-    assert "flit-core==" in lock and "flit-core==3.9.0" not in lock
+    assert "flit_core-" in lock and "flit_core-3.9.0-" not in lock
 
 
 @pytest.mark.heavy

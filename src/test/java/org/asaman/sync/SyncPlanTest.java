@@ -152,7 +152,7 @@ final class SyncPlanTest {
   @Test
   void warnsWhenPyprojectHasNoSyncSettings() throws Exception {
     replaceInFile(PYPROJECT_FILE, SYNC_SETTINGS_TOML, "");
-    previewSync();
+    previewSync(true, request -> request);
     assertThat(events).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
     assertThat(events).hasSize(1);
     assertThat(((ProgressEvent.Warning) events.getFirst()).message().hints())
@@ -160,7 +160,7 @@ final class SyncPlanTest {
         .isInstanceOfSatisfying(
             Hint.Snippet.class,
             snippet -> assertThat(snippet.lines()).isEqualTo(SYNC_SETTINGS_TOML.lines().toList()));
-    assertNothingToDo();
+    assertThat(previewSync().settings()).isPresent();
   }
 
   @ParameterizedTest
@@ -439,7 +439,7 @@ final class SyncPlanTest {
     append("uv.lock.txt", "");
     assertNothingToDo();
     replaceInFile(PYPROJECT_FILE, SYNC_SETTINGS_TOML, "");
-    assertNothingToDo();
+    assertThat(previewSync().keep()).hasSize(4);
     assertThatThrownBy(ProjectLayout.of(projectDirectory.resolve("uv.lock.txt"))::requireOwnFiles)
         .hasMessageContaining("would share");
   }

@@ -17,8 +17,8 @@ import org.asaman.formats.resource.ClasspathResources;
 /// Never change a released revision. Lock files refer to it by number, and must keep producing
 /// identical wheels.
 public enum HermeticBuildRules {
-  /// Revision 1 of the build rules. It applies to build locks in format 1.0, and to builds without
-  /// `--hermetic`.
+  /// Revision 1 of the build rules. It applies to the earliest hermetic locks, and to builds
+  /// without `--hermetic`.
   FIRST,
   /// Revision 2 adds:
   /// - default settings for well-known packages

@@ -231,7 +231,7 @@ record ToolchainPlanner(
         (pythons.size() > 1
                 || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
             && !rules.supportsMultiTargetLock(),
-        "the build lock's old format supports only one Python version, on "
+        "the build lock's old build rules support only one Python version, on "
             + LinuxTargetPlatform.BUILD_HOST,
         upgradeHint("to upgrade it first, which changes your wheels, run"));
     throwUsageIf(

@@ -18,11 +18,6 @@ record MarkerEnvironment(
     return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
   }
 
-  /// Returns a copy that lists the wheels of all targets on one line, as older versions did.
-  MarkerEnvironment forAllTargets() {
-    return new MarkerEnvironment(markers, Optional.empty());
-  }
-
   /// Returns the wheels that a verified file lists for this Python, without reading any of them.
   AvailableWheelInventory listedIn(VerifiedFileCheck file) {
     return file.listedWheels(

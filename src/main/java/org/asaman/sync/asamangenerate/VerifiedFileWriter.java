@@ -34,6 +34,7 @@ import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.VerifiedFile;
@@ -74,12 +75,13 @@ public record VerifiedFileWriter(
         options.apply(source.savedSelection().orElse(GroupAndExtraSelection.BUILD_DEFAULTS));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
-    VerifiedFile content = generate(source, targets, selection, source::wheels);
+    VerifiedFile content =
+        join(generate(source, targets, source::wheels), source, targets, selection);
     String text = format.text(content, path);
     if (source instanceof SyncedHashes
         && PathCanonicalizer.resolveParent(path)
             .equals(PathCanonicalizer.resolveParent(OutputFormat.REQUIREMENTS.beside(input)))) {
-      if (format.means(new VerifiedFileCheck(path, format, "asaman sync").text(), text)) {
+      if (new VerifiedFileCheck(path, format, "asaman sync").matches(text)) {
         return new Generated(path, content); // A rewrite would lose the sync's comments.
       }
       listener.warn(
@@ -116,12 +118,11 @@ public record VerifiedFileWriter(
         withoutWheels && source instanceof FolderHashes
             ? environment -> environment.listedIn(file)
             : source::wheels;
-    VerifiedFile content = generate(source, targets, selection, folders);
-    Supplier<VerifiedFile> olderForm =
-        () ->
-            generate(source, targets, selection, folders.compose(MarkerEnvironment::forAllTargets));
-    String _ = file.check(format.text(content, path), () -> format.text(olderForm.get(), path));
-    return new Generated(path, content);
+    List<VerifiedFile> parts = generate(source, targets, folders);
+    String _ =
+        GeneratedFile.of(path, format, parts, files -> join(files, source, targets, selection))
+            .requireSameMeaning(command, _ -> {});
+    return new Generated(path, join(parts, source, targets, selection));
   }
 
   /// @param needsFiles whether the wheels of a synced project must be in their folder
@@ -162,10 +163,10 @@ public record VerifiedFileWriter(
     return targets;
   }
 
-  private VerifiedFile generate(
+  /// Returns the verified file of each target.
+  private List<VerifiedFile> generate(
       HashSource source,
       List<Selected> targets,
-      GroupAndExtraSelection selection,
       Function<MarkerEnvironment, AvailableWheelInventory> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(
@@ -200,6 +201,14 @@ public record VerifiedFileWriter(
           target.environment(),
           quorum.map(count -> builders(target.file().path(), count)));
     }
+    return files;
+  }
+
+  private static VerifiedFile join(
+      List<VerifiedFile> files,
+      HashSource source,
+      List<Selected> targets,
+      GroupAndExtraSelection selection) {
     return VerifiedFile.join(
             files, index -> targets.get(index).environment().markers().get(), selection)
         .beside(source.releasesBeside(selection));

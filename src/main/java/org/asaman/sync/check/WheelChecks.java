@@ -45,7 +45,6 @@ public final class WheelChecks {
           FINAL.runs(ReproducibilityCheck::new),
           FINAL.runs(LockedDependencyCheck::new),
           ACCEPTED.runs(PostponedComparisonCheck::new),
-          
           ACCEPTED.runs(OnlyBinarySdistCheck::new));
 
   private WheelChecks() {}

@@ -58,12 +58,10 @@ final class ExtraneousPackages {
   /// The packages that uv, Poetry or a similar tool may have installed, which asaman leaves alone.
   private final Supplier<Set<ProjectName>> allowed;
 
-  
   ExtraneousPackages(
       SyncRequest request,
       PackageInstallFilter part,
       DependencyFileReader.ParsedFile input,
-      
       Map<String, String> markers) {
     this.tool = request.installer();
     this.isLock = input.lock().isPresent();
@@ -88,9 +86,7 @@ final class ExtraneousPackages {
                   ? part.selectRequirements(
                       input, request.build().packages().selection().withAllGroups(), markers)
                   : input.allEntries();
-          return Stream.concat(
-                  lines.stream(),
-                  otherFiles.get().stream())
+          return Stream.concat(lines.stream(), otherFiles.get().stream())
               .filter(line -> !part.isExcludedProject(line, request.root()))
               .flatMap(line -> line.project().stream())
               .collect(Collectors.toSet());

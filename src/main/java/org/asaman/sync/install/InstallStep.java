@@ -118,8 +118,7 @@ public final class InstallStep {
         Stream.concat(deleted.stream(), environment.releases().stream()).toList();
     try {
       EnvironmentReport report =
-          converge(
-              new ExtraneousPackages(request, target.part(), parsed, python.markers()));
+          converge(new ExtraneousPackages(request, target.part(), parsed, python.markers()));
       UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());

@@ -103,7 +103,7 @@ public record CommandLineOptions(
       }
     }
     SyncRequest resolved = request.with(kind, onlyBinary());
-Optional<MultiTargetBuildLock> lock = lock().tryRead();
+    Optional<MultiTargetBuildLock> lock = lock().tryRead();
     return request.layout().hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());

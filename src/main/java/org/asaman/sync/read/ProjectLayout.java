@@ -29,7 +29,6 @@ import org.asaman.sync.verifiedfile.OutputFormat;
 /// @param rootSettings the settings file that has its `[tool.asaman.sync]` table, or would get it
 public record ProjectLayout(
     Path input, ProjectConfig settings, ProjectConfig rootSettings, ChoiceSource source) {
-  
 
   /// Where the project stores its sync options: Python versions, groups and `only-binary`.
   public enum ChoiceSource {
@@ -47,7 +46,9 @@ public record ProjectLayout(
   public static ProjectLayout of(Path input, ProjectConfig parsed) {
     ProjectConfig root = BuildLockOptions.withLockedPythonOrder(parsed, input);
     ChoiceSource source =
-        root.findSyncConfig(input).isPresent() ? ChoiceSource.TABLE : SyncTableConverter.findSource(input);
+        root.findSyncConfig(input).isPresent()
+            ? ChoiceSource.TABLE
+            : SyncTableConverter.findSource(input);
     boolean besideInput =
         (source == ChoiceSource.DERIVED_TABLE && root.syncConfigs().isEmpty())
             || InlineScriptMetadata.readForLock(input).isPresent();
@@ -59,7 +60,6 @@ public record ProjectLayout(
   public static ProjectLayout of(Path input) {
     return of(input, UnixFileOwnership.readConfigIn(ProjectRootFinder.settingsFolder(input)));
   }
-
 
   /// Returns the choices of a file that `asaman sync` manages, and the defaults for any other.
   public static DependencySelectionOptions readSyncChoice(Path input) {
@@ -87,8 +87,6 @@ public record ProjectLayout(
   public boolean choosesPublished(ProjectName name) {
     return hasTable() || settings.onlyBinary().contains(name);
   }
-
-
 
   /// Whether no sync has written files for the project yet. Its settings may have tables that were
   /// written by hand.
@@ -130,7 +128,6 @@ public record ProjectLayout(
       case NONE -> SyncTableConverter.readSelection(input);
     };
   }
-
 
   public Path verifiedFile() {
     return OutputFormat.REQUIREMENTS.beside(input);

@@ -25,7 +25,6 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.AvailableWheelInventory;
-import org.asaman.sync.verifiedfile.SealMigration;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Reads a project into a [SyncProject]. Every command that works on a synced project starts here.
@@ -79,7 +78,7 @@ public final class ProjectReader {
               // A pointer of Git LFS stays, so that an error can name it as the cause.
               .filter(wheel -> listed.has(wheel) || GitLfsPointerDetector.isPointer(wheel.file()))
               .map(WheelFile::withoutRecordFile)
-.toList());
+              .toList());
     }
     return wheels;
   }
@@ -135,7 +134,7 @@ public final class ProjectReader {
         project.outdated(),
         project
             .committedLock()
-            .map(oldLock -> project.listed().withMigratedSeals(new SealMigration(oldLock, lock)))
+            .map(oldLock -> project.listed().withUpgradedSeals(oldLock, lock))
             .orElse(project.listed()),
         project.wheels());
   }
@@ -146,7 +145,8 @@ public final class ProjectReader {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());
     planner.inputFiles().preload(layout.input(), layout.root(), layout.settings());
     DependencySelectionOptions.SyncSettings saved = options.packages().syncSettings().orElseThrow();
-    BuildSettings settings = options
+    BuildSettings settings =
+        options
             .settings()
             .withConfig(layout.settings())
             .withOutput(saved.output())
@@ -181,11 +181,11 @@ public final class ProjectReader {
     }
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
     DependencySelectionOptions inLock = lock.header().get().selection();
-    
+
     // Compare the groups and extras only if the lock stores them, which the oldest locks do not.
     if ((inLock.isSynced() || !inLock.options().isEmpty())
         && !inLock.selection().equals(request.build().packages().selection())) {
-String options =
+      String options =
           inLock.options().isEmpty() ? "no options" : String.join(" ", inLock.options());
       differences.add(
           new BuildLockStalenessReport.Difference(

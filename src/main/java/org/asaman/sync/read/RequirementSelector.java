@@ -100,9 +100,7 @@ record RequirementSelector(
         files.select(request.input(), request.build().noHash(), python.markers(host));
     OutputAsInputGuard folder = new OutputAsInputGuard(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
-      if ( line.hashes().isEmpty()
-          && line.wheelHashes().isEmpty()
-          && folder.isSourceOf(line)) {
+      if (line.hashes().isEmpty() && line.wheelHashes().isEmpty() && folder.isSourceOf(line)) {
         throw line.origin()
             .error(
                 line.target()

@@ -73,7 +73,8 @@ public record SavedOptions(
             host);
     SyncRequest resolved =
         layout.hasTable()
-            ? request.with(kind) : selector.withFullVersions(
+            ? request.with(kind)
+            : selector.withFullVersions(
                 SyncTableConverter.withRecordedOptions(request).with(kind), lock);
     return new BuildMatrix(resolved, selector.select(resolved, Optional.of(lock)));
   }
@@ -81,5 +82,4 @@ public record SavedOptions(
   private AsamanException unusableLock(String problem) {
     return AsamanException.outdated(request.lockFile(), problem, List.of(), request.updateHint());
   }
-
 }

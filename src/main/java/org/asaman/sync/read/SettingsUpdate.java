@@ -41,8 +41,8 @@ import org.asaman.formats.toml.TomlTableReader;
 public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   private static final long LIMIT = 4L << 20;
 
-  /// Computes the settings to save. For a project without a table, this includes the options
-  /// that only the build lock has.
+  /// Computes the settings to save. For a project without a table, this includes the options that
+  /// only the build lock has.
   public static SettingsUpdate of(SyncProject project, SyncRequest request) {
     return of(request, project.committedLock().filter(_ -> !request.layout().hasTable()));
   }
@@ -50,7 +50,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   /// Returns the settings that this sync must save; empty if the file stays unchanged.
   public static Optional<SettingsUpdate> pending(SyncProject project, SyncRequest request) {
     return Optional.of(of(project, request))
-        .filter(update ->  !request.locked() && !update.edits().isEmpty());
+        .filter(update -> !request.locked() && !update.edits().isEmpty());
   }
 
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetBuildLock> lock) {

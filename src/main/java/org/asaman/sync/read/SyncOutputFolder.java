@@ -175,9 +175,7 @@ public record SyncOutputFolder(
                     isSamePath(project.output(), folder)
                         || (ExpectedBuildInputsFinder.hasBuildRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
-        ? Optional.of(
-            new SyncOutputFolder(
-                folder, root, synced, !synced.isEmpty()))
+        ? Optional.of(new SyncOutputFolder(folder, root, synced, !synced.isEmpty()))
         : Optional.empty();
   }
 
@@ -222,7 +220,6 @@ public record SyncOutputFolder(
     return PathCanonicalizer.of(first).equals(PathCanonicalizer.of(second));
   }
 
-
   /// Whether a build would add wheels to this folder that `verify wheels` rejects, because they are
   /// not from one of the synced lock or requirements files.
   public boolean rejectsWheelsOf(BuildRequest build) {
@@ -241,9 +238,6 @@ public record SyncOutputFolder(
   public Path settings() {
     return root.resolve("pyproject.toml");
   }
-
-
-
 
   /// Returns the verified files that belong to no synced lock or requirements file.
   public List<Path> otherVerifiedFiles() {

@@ -70,7 +70,8 @@ public record SyncRequest(
   SyncRequest with(BuildLockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary) {
     BuildSettings settings = build.settings();
     DependencySelectionOptions packages =
-        DependencySelectionOptions.ofSync(build.packages().selection(), onlyBinary, newKind, output());
+        DependencySelectionOptions.ofSync(
+            build.packages().selection(), onlyBinary, newKind, output());
     BuildDepsInstallMode tools =
         newKind.fromSource() ? BuildDepsInstallMode.SOURCE : BuildDepsInstallMode.BINARY;
     return new SyncRequest(
@@ -113,7 +114,6 @@ public record SyncRequest(
   public boolean fixesBuilds() {
     return mode == Mode.FIX
         || (mode == Mode.DEFAULT
-            
             && build.bundle().isEmpty()
             && !FileAccessTracker.exists(verifiedFile()));
   }
@@ -140,7 +140,6 @@ public record SyncRequest(
         && layout.isNewProject()
         && InlineScriptMetadata.readForLock(input()).isEmpty();
   }
-
 
   public boolean locked() {
     return mode != Mode.DEFAULT && mode != Mode.FIX;

@@ -1,21 +1,21 @@
 package org.asaman.sync.read;
 
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.sync.verifiedfile.VerifiedComments;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import java.nio.file.Path;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.sync.verifiedfile.OutputFormat;
-import java.util.Map;
 import java.util.List;
-import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.lock.file.BuildLockOptions;
+import java.util.Map;
 import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.ProjectLayout.ChoiceSource;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedComments;
 
 /// Derives the `[tool.asaman.sync]` table of a project that has none from its generated files.
 /// Early versions of `asaman sync` wrote no table, and `asaman lock` does not either. The next sync

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -22,8 +23,8 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.CheckCommentFormat;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.SealMigration;
 import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.VerifiedFileConverter;
 import org.asaman.sync.verifiedfile.WheelComment;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
@@ -86,12 +87,12 @@ public record VerifiedFileIndex(
                 comment -> WheelName.parse(comment.fileName()).release().withoutLocal()));
   }
 
-  VerifiedFileIndex withMigratedSeals(SealMigration migration) {
+  VerifiedFileIndex withUpgradedSeals(MultiTargetBuildLock oldLock, MultiTargetBuildLock newLock) {
     return new VerifiedFileIndex(
         text,
         hashes,
         inputs,
-        parseWheelComments(migration.update(text)),
+        parseWheelComments(VerifiedFileConverter.withUpgradedSeals(text, oldLock, newLock)),
         assumedSeals,
         checkComments);
   }

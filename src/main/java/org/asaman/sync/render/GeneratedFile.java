@@ -6,10 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
@@ -17,35 +15,32 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.text.TextDecoder;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.VerifiedFile;
 import org.asaman.sync.verifiedfile.VerifiedFileCheck;
+import org.asaman.sync.verifiedfile.VerifiedFileConverter;
 
-/// The expected text of a file that asaman generates.
+/// The expected text of a verified file. The file on disk may have the header of another command
+/// and lack some comments, but no line may be added or changed.
 ///
-/// Files from older asaman versions still match: they may have an older header and lack some
-/// comments, but no line may be added or changed.
-///
-/// @param format the verified file's format; empty for the build lock
-/// @param textWithoutMarkers the text as older versions wrote it, without a marker for each hash
-public record GeneratedFile(
-    Path path, Optional<OutputFormat> format, String text, Supplier<String> textWithoutMarkers) {
-  /// The header lines that any version of asaman has written.
-  private static final Set<String> HEADERS =
-      Set.of(
-          "# Every input of the builds of a requirements file: made by asaman lock, used by asaman -r.",
-          "# Every input of the builds of a requirements file: made by asaman lock, used by asaman build.",
-          "# asaman lock --upgrade renews it.",
-          "# Written by asaman sync: every input of the builds. asaman sync --upgrade renews it.",
-          "# Written by asaman sync: the hashes are those of wheels that were built from source.",
-          "# Written by asaman-generate: the hashes are those of wheels that were built from source.");
-
-  /// Matches a TOML string or a comment, so that a `#` inside a string is skipped.
-  private static final Pattern STRING_OR_COMMENT =
-      Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
-
+/// @param oldForm the other text that the file may have
+public record GeneratedFile(Path path, OutputFormat format, String text, Supplier<String> oldForm) {
   private static final int LONGEST_QUOTE = 80;
+
+  /// @param targets the verified file of each Python and platform
+  /// @param joiner merges those files into one
+  public static GeneratedFile of(
+      Path path,
+      OutputFormat format,
+      List<VerifiedFile> targets,
+      Function<List<VerifiedFile>, VerifiedFile> joiner) {
+    return new GeneratedFile(
+        path,
+        format,
+        format.text(joiner.apply(targets), path),
+        () -> format.text(joiner.apply(VerifiedFileConverter.withoutMarkers(targets)), path));
+  }
 
   /// Whether the file's `actual` text is up to date, so that a sync need not rewrite it.
   public boolean isCurrent(String actual) {
@@ -56,7 +51,7 @@ public record GeneratedFile(
   ///
   /// @param command the command that regenerates the file, for the error message
   public void requireSameText(String command, ProgressListener listener) {
-    if (format.isPresent() && Files.isSymbolicLink(path)) {
+    if (Files.isSymbolicLink(path)) {
       throw AsamanException.outdated(
           path,
           "the file is a link, so an installer may read a different file",
@@ -64,19 +59,20 @@ public record GeneratedFile(
           Hint.of("replace the link with a regular file"));
     }
     Optional<String> difference =
-        format.isPresent()
-            ? difference(
-                new VerifiedFileCheck(path, format.get(), command).text(),
-                requireSameMeaning(command, listener))
-            : unknownComment(TomlTableReader.readText(path, TomlTableReader.MAX_LOCK_BYTES))
-                .map(comment -> "it has the comment " + quote(comment));
+        difference(
+            new VerifiedFileCheck(path, format, command).text(),
+            requireSameMeaning(command, listener));
     if (difference.isPresent()) {
-      throw AsamanException.outdated(
-          path,
-          "the file differs from what asaman generates",
-          List.of(difference.get()),
-          Hint.of("see what changed, then run `" + command + "`"));
+      throw notGenerated(path, difference.get(), command);
     }
+  }
+
+  static AsamanException notGenerated(Path file, String difference, String command) {
+    return AsamanException.outdated(
+        file,
+        "the file differs from what asaman generates",
+        List.of(difference),
+        Hint.of("see what changed, then run `" + command + "`"));
   }
 
   /// Throws unless the file on disk has the same requirements and hashes as this text. Comments may
@@ -84,26 +80,21 @@ public record GeneratedFile(
   ///
   /// @return the expected text, in the old or new format, whichever the file uses
   public String requireSameMeaning(String command, ProgressListener listener) {
-    String form =
-        new VerifiedFileCheck(path, format.orElseThrow(), command).check(text, textWithoutMarkers);
-    if (!form.equals(text) && format.get() == OutputFormat.REQUIREMENTS) {
+    VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
+    if (file.matches(text)) {
+      return text;
+    }
+    String form = oldForm.get();
+    if (!file.matches(form)) {
+      throw file.mismatch(text);
+    }
+    if (format == OutputFormat.REQUIREMENTS) {
       listener.warn(
           Message.of("an index could give pip the wheel of another platform or Python")
               .withCause(path + " has an older format, whose hashes apply to all of them")
               .withHints(Hint.of("run `asaman sync`, and commit the updated file")));
     }
     return form;
-  }
-
-  /// Returns the first comment in the build lock that asaman itself would not have written.
-  public Optional<String> unknownComment(String actual) {
-    Set<String> expected = text.lines().collect(Collectors.toSet());
-    return STRING_OR_COMMENT
-        .matcher(actual)
-        .results()
-        .flatMap(match -> Stream.ofNullable(match.group(1)))
-        .filter(comment -> !expected.contains(comment) && !HEADERS.contains(comment))
-        .findFirst();
   }
 
   /// Describes the first line in which two texts differ.
@@ -128,11 +119,11 @@ public record GeneratedFile(
   /// Git and editors on Windows may add a byte order mark and carriage returns.
   private static List<String> lines(String text) {
     return Stream.of(TextDecoder.withoutByteOrderMark(text).split("\r?\n"))
-        .filter(line -> !HEADERS.contains(line) && !VerifiedComments.hasUnknownInputs(line))
+        .filter(line -> !VerifiedFile.isHeader(line) && !VerifiedComments.hasUnknownInputs(line))
         .toList();
   }
 
-  private static String quote(String line) {
+  static String quote(String line) {
     return "'"
         + DisplayTextSanitizer.truncate(DisplayTextSanitizer.escape(line.strip()), LONGEST_QUOTE)
         + "'";

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -64,8 +65,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     String _ = render(plan).verified().requireSameMeaning("asaman sync", _ -> {});
   }
 
-  /// Returns a copy that no longer accepts the format of older asaman versions, which listed the
-  /// hashes of all platforms on one line.
+  /// Returns a copy that accepts only today's form of the verified file.
   public GeneratedFiles withoutOlderForm() {
     return new GeneratedFiles(
         new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),
@@ -73,32 +73,24 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   }
 
   /// Renders only the build lock, which a sync writes even if a build has failed.
-  public static GeneratedFile lock(SyncProject project) {
+  public static String lock(SyncProject project) {
     Path file = project.request().lockFile();
-    String text =
-        project.newLock().isPresent()
-            ? BuildLockFile.render(
-                project.newLock().get(), project.request().build().packages(), file)
-            : BuildLockFile.render(
-                project.committedLock().orElseThrow(), project.lockedChoice(), file);
-    return new GeneratedFile(file, Optional.empty(), text, () -> text);
+    return project.newLock().isPresent()
+        ? BuildLockFile.render(project.newLock().get(), project.request().build().packages(), file)
+        : BuildLockFile.render(project.committedLock().orElseThrow(), project.lockedChoice(), file);
+  }
+
+  /// Returns the error for a comment in the build lock that asaman would not have written.
+  public static Optional<AsamanException> checkLockComments(SyncProject project) {
+    Path file = project.request().lockFile();
+    return BuildLockFile.findUnknownComment(file, lock(project))
+        .map(comment ->
+            GeneratedFile.notGenerated(
+                file, "it has the comment " + GeneratedFile.quote(comment), "asaman sync"));
   }
 
   private static GeneratedFile verified(
       SyncPlan plan, Map<Release, CheckComment> checkComments, OutputFormat format) {
-    return new GeneratedFile(
-        format.beside(plan.request().input()),
-        Optional.of(format),
-        text(plan, checkComments, format, true),
-        () -> text(plan, checkComments, format, false));
-  }
-
-  /// @param withMarkers false to list all wheels of a package on one line, as older versions did
-  private static String text(
-      SyncPlan plan,
-      Map<Release, CheckComment> checkComments,
-      OutputFormat format,
-      boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
     AvailableWheelInventory all =
@@ -109,16 +101,19 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     List<VerifiedFile> parts = new ArrayList<>();
     for (SyncTarget target : targets) {
       AvailableWheelInventory wheels =
-          all.filter((release, wheel) ->
-              !withMarkers || isForTarget(plan, target.key(), release, wheel.hash()));
+          all.filter((release, wheel) -> isForTarget(plan, target.key(), release, wheel.hash()));
       parts.add(
           new VerifiedFileGenerator(wheels, Set.of(), target::markers, _ -> {})
               .generate(target.input().file(), file));
     }
     GroupAndExtraSelection selection = plan.request().build().packages().selection();
-    VerifiedFile merged =
-        VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
-    return format.text(merged.withComments(comments(plan), checkComments), file);
+    return GeneratedFile.of(
+        file,
+        format,
+        parts,
+        files ->
+            VerifiedFile.join(files, index -> targets.get(index).markers(), selection)
+                .withComments(comments(plan), checkComments));
   }
 
   /// Whether this hash is listed under the marker of this Python and platform. Each gets only its

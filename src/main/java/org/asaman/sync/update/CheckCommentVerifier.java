@@ -106,7 +106,7 @@ public record CheckCommentVerifier(
           && comment.get().equals(comments().ofFirstSync(wheels));
     }
     // Accept a release without a comment if the base revision has no comments either, as in a
-    // project that an older asaman version syncs.
+    // project whose settings lack `check-updates`.
     return base.stream().allMatch(revision -> revision.listed().checkComments().isEmpty())
         && (!expected.isPending() || !check.plan().request().writesCheckComments());
   }

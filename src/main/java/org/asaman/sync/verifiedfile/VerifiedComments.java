@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +35,7 @@ public final class VerifiedComments {
   private static final String INPUTS = "    # inputs:";
   private static final String WHEEL = "    # wheel: ";
   private static final String PUBLISHED = "published";
-  private static final Pattern WHEEL_PATTERN =
+  static final Pattern WHEEL_PATTERN =
       Pattern.compile(
           WHEEL.strip() + " ([\\w.+!-]{1,255}) ([0-9]{1,15}) ([0-9a-f]{16})(?:-([0-9a-f]{16}))?");
   private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
@@ -117,19 +116,6 @@ public final class VerifiedComments {
       }
     }
     return comments;
-  }
-
-  /// Appends the digest of the build tools' files to each `# wheel:` comment that lacks it. Leaves
-  /// a comment unchanged if `digestFinder` returns empty for its wheel.
-  static String addToolFiles(String text, Function<WheelName, Optional<String>> digestFinder) {
-    return WHEEL_PATTERN
-        .matcher(text)
-        .replaceAll(comment ->
-            WheelName.tryParse(comment.group(1))
-                .filter(_ -> comment.group(4) == null)
-                .flatMap(digestFinder)
-                .map(digest -> "$0-" + digest)
-                .orElse("$0"));
   }
 
   /// Returns a test for whether one of these verified files names a wheel as built by asaman.

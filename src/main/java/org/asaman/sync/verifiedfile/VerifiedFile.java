@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,7 +40,11 @@ public record VerifiedFile(
     GroupAndExtraSelection selection,
     Optional<Map<String, WheelComment>> wheelComments,
     Map<Release, CheckComment> checkComments) {
-  private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync";
+  private static final String PURPOSE =
+      ": the hashes are those of wheels that were built from source.";
+  private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync" + PURPOSE;
+  private static final String BY_GENERATE =
+      DependencyFileReader.GENERATED_HEADER + "-generate" + PURPOSE;
 
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
@@ -135,14 +140,18 @@ public record VerifiedFile(
   /// Returns a copy for a folder or index that also has these releases. For `==2`, pip would pick
   /// `2+cpu` there.
   public VerifiedFile beside(Collection<Release> others) {
-    SortedSet<Line> pinned = new TreeSet<>(ORDER);
-    for (Line line : lines) {
-      boolean exact =
-          others.stream()
-              .anyMatch(other -> !other.equals(line.release()) && other.isBuildOf(line.release()));
-      pinned.add(line.with(line.marker(), exact));
-    }
-    return new VerifiedFile(options, pinned, selection, wheelComments, checkComments);
+    return mapLines(line ->
+        line.with(
+            line.marker(),
+            others.stream()
+                .anyMatch(
+                    other -> !other.equals(line.release()) && other.isBuildOf(line.release()))));
+  }
+
+  VerifiedFile mapLines(Function<Line, Line> mapper) {
+    SortedSet<Line> mapped = new TreeSet<>(ORDER);
+    lines.stream().map(mapper).forEach(mapped::add);
+    return new VerifiedFile(options, mapped, selection, wheelComments, checkComments);
   }
 
   /// Returns a copy with the [WheelComment]s and [CheckComment]s that `asaman sync` writes.
@@ -162,11 +171,14 @@ public record VerifiedFile(
         + ": the published wheel, not built from source (only-binary).\n";
   }
 
+  /// Whether this is the first line that `asaman sync` or `asaman-generate` writes.
+  public static boolean isHeader(String line) {
+    return line.equals(BY_SYNC) || line.equals(BY_GENERATE);
+  }
+
   private String header() {
-    return (wheelComments.isPresent()
-            ? BY_SYNC
-            : DependencyFileReader.GENERATED_HEADER + "-generate")
-        + ": the hashes are those of wheels that were built from source.\n"
+    return (wheelComments.isPresent() ? BY_SYNC : BY_GENERATE)
+        + "\n"
         + VerifiedComments.of(selection)
         + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());
   }

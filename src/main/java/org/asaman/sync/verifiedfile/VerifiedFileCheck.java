@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -83,17 +82,14 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     }
   }
 
-  /// Returns `expected` or its older form, whichever means the same to an installer as the file.
-  ///
-  /// @param olderForm the expected content as older asaman versions wrote it
-  /// @throws AsamanException with the differences from `expected`, if neither form matches
-  public String check(String expected, Supplier<String> olderForm) {
-    String text = text();
-    return format.means(text, expected)
-        ? expected
-        : Optional.of(olderForm.get())
-            .filter(form -> format.means(text, form))
-            .orElseThrow(() -> outdated(differences(expected, text)));
+  /// Whether the file means the same to an installer as `expected`.
+  public boolean matches(String expected) {
+    return format.means(text(), expected);
+  }
+
+  /// Returns the error that lists how the file differs from `expected`.
+  public AsamanException mismatch(String expected) {
+    return outdated(differences(expected, text()));
   }
 
   public String text() {

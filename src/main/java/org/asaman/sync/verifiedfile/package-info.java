@@ -4,6 +4,6 @@
 ///
 /// Each built wheel has a [WheelComment] in the verified file, whose [WheelSeal] ties the wheel's
 /// hash to the build lock. A wheel's build record is therefore needed only if the file has no such
-/// comments, and to explain a wheel that differs from its rebuild. [SealMigration] upgrades the
-/// seals that older asaman versions wrote.
+/// comments, and to explain a wheel that differs from its rebuild. [VerifiedFileConverter] knows
+/// the old forms of the file.
 package org.asaman.sync.verifiedfile;

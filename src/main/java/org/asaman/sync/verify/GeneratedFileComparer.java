@@ -37,6 +37,7 @@ record GeneratedFileComparer(
     SyncOutputFolder folder, GeneratedFileErrors errors, ProgressListener listener) {
   private static final Hint REVIEW_LINES_HINT =
       Hint.of("first delete the lines that you cannot explain, as a sync downloads what is listed");
+
   /// The result of rebuilding the wheels of one lock or requirements file.
   ///
   /// @param files the expected generated files; empty if a wheel failed
@@ -64,7 +65,8 @@ record GeneratedFileComparer(
       SyncProject project = input.project();
       if (input.files().isPresent()) {
         GeneratedFiles files = input.files().get();
-        compare(List.of(GeneratedFiles.lock(project)), Message::hints);
+        GeneratedFiles.checkLockComments(project)
+            .ifPresent(error -> errors.add(project.request().lockFile(), error.problem()));
         compare(
             List.of(files.verified()),
             error ->
@@ -86,7 +88,7 @@ record GeneratedFileComparer(
       }
       wheelNames.addAll(input.wheelNames());
     }
-// Requirements files in one folder share one pylock file, so it may match any of them.
+    // Requirements files in one folder share one pylock file, so it may match any of them.
     pylocks.forEach(
         (file, candidates) -> compare(candidates, _ -> pylockHints.getOrDefault(file, List.of())));
     for (Path file : folder.otherVerifiedFiles()) {
@@ -98,7 +100,8 @@ record GeneratedFileComparer(
                   Hint.of("delete it, or pass its lock or requirements file to `asaman sync`")));
     }
     if (inputs.size() == folder.projects().size()) {
-      StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames).forEach(this::addStray);
+      StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames)
+          .forEach(this::addStray);
     }
     return targets;
   }
@@ -142,7 +145,7 @@ record GeneratedFileComparer(
       return targets;
     }
     Path wheelFolder = folder.folderOf(file);
-    
+
     Set<Hash> hashes = listed.allHashes();
     List<WheelFile> wheels =
         WheelFile.readAll(wheelFolder).values().stream()
@@ -155,8 +158,7 @@ record GeneratedFileComparer(
           file,
           Message.of(
               "the file permits wheels that are not in " + wheelFolder,
-               Hint.of(
-                      "check who changed the file or the wheels, then run `asaman-generate`")));
+              Hint.of("check who changed the file or the wheels, then run `asaman-generate`")));
     }
     if (!wheelFolder.equals(folder.folder())) {
       for (WheelFile wheel : wheels) {
@@ -167,8 +169,13 @@ record GeneratedFileComparer(
   }
 
   private void addStray(Path file) {
-    errors.add(file, Message.of("pip or uv could install this unverified file")
-        .withCause(Files.isSymbolicLink(file) ? "it is a link" : "it is not among the wheels of your lock file")
-        .withHints(Hint.of("find out who put it there, then move or delete it")));
+    errors.add(
+        file,
+        Message.of("pip or uv could install this unverified file")
+            .withCause(
+                Files.isSymbolicLink(file)
+                    ? "it is a link"
+                    : "it is not among the wheels of your lock file")
+            .withHints(Hint.of("find out who put it there, then move or delete it")));
   }
 }

@@ -148,8 +148,7 @@ public final class ProjectVerifier {
     SavedOptions saved =
         SavedOptions.of(
             layout,
-            base.withRequirementsAndSettings(
-                    List.of(), base.settings().withOutput(folder.folder()))
+            base.withRequirementsAndSettings(List.of(), base.settings().withOutput(folder.folder()))
                 .withNoHash(false),
             SyncRequest.Mode.VERIFY,
             engine.environment(),

@@ -40,7 +40,7 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.update.SyncRevision;
 import org.asaman.sync.update.UpdateBaseline;
-import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedFileConverter;
 import org.asaman.sync.verifiedfile.WheelComment;
 
 /// The state of the project at the git revision passed to `--since`. The wheels of that revision
@@ -105,9 +105,7 @@ record TrustedRevision(
             .filter(settings ->
                 ExceptionTranslator.tryGet(() ->
                         keepsWheels(
-                            settings.forInput(copy.file()),
-                            now.forInput(request.input()),
-                            request))
+                            settings.forInput(copy.file()), now.forInput(request.input()), request))
                     .orElse(false))
             .flatMap(_ -> base.lock())
             .filter(
@@ -160,10 +158,9 @@ record TrustedRevision(
   }
 
   /// Returns false if a setting that affects all wheels has changed.
-  private static boolean keepsWheels(
-      ProjectConfig before, ProjectConfig now, SyncRequest request) {
+  private static boolean keepsWheels(ProjectConfig before, ProjectConfig now, SyncRequest request) {
     BuildSettings options = request.build().settings();
-    return  options.withConfig(before).equals(options.withConfig(now))
+    return options.withConfig(before).equals(options.withConfig(now))
         && before.hasSameVerifyPolicy(now);
   }
 
@@ -221,16 +218,12 @@ record TrustedRevision(
   }
 
   /// Whether the verified file may still list the wheels of all platforms on one line. It may not
-  /// once the trusted revision has a separate line for each. A free-threaded Python shares its
-  /// line, but no older version wrote one.
+  /// once the trusted revision has a separate line for each.
   boolean allowsOlderForm() {
     return lock.isEmpty()
         || listed.text().isEmpty()
-        || (lock.get().locks().stream().noneMatch(target -> target.interpreter().freeThreaded())
-            && OutputFormat.REQUIREMENTS
-                .listed(project.request().verifiedFile(), listed.text())
-                .stream()
-                .anyMatch(entry -> entry.hashes().size() > 1));
+        || VerifiedFileConverter.lacksMarkers(
+            project.request().verifiedFile(), listed.text(), lock.get());
   }
 
   /// Whether the revision's verified file names this wheel, as built with the same pins.

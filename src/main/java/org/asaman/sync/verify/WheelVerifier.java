@@ -1,8 +1,5 @@
 package org.asaman.sync.verify;
 
-import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.result.DependencyToVerify;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +32,10 @@ import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WhenToRebuildWheelLocally;
@@ -156,7 +156,8 @@ final class WheelVerifier {
 
   /// Whether a requirement leaves its version to the build lock, which nobody reviews.
   private static boolean lacksPin(RequirementLine line) {
-    return line.target() instanceof RequirementTarget.Named && DependencyToVerify.of(line).isEmpty();
+    return line.target() instanceof RequirementTarget.Named
+        && DependencyToVerify.of(line).isEmpty();
   }
 
   private boolean isMissing(PlannedWheel planned) {

@@ -45,7 +45,6 @@ record UntrackedBuildRecords(SyncPlan plan, TrackedFiles tracked, ProjectGit git
     SyncRequest request = plan.request();
     boolean wasSynced = !plan.project().listed().text().isEmpty();
     return request.layout().settings().trust().isPresent()
-        
         || (wasSynced && ExpectedBuildInputsFinder.hasBuildRecords(request.output()))
         || tracked.hasBuildRecords();
   }

@@ -11,6 +11,7 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.StaleTempFileCleaner;
 import org.asaman.engine.index.WheelhouseClient;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PipCompileCommand;
@@ -21,7 +22,6 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -36,8 +36,8 @@ import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.SealMigration;
 import org.asaman.sync.verifiedfile.VerifiedComments;
+import org.asaman.sync.verifiedfile.VerifiedFileConverter;
 import org.asaman.sync.verifiedfile.WheelComment;
 
 /// Writes the generated files of a sync: the build lock, the wheels and the verified file.
@@ -48,19 +48,22 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     if (project.request().locked() || project.needsNewLock()) {
       return;
     }
-    GeneratedFile lock = GeneratedFiles.lock(project);
-    String actual = ProjectDependencyFiles.readText(lock.path());
+    Path file = project.request().lockFile();
     if (project.newLock().isPresent()
-        ? !lock.isCurrent(actual)
-        : lock.unknownComment(actual).isPresent()) {
+        ? !BuildLockFile.isCurrent(
+            project.newLock().get(), project.request().build().packages(), file)
+        : GeneratedFiles.checkLockComments(project).isPresent()) {
+      String text = GeneratedFiles.lock(project);
       new WheelOwnership(project, engine).rememberDownloads();
       if (project.committedLock().isPresent() && project.newLock().isPresent()) {
         boolean _ =
-            new SealMigration(project.committedLock().get(), project.newLock().get())
-                .updateFile(project.request().verifiedFile());
+            VerifiedFileConverter.upgradeSeals(
+                project.request().verifiedFile(),
+                project.committedLock().get(),
+                project.newLock().get());
       }
-      OutputFormat.write(lock.path(), lock.text());
-      log.wrote(lock.path(), new SyncChange.Locked(lock.path(), plan.lockChanges()));
+      OutputFormat.write(file, text);
+      log.wrote(file, new SyncChange.Locked(file, plan.lockChanges()));
     }
   }
 

@@ -59,7 +59,7 @@ final class ChangedExcludeNewerTest {
   private void pinNewToolWith(String file, String line) throws Exception {
     setLimit(file, line);
     assertExitCode(0, fixture.sync("--upgrade"));
-    assertThat(fixture.read(LOCK_FILE)).contains("tool==2.0");
+    assertThat(fixture.read(LOCK_FILE)).contains("tool-2.0-py3");
     fixture.commit();
   }
 
@@ -139,7 +139,7 @@ final class ChangedExcludeNewerTest {
 
     assertExitCode(0, fixture.sync(), "2 kept");
 
-    assertThat(fixture.read(LOCK_FILE)).contains("tool==1.0");
+    assertThat(fixture.read(LOCK_FILE)).contains("tool-1.0-py3");
     assertExitCode(0, fixture.verify());
   }
 
@@ -196,7 +196,7 @@ final class ChangedExcludeNewerTest {
     assertExitCode(1, fixture.sync("--locked"), "tool 2.0 may be newer");
     assertExitCode(0, fixture.sync(), "2 kept");
 
-    assertThat(fixture.read(LOCK_FILE)).contains("tool==1.0");
+    assertThat(fixture.read(LOCK_FILE)).contains("tool-1.0-py3");
     assertExitCode(0, fixture.sync("--locked"), "3 kept");
   }
 

@@ -92,7 +92,7 @@ final class ChangedToolFileTest {
         fixture.buildFixture.publishWheel(
             "tool-2.0-py3-none-any.whl", "tool", "2.0", "2024-02-20T00:00:00Z");
     assertExitCode(0, upgradeLock());
-    assertThat(fixture.read(LOCK_FILE)).contains("tool==2.0");
+    assertThat(fixture.read(LOCK_FILE)).contains("tool-2.0-py3");
     fixture.buildFixture.index.restore(original);
     publishToolFile(NEW_TOOL_WHEEL);
 
@@ -154,7 +154,7 @@ final class ChangedToolFileTest {
 
     assertExitCode(0, fixture.sync("--upgrade"), "3 kept");
 
-    assertThat(fixture.read(LOCK_FILE)).contains("win_amd64");
+    assertThat(fixture.read(LOCK_FILE)).doesNotContain("win_amd64");
     assertThat(fixture.read(VERIFIED_REQUIREMENTS)).isEqualTo(verifiedFile);
   }
 

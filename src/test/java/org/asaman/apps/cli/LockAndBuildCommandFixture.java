@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
@@ -162,6 +163,19 @@ final class LockAndBuildCommandFixture implements AutoCloseable {
     return new String(
         readBytes(directory.resolve("requirements.build.toml")),
         java.nio.charset.StandardCharsets.UTF_8);
+  }
+
+  /// Removes a build dependency from the first package of the lock that has it.
+  void removeLockedTool(String name) {
+    editLock(
+        Pattern.compile(
+                "(?s)\\[\\[targets.packages.build-requirements]]\nname = \"" + name + "\".*?\n]\n")
+            .matcher(readLockFile())
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(),
+        "");
   }
 
   void editLock(String oldText, String newText) {

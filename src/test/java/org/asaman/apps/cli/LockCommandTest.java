@@ -67,10 +67,11 @@ final class LockCommandTest {
     assertSucceeds(fixture.lock());
 
     assertThat(fixture.readLockFile())
-        .contains("lock-version = \"1.0\"", "[interpreter]", "name = \"demo\"")
+        .contains(
+            "lock-version = \"2.0\"", "build-rules = 1", "[targets.interpreter]", "name = \"demo\"")
         .contains("requires = [\"tool\"]", "dynamic-requires = [\"lib>=1\"]")
         .contains("as-of = 2024-03-01T00:00:00Z", "as-of-reason = \"upload_time\"")
-        .contains("    \"lib==2.0\",\n    \"tool==1.0\",\n")
+        .contains("name = \"lib\"\nversion = \"2.0\"", "name = \"tool\"\nversion = \"1.0\"")
         .contains(
             "upload-time = " + LockAndBuildCommandFixture.SDIST_UPLOAD_TIME,
             "size = ",
@@ -182,12 +183,10 @@ final class LockCommandTest {
           implementation = "            | implementation = "x     | it is for x
           requires = ["tool"]           | requires = ["nothing"]  | its build now requires tool
           build-backend = "own"         | build-backend = "other" | its build backend or `backend-path` changed, and it now uses own
-              "tool==1.0",\\n            |                         | no locked build dependency satisfies tool
           dynamic-requires = ["lib>=1"] | dynamic-requires = []   | backend has requirements that are not locked: lib>=1
-          lock-version = "1.0"          | lock-version = "1.1"    | unsupported `lock-version` 1.1, expected 1.0
+          lock-version = "2.0"          | lock-version = "1.1"    | unsupported `lock-version` 1.1, expected 2.0
           requested = true              | requsted = true         | unknown key 'requsted'
-          [interpreter]                 | [interpreter            | requirements.build.toml:7:
-          name = "lib"                  | name = "lip"            | demo 1.0 needs lib==2.0, but no file is locked for it
+          [targets.interpreter]         | [targets.interpreter    | requirements.build.toml:10:
           build-deps = "binary"         | build-deps = "source"   | has no `packages` entry
           """)
   void rejectsInvalidOrOutdatedLockFile(String oldText, String newText, String expectedMessage) {
@@ -202,6 +201,55 @@ final class LockCommandTest {
     assertThat(result.err()).contains(expectedMessage).doesNotContain("Exception");
     assertThat(result.err().lines().filter(line -> line.startsWith("error: "))).isNotEmpty();
     assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
+  }
+
+  @Test
+  void rejectsLockFileThatLacksBuildRequirement() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    fixture.removeLockedTool("tool");
+
+    assertThat(fixture.build().err()).contains("no locked build dependency satisfies tool");
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
+  }
+
+  /// Locks the package `demo`, and rewrites the lock in format 1.0.
+  private String lockInFirstFormat() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    String lock =
+        fixture
+            .readLockFile()
+            .replace("lock-version = \"2.0\"", "lock-version = \"1.0\"")
+            .replace("build-rules = 1\n\n[[targets]]\n", "")
+            .replace("[[targets.packages.build-requirements]]", "[[build-requirements]]")
+            .replace("[targets.", "[")
+            .replace(
+                "requested = true",
+                "requested = true\nbuild-requirements = [\"lib==2.0\", \"tool==1.0\"]");
+    Path _ = fixture.writeFile("requirements.build.toml", lock);
+    return lock;
+  }
+
+  @Test
+  void keepsLockOfFirstFormatUntilItsPinsChange() {
+    String lock = lockInFirstFormat();
+
+    assertSucceeds(fixture.build("--locked"));
+    assertSucceeds(fixture.lock("--upgrade"));
+    assertThat(fixture.readLockFile()).isEqualTo(lock);
+
+    fixture.writeRequirements(publishDemoSdist(), fixture.publishSdist("more", "3.0", "tool"));
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile()).contains("lock-version = \"2.0\"", "name = \"more\"");
+  }
+
+  @Test
+  void rejectsLockOfFirstFormatThatHasNoFileForTool() {
+    String _ = lockInFirstFormat();
+    fixture.editLock("name = \"lib\"", "name = \"lip\"");
+
+    assertThat(fixture.build().err()).contains("needs lib==2.0, but no file is locked for it");
   }
 
   @Test
@@ -264,19 +312,19 @@ final class LockCommandTest {
     fixture.writeRequirements(demoSdist, fixture.publishSdist("more", "3.0", "tool"));
     assertSucceeds(fixture.lock());
     assertThat(fixture.readLockFile())
-        .contains("tool==1.0")
-        .doesNotContain("tool==1.5", "lib==2.5");
+        .contains("tool-1.0-py3")
+        .doesNotContain("tool-1.5-py3", "lib-2.5-py3");
     fixture.publishWheel("lib", "2.5");
     assertSucceeds(fixture.lock());
-    assertThat(fixture.readLockFile()).doesNotContain("lib==2.5");
+    assertThat(fixture.readLockFile()).doesNotContain("lib-2.5-py3");
 
     assertSucceeds(fixture.lock("--upgrade", "lib"));
 
-    assertThat(fixture.readLockFile()).contains("lib==2.5").doesNotContain("lib==2.0");
+    assertThat(fixture.readLockFile()).contains("lib-2.5-py3").doesNotContain("lib-2.0-py3");
     fixture.publishWheel("tool", "1.5");
     assertSucceeds(
         fixture.run("lock", "--upgrade", tempDir.resolve("requirements.txt").toString()));
-    assertThat(fixture.readLockFile()).contains("tool==1.5").doesNotContain("tool==1.0");
+    assertThat(fixture.readLockFile()).contains("tool-1.5-py3").doesNotContain("tool-1.0-py3");
     assertSucceeds(fixture.build());
   }
 
@@ -337,7 +385,7 @@ final class LockCommandTest {
     assertSucceeds(fixture.lock());
     assertSucceeds(fixture.buildWithCache("another"));
 
-    assertThat(fixture.readLockFile()).contains("tool-1.0-9-py3-none-any.whl");
+    assertThat(fixture.readLockFile()).doesNotContain("tool-1.0-9-py3-none-any.whl");
     assertThat(fixture.readBuildRecord(DEMO_WHEEL))
         .contains("\"filename\" : \"tool-1.0-py3-none-any.whl\"")
         .doesNotContain("tool-1.0-9");
@@ -526,7 +574,9 @@ final class LockCommandTest {
     assertThat(cycleResult.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(cycleResult.err()).contains("lib 2.0 and tool 1.0 need each other to be built");
     assertSucceeds(fixture.lock("--build-deps=source", "--seed", "tool"));
-    assertThat(fixture.readLockFile()).containsOnlyOnce("binary = \"seed\"");
+    assertThat(fixture.readLockFile())
+        .contains("name = \"tool\"\nversion = \"1.0\"\nbinary = \"seed\"")
+        .doesNotContain("name = \"lib\"\nversion = \"2.0\"\nbinary");
     Result buildResult = fixture.build("--build-deps=source");
     assertSucceeds(buildResult);
     assertThat(buildResult.err()).contains("as prebuilt wheels: tool 1.0 (seed)");

@@ -68,7 +68,7 @@ final class LockFileEntryValidationTest {
   @Test
   void rejectsLockThatOmitsTransitiveBuildDependency() {
     assertPasses(fixture.buildFixture.lock());
-    fixture.buildFixture.editLock("    \"part==2.0\",\n", "");
+    fixture.buildFixture.removeLockedTool("part");
     assertFails(fixture.buildFixture.build(), "do not satisfy part>=2");
   }
 
@@ -120,7 +120,7 @@ final class LockFileEntryValidationTest {
         fixture
             .buildFixture
             .readLockFile()
-            .replaceAll("lib(-|==|\"\nversion = \")2.0", "lib$1" + version));
+            .replaceAll("lib(-|\"\nversion = \")2.0", "lib$1" + version));
   }
 
   @ParameterizedTest

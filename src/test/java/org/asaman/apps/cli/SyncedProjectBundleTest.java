@@ -80,7 +80,7 @@ final class SyncedProjectBundleTest {
   }
 
   private static String findToolEntry(String lock) {
-    return Pattern.compile("(?s)\\[\\[packages]]\nname = \"tool\".*?\n\n")
+    return Pattern.compile("(?s)\\[\\[targets.packages]]\nname = \"tool\".*?\n(\n|\\z)")
         .matcher(lock)
         .results()
         .findFirst()

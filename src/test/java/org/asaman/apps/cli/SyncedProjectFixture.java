@@ -249,9 +249,7 @@ final class SyncedProjectFixture implements AutoCloseable {
         settingsPattern
             .matcher(read(LOCK_FILE))
             .replaceAll("")
-            .replaceAll(
-                "(?s)(\\[\\[packages]].*?\n)\n",
-                "$1" + Matcher.quoteReplacement(originalSettings) + "\n"));
+            .replaceAll("requested = \\w+\n", "$0" + Matcher.quoteReplacement(originalSettings)));
     runShell(
         "sed -i -E '/# (wheel|inputs):/d' " + VERIFIED_REQUIREMENTS + "; cp -r . ../" + copyName);
     reset();

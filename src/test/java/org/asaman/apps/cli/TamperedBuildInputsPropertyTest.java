@@ -135,7 +135,8 @@ final class TamperedBuildInputsPropertyTest {
         assertThat(fixture.resolve(DEMO_WHEEL))
             .as("seed %d: %s", SEED, lock)
             .hasSameBinaryContentAs(
-                (lock.contains("\"tool==1.0\"") ? olderToolBuild : cleanBuild).wheel());
+                (lock.contains("name = \"tool\"\nversion = \"1.0\"") ? olderToolBuild : cleanBuild)
+                    .wheel());
       }
     }
     assertThat(successfulBuildCount).isBetween(2, locks.size() - builds.size());

@@ -168,7 +168,7 @@ final class TamperedSyncOutputTest {
         "rm " + VERIFIED_REQUIREMENTS,
         "rm " + LOCK_FILE,
         "sed -i \"0,/--hash/s//--hash=sha256:$(printf %064d 0) --hash/\" " + VERIFIED_REQUIREMENTS,
-        "sed -i -E 's/tool(==|-)1.0/tool\\12.0/; /name = \"tool\"/{n;s/1.0/2.0/}' " + LOCK_FILE,
+        "sed -i -E 's/tool-1.0/tool-2.0/; /name = \"tool\"/{n;s/1.0/2.0/}' " + LOCK_FILE,
         "sed -i \"1i build-tag = 'auto'\" asaman.toml"
       })
   void suggestsSyncWhenLockFileOrHashesAreOutdated(String script) throws Exception {

@@ -182,7 +182,8 @@ final class VerifySyncedWheelsTest {
   @Test
   void doesNotLetBuildLockChooseWeakerCheckOfPublishedWheel() throws Exception {
     removeSyncTable("");
-    assertThat(assertExitCode(1, fixture.verify(), "closed")).doesNotContain("checked only by hash");
+    assertThat(assertExitCode(1, fixture.verify(), "closed"))
+        .doesNotContain("checked only by hash");
   }
 
   @Test

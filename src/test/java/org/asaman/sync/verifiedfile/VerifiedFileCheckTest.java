@@ -216,6 +216,8 @@ class VerifiedFileCheckTest {
   private void check(AvailableWheelInventory wheels) {
     VerifiedFileCheck check = createCheck();
     String text = format.text(generateVerifiedFile(wheels), outputPath());
-    String _ = check.check(text, () -> text);
+    if (!check.matches(text)) {
+      throw check.mismatch(text);
+    }
   }
 }

@@ -29,7 +29,7 @@ import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.verifiedfile.SealMigration;
+import org.asaman.sync.verifiedfile.VerifiedFileConverter;
 import org.asaman.sync.write.SettingsWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -164,7 +164,7 @@ public final class LockCommand extends AbstractCliCommand {
                       updateOptions,
                       (oldLock, newLock) -> {
                         if (!isProjectDirectory) {
-                          migrateSeals(new SealMigration(oldLock, newLock), inputPath, progress);
+                          upgradeSeals(oldLock, newLock, inputPath, progress);
                         }
                       },
                       progress);
@@ -204,9 +204,13 @@ public final class LockCommand extends AbstractCliCommand {
         : request;
   }
 
-  private static void migrateSeals(SealMigration migration, Path input, ProgressListener listener) {
+  private static void upgradeSeals(
+      MultiTargetBuildLock oldLock,
+      MultiTargetBuildLock newLock,
+      Path input,
+      ProgressListener listener) {
     Path verifiedFile = OutputFormat.REQUIREMENTS.beside(input);
-    if (migration.updateFile(verifiedFile)) {
+    if (VerifiedFileConverter.upgradeSeals(verifiedFile, oldLock, newLock)) {
       listener.note(
           Message.of("marked some wheels as outdated in " + verifiedFile)
               .withCause("the build lock now has other files of their build dependencies")

@@ -1,6 +1,5 @@
 package org.asaman.apps.cli.commands;
 
-import org.asaman.sync.read.ProjectLayout;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -36,7 +36,10 @@ final class PackageSelectionOptions {
   /// command-line options with the project's settings.
   DependencySelectionOptions resolveSelection(List<Path> dependencyFiles) {
     DependencySelectionOptions previousSelection =
-        selectionFromSettings.orElseGet(() -> dependencyFiles.size() == 1 ? ProjectLayout.readSyncChoice(dependencyFiles.getFirst()) : DependencySelectionOptions.DEFAULT);
+        selectionFromSettings.orElseGet(() ->
+            dependencyFiles.size() == 1
+                ? ProjectLayout.readSyncChoice(dependencyFiles.getFirst())
+                : DependencySelectionOptions.DEFAULT);
     Set<OnlyBinaryOptionValue> onlyBinaryPackages = new TreeSet<>();
     for (String text : DependencyGroupsAndExtrasOptions.dropClearedValues(onlyBinary)) {
       onlyBinaryPackages.add(

@@ -6,15 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -25,6 +29,10 @@ public final class BuildLockFile {
 
   /// The name of the file that pins a local project's build tools.
   public static final String PROJECT_LOCK_NAME = "pyproject" + SUFFIX;
+
+  /// Matches a TOML string or a comment, so that a `#` inside a string is skipped.
+  private static final Pattern STRING_OR_COMMENT =
+      Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
 
   private BuildLockFile() {}
 
@@ -155,19 +163,60 @@ public final class BuildLockFile {
     return text;
   }
 
-  /// Writes a build lock file atomically. Skips the write if the existing file is identical, or
-  /// differs only in its header comment.
+  /// Whether `file` already has this lock, in any format, and no comment that asaman does not
+  /// write.
+  public static boolean isCurrent(
+      MultiTargetBuildLock lock, DependencySelectionOptions selection, Path file) {
+    String expected = render(lock, selection, file);
+    if (ProjectDependencyFiles.readText(file).equals(expected)) {
+      return true;
+    }
+    Path input = file.endsWith(PROJECT_LOCK_NAME) ? file.toAbsolutePath().resolveSibling("") : file;
+    return ExceptionTranslator.tryFind(() ->
+            read(file, input)
+                .filter(stored -> render(stored, readSelection(file), file).equals(expected)))
+        // Rendering omits the files that no build uses, but they must not stay in the lock unseen.
+        .filter(stored -> toolHashes(lock).containsAll(toolHashes(stored)))
+        .filter(_ -> findUnknownComment(file, expected).isEmpty())
+        .isPresent();
+  }
+
+  private static Set<Hash> toolHashes(MultiTargetBuildLock lock) {
+    return lock.allLocks().stream()
+        .flatMap(target -> target.requirements().values().stream())
+        .flatMap(tool -> tool.files().stream())
+        .flatMap(toolFile -> toolFile.hashes().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the first comment in `file` that is neither a header nor a line of `expected`.
+  public static Optional<String> findUnknownComment(Path file, String expected) {
+    Set<String> known =
+        Stream.of(
+                expected,
+                BuildLockWriter.HEADER,
+                BuildLockWriter.SYNC_HEADER,
+                BuildLockV1Converter.HEADER)
+            .flatMap(String::lines)
+            .collect(Collectors.toSet());
+    return STRING_OR_COMMENT
+        .matcher(ProjectDependencyFiles.readText(file))
+        .results()
+        .flatMap(match -> Stream.ofNullable(match.group(1)))
+        .filter(comment -> !known.contains(BuildLockV1Converter.uncommentOptions(comment)))
+        .findFirst();
+  }
+
+  /// Writes a build lock file atomically, unless the file [is current][#isCurrent].
   ///
   /// @return true if the file was written
   public static boolean write(
       MultiTargetBuildLock lock, DependencySelectionOptions selection, Path file) {
+    if (isCurrent(lock, selection, file)) {
+      return false;
+    }
     byte[] bytes = render(lock, selection, file).getBytes(StandardCharsets.UTF_8);
     try {
-      if (Files.isRegularFile(file)
-          && Files.size(file) <= TomlTableReader.MAX_LOCK_BYTES
-          && stripHeaderComment(Files.readAllBytes(file)).equals(stripHeaderComment(bytes))) {
-        return false;
-      }
       AtomicFile.write(file, out -> out.write(bytes));
       return true;
     } catch (IOException e) {
@@ -177,9 +226,5 @@ public final class BuildLockFile {
           e,
           Hint.of("check that its directory exists and is writable"));
     }
-  }
-
-  private static String stripHeaderComment(byte[] lock) {
-    return new String(lock, StandardCharsets.ISO_8859_1).replaceFirst("\\A(#.*\n){1,2}", "");
   }
 }

@@ -60,7 +60,7 @@ public record BuildLockHeader(
     TomlTableReader root =
         TomlTableReader.parseLeniently("", GitMergeConflictParser.splitSides(text).getFirst());
     try {
-      List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
+      List<TomlTableReader> targets = BuildLockV1Converter.targets(root);
       String rulesRevision = Long.toString(root.optionalNumber("build-rules").orElse(1));
       HermeticBuildRules rules =
           ExceptionTranslator.tryParse(() -> HermeticBuildRules.parse(rulesRevision))
@@ -75,7 +75,8 @@ public record BuildLockHeader(
               .filter(ToolchainSpec::isHermetic)
               .map(spec -> spec.with(rules))
               .toList();
-      TomlTableReader interpreter = root.tableOrEmpty("interpreter");
+      TomlTableReader interpreter =
+          targets.stream().findFirst().orElse(root).tableOrEmpty("interpreter");
       List<String> pythons =
           hermeticSpecs.isEmpty()
               ? interpreter
@@ -112,15 +113,14 @@ public record BuildLockHeader(
             .toList());
   }
 
-  /// Reads the package selection options, such as `--extra=db`, from the header of a build lock. In
-  /// version 1.0 of the file format, they are in a comment: `# options = ["--extra=db"]`.
+  /// Reads the package selection options, such as `--extra=db`, from the header of a build lock.
   static DependencySelectionOptions parseSelection(String file, String text) {
     List<TomlTableReader> sides =
         GitMergeConflictParser.splitSides(text).stream()
             .map(side ->
                 side.lines()
                     .takeWhile(line -> !line.startsWith("["))
-                    .map(line -> line.startsWith("# options") ? line.substring(2) : line)
+                    .map(BuildLockV1Converter::uncommentOptions)
                     .collect(Collectors.joining("\n")))
             .map(preamble -> TomlTableReader.parseLeniently(file, preamble))
             .toList();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,56 +85,23 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     }
     TomlTableReader root = TomlTableReader.parse(displayName, text, RECREATE_HINT);
     String format = root.string("lock-version");
-    boolean hasTargets = format.equals(BuildLockWriter.MULTI_TARGET_FORMAT);
-    if (!hasTargets && !format.equals(BuildLockWriter.SINGLE_TARGET_FORMAT)) {
+    if (format.equals(BuildLockV1Converter.FORMAT)) {
+      return BuildLockV1Converter.read(root, this);
+    }
+    if (!format.equals(BuildLockWriter.FORMAT)) {
       throw root.error(
           "lock-version",
-          "unsupported `lock-version` "
-              + format
-              + ", expected "
-              + BuildLockWriter.SINGLE_TARGET_FORMAT
-              + " or "
-              + BuildLockWriter.MULTI_TARGET_FORMAT,
+          "unsupported `lock-version` " + format + ", expected " + BuildLockWriter.FORMAT,
           Hint.of("use the version of asaman that wrote this file"),
           SyncedProjectHints.syncOrLock("or recreate the file with", "--upgrade"));
     }
     HermeticBuildRules rules =
-        hasTargets
-            ? root.parseValue(
-                "build-rules",
-                Long.toString(root.optionalNumber("build-rules").orElse(0)),
-                HermeticBuildRules::parse)
-            : HermeticBuildRules.FIRST;
-    if (hasTargets && !rules.supportsMultiTargetLock()) {
-      throw root.error(
-          "build-rules",
-          "`build-rules` (the version of the build defaults) is too low for `lock-version` "
-              + format,
-          RECREATE_HINT);
-    }
-    BuildLockTomlSchema targetSchema =
-        isProjectLock ? BuildLockTomlSchema.PROJECT_TARGET : BuildLockTomlSchema.TARGET;
-    if (hasTargets) {
-      BuildLockTomlSchema.rejectUnknownKeys(
-          root, BuildLockTomlSchema.TOP, BuildLockTomlSchema.TOP_WITH_TARGETS);
-    } else {
-      BuildLockTomlSchema.rejectUnknownKeys(
-          root, BuildLockTomlSchema.TOP, BuildLockTomlSchema.TOP_WITHOUT_TARGETS, targetSchema);
-    }
-    boolean fromSource =
-        switch (root.string("build-deps")) {
-          case "source" -> true;
-          case "binary" -> false;
-          default ->
-              throw root.error(
-                  "build-deps",
-                  "invalid `build-deps` '%s', expected 'source' or 'binary'"
-                      .formatted(DisplayTextSanitizer.truncate(root.string("build-deps"), 40)),
-                  RECREATE_HINT);
-        };
-    if (!hasTargets) {
-      return new MultiTargetBuildLock(List.of(readTarget(root, fromSource, rules)));
-    }
+        root.parseValue(
+            "build-rules",
+            Long.toString(root.optionalNumber("build-rules").orElse(0)),
+            HermeticBuildRules::parse);
+    BuildLockTomlSchema.rejectUnknownKeys(root, BuildLockTomlSchema.TOP);
+    boolean fromSource = readFromSource(root);
     List<TomlTableReader> tables = root.tables("targets");
     if (tables.isEmpty()
         || tables.size() > MultiTargetBuildLock.MAX_PYTHONS * LinuxTargetPlatform.values().length) {
@@ -144,13 +112,18 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               + " Python versions for each platform",
           RECREATE_HINT);
     }
+    if (!rules.supportsMultiTargetLock() && (tables.size() > 1 || root.has("build-pythons"))) {
+      throw root.error(
+          "build-rules",
+          "`build-rules` (the version of the build defaults) is too low for several Pythons",
+          RECREATE_HINT);
+    }
     List<BuildLock> buildPythons = readBuildPythons(root, fromSource, rules);
     List<BuildLock> builders = new ArrayList<>(buildPythons);
     Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
     for (TomlTableReader table : tables) {
-      BuildLockTomlSchema.rejectUnknownKeys(table, targetSchema);
-      BuildLock target =
-          withSharedPackages(table, readHermeticTarget(table, fromSource, rules), builders);
+      BuildLockTomlSchema.rejectUnknownKeys(table, targetSchema());
+      BuildLock target = readTarget(table, fromSource, rules, builders);
       if (targets.put(target.target(), target) != null) {
         throw table.error(
             "interpreter", "Python " + target.target() + " is listed twice", RECREATE_HINT);
@@ -162,6 +135,23 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       requireAllUsed(root, buildPythons, lock);
     }
     return lock;
+  }
+
+  BuildLockTomlSchema targetSchema() {
+    return isProjectLock ? BuildLockTomlSchema.PROJECT_TARGET : BuildLockTomlSchema.TARGET;
+  }
+
+  static boolean readFromSource(TomlTableReader root) {
+    return switch (root.string("build-deps")) {
+      case "source" -> true;
+      case "binary" -> false;
+      default ->
+          throw root.error(
+              "build-deps",
+              "invalid `build-deps` '%s', expected 'source' or 'binary'"
+                  .formatted(DisplayTextSanitizer.truncate(root.string("build-deps"), 40)),
+              RECREATE_HINT);
+    };
   }
 
   private List<BuildLock> readBuildPythons(
@@ -178,7 +168,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     List<BuildLock> locks = new ArrayList<>();
     for (TomlTableReader table : tables) {
       BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.BUILD_PYTHON);
-      locks.add(withSharedPackages(table, readHermeticTarget(table, fromSource, rules), List.of()));
+      locks.add(readTarget(table, fromSource, rules, List.of()));
     }
     return locks;
   }
@@ -204,17 +194,27 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     }
   }
 
-  private BuildLock readHermeticTarget(
-      TomlTableReader table, boolean fromSource, HermeticBuildRules rules) {
-    BuildLock target = readTarget(table, fromSource, rules);
-    if (!target
-        .interpreter()
-        .isCompatibleWith(
-            LockedInterpreter.hermetic(target.hermeticToolchain().orElseThrow().spec().target()))) {
+  /// Reads the build lock's entries for one Python version and platform.
+  ///
+  /// @param builders the locks that may build a package for this one
+  private BuildLock readTarget(
+      TomlTableReader table,
+      boolean fromSource,
+      HermeticBuildRules rules,
+      List<BuildLock> builders) {
+    SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>();
+    BuildLock target =
+        readOwnEntries(table, fromSource, rules, tools, entry -> readPackageTools(entry, tools));
+    if (rules.supportsMultiTargetLock()
+        && !target
+            .interpreter()
+            .isCompatibleWith(
+                LockedInterpreter.hermetic(
+                    target.hermeticToolchain().orElseThrow().spec().target()))) {
       throw table.error(
           "interpreter", "`interpreter` does not match the Python in `toolchain`", RECREATE_HINT);
     }
-    return target;
+    return withSharedPackages(table, target, builders);
   }
 
   /// Resolves each `built-with` of a target to the first of `candidates` that builds the package
@@ -246,11 +246,16 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return target.withBuilders(builders);
   }
 
-  /// Reads the build lock's entries for one Python version and platform.
+  /// Reads a target, except for the packages that another Python builds.
   ///
-  /// @param targetTable one `[[targets]]` table, or the whole file in the older format 1.0
-  private BuildLock readTarget(
-      TomlTableReader targetTable, boolean fromSource, HermeticBuildRules rules) {
+  /// @param requirements has the files of each build tool, once `toolReader` has named the tool
+  /// @param toolReader returns the build tools of a package's entry
+  BuildLock readOwnEntries(
+      TomlTableReader targetTable,
+      boolean fromSource,
+      HermeticBuildRules rules,
+      SortedMap<Release, LockedBuildRequirement> requirements,
+      Function<TomlTableReader, List<Release>> toolReader) {
     TomlTableReader interpreter = targetTable.table("interpreter");
     BuildLockTomlSchema.rejectUnknownKeys(interpreter, BuildLockTomlSchema.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
@@ -259,25 +264,12 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 : Optional.of(targetTable.table("toolchain")))
             .map(table -> readToolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
-    SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>();
-    for (TomlTableReader table : targetTable.tables("build-requirements")) {
-      LockedBuildRequirement requirement = readRequirement(table);
-      if (requirements.putIfAbsent(requirement.release(), requirement) != null && !isMergeSide) {
-        throw table.error("name", requirement.release() + " is listed twice", RECREATE_HINT);
-      }
-    }
     for (TomlTableReader table :
         isProjectLock ? List.of(targetTable.table("project")) : targetTable.tables("packages")) {
       if (!isProjectLock && rules.supportsMultiTargetLock() && table.has(BUILT_WITH)) {
         continue;
       }
-      LockedPackage entry =
-          readPackage(
-              table,
-              toolchain,
-              !rules.supportsMultiTargetLock()
-                  ? table.parseEach("build-requirements", Release::parse)
-                  : readPackageTools(table, requirements));
+      LockedPackage entry = readPackage(table, toolchain, toolReader.apply(table));
       if (packages.putIfAbsent(entry.release(), entry) != null) {
         throw table.error("name", entry.release() + " is listed twice", RECREATE_HINT);
       }
@@ -290,15 +282,6 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                   + " lists the build dependency "
                   + release.name()
                   + " twice",
-              RECREATE_HINT);
-        }
-        if (!requirements.containsKey(release) && !isMergeSide) {
-          throw table.error(
-              "build-requirements",
-              entry.release().displayName()
-                  + " needs "
-                  + release
-                  + ", but no file is locked for it",
               RECREATE_HINT);
         }
       }
@@ -352,7 +335,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         && table.parseRequired("spec", ToolchainSpec::parse).platform()
             != LinuxTargetPlatform.BUILD_HOST) {
       throw table.error(
-          "spec", "this `lock-version` does not allow a platform in `spec`", RECREATE_HINT);
+          "spec", "these `build-rules` do not allow a platform in `spec`", RECREATE_HINT);
     }
     return table.parseRequired(
         "spec", text -> new PinnedToolchain(ToolchainSpec.parse(text).with(rules), packages));
@@ -427,7 +410,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             .orElse(true)) {
       throw table.error(
           "wraps",
-          "this build lock's format does not allow `wraps` (Meson subprojects)",
+          "this revision of the build rules does not allow `wraps` (Meson subprojects)",
           RECREATE_HINT);
     }
     if (pins.equals(PackagePins.NONE)) {
@@ -468,7 +451,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 instant, table.parseRequired("as-of-reason", ExcludeNewerCutoff.Reason::parse)));
   }
 
-  private LockedBuildRequirement readRequirement(TomlTableReader table) {
+  LockedBuildRequirement readRequirement(TomlTableReader table) {
     BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(

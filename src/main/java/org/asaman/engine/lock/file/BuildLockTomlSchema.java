@@ -10,9 +10,8 @@ import org.asaman.formats.toml.TomlTableReader;
 /// `lock-fields.txt` whether asaman verifies its value, for example by comparing it with
 /// `pyproject.toml`. `LockFieldsTest` fails for undocumented keys.
 enum BuildLockTomlSchema {
-  TOP("lock-version created-by build-deps"),
-  TOP_WITH_TARGETS("build-rules options targets build-pythons"),
-  TOP_WITHOUT_TARGETS("build-requirements"),
+  TOP("lock-version created-by build-deps build-rules options targets build-pythons"),
+  TOP_OF_V1("lock-version created-by build-deps build-requirements"),
   TARGET("interpreter toolchain packages only-binary plat"),
   BUILD_PYTHON("interpreter toolchain packages"),
   PROJECT_TARGET("interpreter toolchain project"),

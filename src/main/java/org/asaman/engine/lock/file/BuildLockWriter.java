@@ -21,23 +21,18 @@ import org.asaman.formats.toml.TomlValueFormatter;
 ///
 /// Wheels and sdists are described with the same keys as in `pylock.toml` (PEP 751).
 public final class BuildLockWriter {
-  static final String SINGLE_TARGET_FORMAT = "1.0";
-
-  /// The format version of new build lock files created with `--hermetic`. Older files may still
-  /// have format 1.0.
-  ///
   /// Format 2.0 has one `[[targets]]` table per Python version and platform. It lists the build
   /// tools separately under each package, even if packages share a tool. This avoids git conflicts
   /// when two branches change different packages.
-  static final String MULTI_TARGET_FORMAT = "2.0";
+  static final String FORMAT = "2.0";
 
-  private static final String HEADER =
+  static final String HEADER =
       """
       # Every input of the builds of a requirements file: made by asaman lock, used by asaman build.
       # asaman lock --upgrade renews it.
       """;
 
-  private static final String SYNC_HEADER =
+  static final String SYNC_HEADER =
       "# Written by asaman sync: every input of the builds. asaman sync --upgrade renews it.\n";
 
   private static final String PROJECT_HEADER =
@@ -47,7 +42,6 @@ public final class BuildLockWriter {
   private final Optional<Path> folder;
 
   private final BuildLock lock;
-  private final boolean hasTargets;
 
   /// The array of tables that this lock goes into: `targets` or `build-pythons`.
   private final String section;
@@ -56,7 +50,6 @@ public final class BuildLockWriter {
     this.section = section;
     this.lock = lock;
     this.folder = folder;
-    this.hasTargets = lock.rules().supportsMultiTargetLock();
   }
 
   /// Returns the TOML text of a build lock file.
@@ -96,25 +89,18 @@ public final class BuildLockWriter {
         lock.packages().values().stream().anyMatch(entry -> entry.source().isEmpty())
             ? PROJECT_HEADER
             : selection.isSynced() ? SYNC_HEADER : HEADER);
-    writeString("lock-version", hasTargets ? MULTI_TARGET_FORMAT : SINGLE_TARGET_FORMAT);
+    writeString("lock-version", FORMAT);
     writeString("created-by", selection.createdBy());
     writeString("build-deps", lock.fromSource() ? "source" : "binary");
-    if (hasTargets) {
-      writeValue("build-rules", lock.rules().toString());
-    }
+    writeValue("build-rules", lock.rules().toString());
     if (!selection.options().isEmpty()) {
-      // In the old lock format, write the `options` key as a TOML comment. Older asaman versions do
-      // not know this key and would reject the file.
-      writeValue(
-          hasTargets ? "options" : "# options", TomlValueFormatter.array(selection.options()));
+      writeValue("options", TomlValueFormatter.array(selection.options()));
     }
     return text.toString();
   }
 
   private String renderTarget() {
-    if (hasTargets) {
-      text.append("\n[[" + section + "]]\n");
-    }
+    text.append("\n[[" + section + "]]\n");
     lock.publishedPlatform().ifPresent(platform -> writeString("plat", platform));
     writeMultilineIfAny("only-binary", lock.publishedWheels(), this::formatFile);
     writeTableHeader("[%s]", "interpreter");
@@ -135,9 +121,6 @@ public final class BuildLockWriter {
     for (Release release : releases) {
       Optional.ofNullable(lock.packages().get(release))
           .ifPresentOrElse(this::writePackage, () -> writeSharedPackage(release));
-    }
-    if (!hasTargets) {
-      lock.requirements().values().forEach(tool -> writeRequirement(tool, ""));
     }
     return text.toString();
   }
@@ -169,9 +152,6 @@ public final class BuildLockWriter {
       writeString("as-of-reason", entry.cutoff().get().reason());
     }
     writeArrayIfAny("undated", entry.undatedTools());
-    if (!hasTargets) {
-      writeMultiline("build-requirements", entry.buildRequirements(), TomlValueFormatter::string);
-    }
     writeMultilineIfAny("crates", entry.crates().crates(), TomlValueFormatter::string);
     writeMultilineIfAny("other-crates", entry.crates().otherCrates(), TomlValueFormatter::string);
     writeMultilineIfAny(
@@ -189,16 +169,14 @@ public final class BuildLockWriter {
     }
     writeMultilineIfAny(
         "installer-settings", entry.installer().entries(), TomlValueFormatter::string);
-    if (hasTargets) {
-      lock.listedToolPins(entry)
-          .forEach(pin ->
-              writeRequirement(
-                  new LockedBuildRequirement(
-                      pin.release(),
-                      lock.filesFor(pin).orElseThrow(),
-                      lock.requirement(pin.release()).prebuiltWheelReason()),
-                  entry.source().isEmpty() ? "project." : "packages."));
-    }
+    lock.listedToolPins(entry)
+        .forEach(pin ->
+            writeRequirement(
+                new LockedBuildRequirement(
+                    pin.release(),
+                    lock.filesFor(pin).orElseThrow(),
+                    lock.requirement(pin.release()).prebuiltWheelReason()),
+                entry.source().isEmpty() ? "project." : "packages."));
   }
 
   private static String formatCargoLock(Map.Entry<String, String> lock) {
@@ -220,24 +198,15 @@ public final class BuildLockWriter {
         .filter(file -> !file.isWheel())
         .findFirst()
         .ifPresent(sdist -> writeValue("sdist", formatFile(sdist)));
+    // List only the wheels for the locked Python on the build machine, even when cross-compiling.
     writeMultiline(
         "wheels",
-        requirement.files().stream()
-            .filter(DistributionFile::isWheel)
-            .filter(this::shouldList)
-            .toList(),
+        requirement.files().stream().filter(lock::fitsToolPython).toList(),
         this::formatFile);
   }
 
-  /// Returns true if a build tool's wheel belongs in the build lock. Lock format 1.0 lists all
-  /// wheels. Format 2.0 lists only those for the locked Python version and the build machine's
-  /// platform, even when cross-compiling.
-  private boolean shouldList(DistributionFile wheel) {
-    return !hasTargets || lock.fitsToolPython(wheel);
-  }
-
   private void writeTableHeader(String brackets, String table) {
-    text.append("\n" + brackets.formatted((hasTargets ? section + "." : "") + table) + "\n");
+    text.append("\n" + brackets.formatted(section + "." + table) + "\n");
   }
 
   private String formatFile(DistributionFile file) {

@@ -42,15 +42,24 @@ public record DependencySelectionOptions(
   ///   this folder
   public record SyncSettings(BuildLockOptions lockOptions, Path output) {}
 
-
   public static DependencySelectionOptions of(SyncCommandConfig table, ProjectConfig settings) {
-    return ofSync(table.selection(), table.onlyBinary(), BuildLockOptions.of(table, settings), settings.forInput(table.input()).output());
+    return ofSync(
+        table.selection(),
+        table.onlyBinary(),
+        BuildLockOptions.of(table, settings),
+        settings.forInput(table.input()).output());
   }
 
   public static DependencySelectionOptions ofSync(
-      GroupAndExtraSelection selection, Set<OnlyBinaryOptionValue> onlyBinary, BuildLockOptions lockOptions, Path output) {
+      GroupAndExtraSelection selection,
+      Set<OnlyBinaryOptionValue> onlyBinary,
+      BuildLockOptions lockOptions,
+      Path output) {
     return new DependencySelectionOptions(
-        selection, onlyBinary, LockfileCreatorCommand.SYNC, Optional.of(new SyncSettings(lockOptions, output)));
+        selection,
+        onlyBinary,
+        LockfileCreatorCommand.SYNC,
+        Optional.of(new SyncSettings(lockOptions, output)));
   }
 
   /// Returns true if the build lock is maintained by `asaman sync` rather than by `asaman lock`.

@@ -50,8 +50,7 @@ final class LockFieldsTest {
 
   private static List<String> keyPrefixes(BuildLockTomlSchema table) {
     return switch (table) {
-      case TOP, TOP_WITH_TARGETS, TOP_WITHOUT_TARGETS, TARGET, BUILD_PYTHON, PROJECT_TARGET ->
-          List.of("");
+      case TOP, TOP_OF_V1, TARGET, BUILD_PYTHON, PROJECT_TARGET -> List.of("");
       case INTERPRETER -> List.of("interpreter.");
       case TOOLCHAIN -> List.of("toolchain.");
       case PACKAGE, SHARED_PACKAGE -> List.of("packages.");
@@ -102,7 +101,8 @@ final class LockFieldsTest {
   /// [BuildLockTomlSchema] declares them. String literals such as `"version"` or `"# options"`
   /// count as keys, except in a suggested command.
   @ParameterizedTest
-  @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "BuildLockHeader"})
+  @ValueSource(
+      strings = {"BuildLockReader", "BuildLockV1Converter", "BuildLockWriter", "BuildLockHeader"})
   void readerAndWriterUseOnlyKeysDeclaredInSchema(String className) throws IOException {
     String source =
         Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"))
