@@ -238,6 +238,7 @@ def test_verify_rejects_launcher_with_code_in_its_shebang(app_project, subtests)
         wrapper.format(f"$(echo){python}"): False,
         wrapper.format(python).replace("\n", "\n'echo'\n", 1): False,
         f"#!{python} -cprint(1)\n": False,
+        f"#!{'/' * 300}{python}\n'echo'\n": False,
         "'echo'\n": False,
     }.items():
         with subtests.test(header):

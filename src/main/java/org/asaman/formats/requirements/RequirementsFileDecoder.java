@@ -4,7 +4,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.StandardCharsets;
 import java.nio.charset.UnsupportedCharsetException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.text.TextDecoder;
@@ -21,11 +23,28 @@ final class RequirementsFileDecoder {
 
   /// Decodes the content of a requirements file.
   ///
-  /// @throws IllegalArgumentException if the encoding is unknown or the bytes are invalid in it
+  /// @throws IllegalArgumentException if the encoding is unknown, the bytes are invalid in it, or
+  ///   pip and uv would read different lines
   static String decode(byte[] content) {
-    return TextDecoder.findMarkedCharset(content).isPresent()
-        ? TextDecoder.decode(content)
-        : TextDecoder.decodeAs(content, declaredCharset(content));
+    if (TextDecoder.findMarkedCharset(content).isPresent()) {
+      return TextDecoder.decode(content);
+    }
+    Charset charset = declaredCharset(content);
+    String text = TextDecoder.decodeAs(content, charset);
+    // uv ignores the `coding:` comment, so the comment could hide a requirement that uv installs.
+    if (TextDecoder.tryDecodeUtf8(content)
+        .filter(utf8 -> !utf8.equals(text) && !listLines(utf8).equals(listLines(text)))
+        .isPresent()) {
+      throw new IllegalArgumentException(
+          "pip reads it as " + charset + " because of its `coding:` comment, and uv as UTF-8");
+    }
+    return text;
+  }
+
+  private static List<String> listLines(String text) {
+    return LogicalRequirementsLine.parseAll(text, Map.of()).stream()
+        .map(LogicalRequirementsLine::expandedText)
+        .toList();
   }
 
   private static Charset declaredCharset(byte[] content) {

@@ -1,6 +1,7 @@
 package org.asaman.formats.requirements;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -294,6 +295,15 @@ class RequirementsReaderTest {
           .asString()
           .startsWith("r.txt: this is not a requirements file");
     }
+  }
+
+  @Test
+  void rejectsDeclaredEncodingThatHidesALineFromPipButNotFromUv() throws IOException {
+    String forPip = new String("\u2028demo".getBytes(UTF_16LE), ISO_8859_1);
+    Files.writeString(folder.resolve("r.txt"), "#\0 coding: utf-16le \nother\n###" + forPip);
+    assertThat(readErrorMessages()).singleElement().asString().contains("and uv as UTF-8");
+    Files.writeString(folder.resolve("r.txt"), "# coding: latin-1\nsix  # caf\u00e9");
+    assertThat(read().lines()).hasSize(1);
   }
 
   @Test

@@ -19,11 +19,9 @@ import org.asaman.proof.input.venv.VirtualEnvironment;
 /// Parses the shebang of an installed script, and checks that the shebang runs the virtual
 /// environment's own Python.
 record InstalledScriptShebangParser(VirtualEnvironment environment) {
-  /// The maximum length of the directory in a shebang such as `#!/app/.venv/bin/python`. The kernel
-  /// limits the whole line to 255 bytes.
-  private static final int MAX_PYTHON_DIRECTORY_CHARS = 230;
-
-  private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
+  /// Matches a shebang that fits the kernel's limit of 255 bytes. A shell runs a file with a longer
+  /// one as a shell script.
+  private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]{1,250})\r?\n");
 
   /// Matches the `/bin/sh` wrapper that installers write when the path to Python is too long for a
   /// shebang or contains spaces.
@@ -122,7 +120,6 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
           && (isEnvironmentRoot
               || (PLAIN_PATH_PATTERN.matcher(directory).matches()
                   && root.isAbsolute()
-                  && directory.length() < MAX_PYTHON_DIRECTORY_CHARS
                   && Stream.of(root, root.normalize())
                       .map(PathCanonicalizer::of)
                       .allMatch(environment.realRoot()::equals)));

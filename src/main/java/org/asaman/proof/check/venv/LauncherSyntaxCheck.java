@@ -8,6 +8,7 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.python.PythonSource;
+import org.asaman.formats.text.TextDecoder;
 
 /// Checks that the launcher of the entry point `module:function` does nothing but this:
 ///
@@ -52,11 +53,13 @@ record LauncherSyntaxCheck(String module, String function) {
                 .map(node -> source.findLine(node.offset())));
   }
 
+  /// Reads the script as UTF-8, so that the parser sees and rejects a declaration such as `coding:
+  /// utf-7`. Python applies that to a script only from the next line on, which can hide code.
   private Optional<PythonSource> decode(byte[] script) {
     return Optional.of(script)
         .filter(bytes -> bytes.length <= MAX_SCRIPT_BYTES)
-        .flatMap(PythonSource::decode)
-        .map(source -> source.text().replace("from " + module + " ", "from " + importName() + " "))
+        .flatMap(TextDecoder::tryDecodeUtf8)
+        .map(text -> text.replace("from " + module + " ", "from " + importName() + " "))
         .map(PythonSource::new)
         .filter(source -> !UNPARSED_PATTERN.matcher(source.text()).find());
   }

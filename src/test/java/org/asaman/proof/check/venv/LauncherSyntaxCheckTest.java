@@ -98,6 +98,7 @@ final class LauncherSyntaxCheckTest {
         SHEBANG + "import sys\n" + EXIT,
         SHEBANG + IMPORTS + "if __name__ == b'__main__': " + EXIT,
         SHEBANG + "# coding: utf-7\n# +AAo-print(1)\n" + IMPORTS + EXIT,
+        SHEBANG + "#+AAo-\"\"\" coding: utf-7\nprint(1)\n#\"\"\"\n" + IMPORTS + EXIT,
         SHEBANG + "# coding: unicode_escape\n# \\nprint(1)\n" + IMPORTS + EXIT,
         "#!/coding:utf-7/bin/python\n# +AAo-print(1)\n" + IMPORTS + EXIT,
         "#!/bin/sh\n'''exec' '/a''';print(1);'''/python' \"$0\" \"$@\"\n' '''\n" + IMPORTS + EXIT
