@@ -78,7 +78,8 @@ def test_local_build_gets_remotely_built_pure_python_wheels_from_remote_cache(pr
 
 def test_second_machine_gets_locally_built_wheels_from_remote_cache(project, build_server_url):
     uploader, downloader = (
-        build_wheels(project.at(name), f"{TWO_PACKAGES} --remote-cache {build_server_url} --source-date-epoch 1500000000") for name in ("giver", "taker")
+        build_wheels(project.at(name), f"{TWO_PACKAGES} --remote-cache {build_server_url} --source-date-epoch 1500000000")
+        for name in ("giver", "taker")
     )
     assert read_status_of_each_package_build(downloader) == ["cached"] * 2
     assert file_hashes(downloader / "wheels") == file_hashes(uploader / "wheels")
@@ -128,7 +129,8 @@ def test_remote_build_succeeds_after_server_is_killed_or_loses_its_data(project,
 
 def test_reports_clear_error_when_build_server_is_full_or_unreachable(project, asaman, shared):
     with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, "--quota-high=3M", "--reserved=0") as build_server_url:
-        output = asaman(f"{FIVE_PACKAGES} -o full --cache-dir first --remote {build_server_url}", re.compile(f"(?m)^error: {build_server_url}: "), code=1)
+        server_error = re.compile(f"(?m)^error: {build_server_url}: ")
+        output = asaman(f"{FIVE_PACKAGES} -o full --cache-dir first --remote {build_server_url}", server_error, code=1)
     assert "Exception" not in output and "\tat " not in output
     output = asaman(f"{FIVE_PACKAGES} -o away --cache-dir second --remote {build_server_url}", code=1)
     assert len(re.findall(f"(?m)^error: {build_server_url}: the server does not answer", output)) == 1

@@ -23,13 +23,11 @@ import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// The paths and settings that belong to one lock or requirements file of a project.
 ///
-
 /// @param input the application's lock or requirements file
 /// @param settings the effective settings for that file
 /// @param rootSettings the settings file that has its `[tool.asaman.sync]` table, or would get it
 public record ProjectLayout(
     Path input, ProjectConfig settings, ProjectConfig rootSettings, ChoiceSource source) {
-
   /// Where the project stores its sync options: Python versions, groups and `only-binary`.
   public enum ChoiceSource {
     /// The options are in a `[tool.asaman.sync]` table of the settings.

@@ -28,7 +28,6 @@ import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// Reads a project into a [SyncProject]. Every command that works on a synced project starts here.
-///
 /// It downloads nothing.
 public final class ProjectReader {
   private ProjectReader() {}
@@ -181,7 +180,6 @@ public final class ProjectReader {
     }
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
     DependencySelectionOptions inLock = lock.header().get().selection();
-
     // Compare the groups and extras only if the lock stores them, which the oldest locks do not.
     if ((inLock.isSynced() || !inLock.options().isEmpty())
         && !inLock.selection().equals(request.build().packages().selection())) {

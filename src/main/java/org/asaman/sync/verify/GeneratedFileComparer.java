@@ -145,7 +145,6 @@ record GeneratedFileComparer(
       return targets;
     }
     Path wheelFolder = folder.folderOf(file);
-
     Set<Hash> hashes = listed.allHashes();
     List<WheelFile> wheels =
         WheelFile.readAll(wheelFolder).values().stream()
