@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -58,6 +59,7 @@ public final class RattlerCondaClient {
   private static final int MIN_PYTHON_MINOR = 10;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
   private final DiskCacheStore store;
   private final PackageIndexClient index;
   private final PythonInterpreter interpreter;
@@ -69,14 +71,13 @@ public final class RattlerCondaClient {
 
   /// Holds a single solver process, so that the channel index is loaded only once per run.
   private final RequestResponseProcessPool solverPool =
-      new RequestResponseProcessPool(1, this::prepareSolver);
+      new RequestResponseProcessPool(1, IDLE_TIMEOUT, this::prepareSolver);
 
   private final RequestResponseProcessPool unpackerPool =
       new RequestResponseProcessPool(
           Runtime.getRuntime().availableProcessors(),
-          () ->
-              new RequestResponseProcessPool.WorkerSpec(
-                  createProcess(Map.of()), Optional::empty, () -> {}));
+          IDLE_TIMEOUT,
+          () -> new RequestResponseProcessPool.WorkerSpec(createProcess(Map.of())));
 
   record Response(Outcome outcome, List<String> lines) {}
 
@@ -187,14 +188,15 @@ public final class RattlerCondaClient {
           json.readValue(
               pool.send(
                   json.writeValueAsString(
-                      Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", arguments)),
+                          Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", arguments))
+                      + "\n",
                   watchdog),
               Response.class);
       if (response.outcome() != Outcome.DONE) {
         throw new AsamanException(toProblem(task, arguments, response));
       }
       return response.lines();
-    } catch (IOException e) {
+    } catch (IOException | TimeoutException e) {
       throw AsamanException.badTool(
           "py-rattler",
           Message.of("asaman's helper for installing compilers and libraries failed")

@@ -1,21 +1,23 @@
 package org.asaman.engine.buildenv.venv;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProgramRunner;
-import org.asaman.engine.host.process.WorkerProcessPool;
+import org.asaman.engine.host.process.RequestResponseProcessPool;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Compiles Python modules to bytecode in a subprocess, without executing them.
 final class PythonBytecodeCompiler {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
 
   /// The environment variables of the Python subprocess. `MALLOC_TOP_PAD_` makes glibc keep 64 MiB
   /// of spare heap, which avoids resizing the heap for every module.
@@ -23,11 +25,15 @@ final class PythonBytecodeCompiler {
       Map.of("LC_ALL", "C.UTF-8", "MALLOC_TOP_PAD_", "67108864");
 
   private final PythonInterpreter interpreter;
-  private final Lazy<WorkerProcessPool> workers;
+  private final RequestResponseProcessPool workers;
 
   PythonBytecodeCompiler(PythonInterpreter interpreter) {
     this.interpreter = interpreter;
-    this.workers = new Lazy<>(() -> new WorkerProcessPool(compilerProcess("")));
+    this.workers =
+        new RequestResponseProcessPool(
+            Integer.MAX_VALUE,
+            IDLE_TIMEOUT,
+            () -> new RequestResponseProcessPool.WorkerSpec(compilerProcess("")));
   }
 
   /// Compiles Python modules to bytecode. Each output file is named after its module's position in
@@ -43,10 +49,10 @@ final class PythonBytecodeCompiler {
             + "\0"
             + String.join("\0", modules)
             + "\0\0";
-    if (programRunner.isHost()) {
-      return workers.get().run(batch);
-    }
     try {
+      if (programRunner.isHost()) {
+        return workers.send(batch, () -> {}).isEmpty();
+      }
       return programRunner
               .run(
                   compilerProcess(batch),
@@ -55,8 +61,10 @@ final class PythonBytecodeCompiler {
                       ProgramRunner.Mount.writable(outputFolder)))
               .exitCode()
           == 0;
-    } catch (TimeoutException _) {
+    } catch (EOFException | TimeoutException _) {
       return false;
+    } catch (InterruptedException _) {
+      throw ParallelTasks.cancelled("interrupted while compiling Python modules");
     }
   }
 

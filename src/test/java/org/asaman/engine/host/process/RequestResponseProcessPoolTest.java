@@ -3,6 +3,7 @@ package org.asaman.engine.host.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,26 +11,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-final class WorkerProcessPoolTest {
+final class RequestResponseProcessPoolTest {
   @TempDir Path folder;
 
   /// Creates a pool whose workers run each task as a shell command.
-  private WorkerProcessPool createPool(Duration timeout) {
+  private RequestResponseProcessPool createPool(Duration timeout) {
     String script = "echo $$ >> workers; while read -r task; do eval \"$task\"; echo; done";
-    return new WorkerProcessPool(
-        new ChildProcess(
-            List.of("/bin/sh", "-c", script),
-            Map.of("PATH", "/usr/bin:/bin"),
-            folder,
-            "",
-            timeout));
+    return new RequestResponseProcessPool(
+        1,
+        Duration.ofSeconds(3),
+        () ->
+            new RequestResponseProcessPool.WorkerSpec(
+                new ChildProcess(
+                    List.of("/bin/sh", "-c", script),
+                    Map.of("PATH", "/usr/bin:/bin"),
+                    folder,
+                    "",
+                    timeout)));
   }
 
   private List<String> readWorkerPids() throws IOException {
@@ -42,50 +47,49 @@ final class WorkerProcessPoolTest {
 
   @Test
   void reusesWorkerUntilIdleTimeout() throws Exception {
-    WorkerProcessPool pool = createPool(Duration.ofMinutes(5));
-    assertThat(pool.run("word=kept\n")).isTrue();
-    assertThat(pool.run("echo $word > said\n")).isTrue();
+    RequestResponseProcessPool pool = createPool(Duration.ofMinutes(5));
+    assertThat(pool.send("word=kept\n", () -> {})).isEmpty();
+    assertThat(pool.send("echo $word > said\n", () -> {})).isEmpty();
 
     assertThat(folder.resolve("said")).hasContent("kept");
     assertThat(readWorkerPids()).hasSize(1);
     while (firstWorker().isPresent()) {
       Thread.sleep(50);
     }
-    assertThat(pool.run(":\n")).isTrue();
+    assertThat(pool.send(":\n", () -> {})).isEmpty();
     assertThat(readWorkerPids()).hasSize(2);
   }
 
   @Test
-  void startsNewWorkerAfterOneDies() throws IOException {
-    WorkerProcessPool pool = createPool(Duration.ofMinutes(5));
-    assertThat(pool.run("exit\n")).isFalse();
-    assertThat(pool.run(":\n")).isTrue();
+  void startsNewWorkerAfterOneDies() throws Exception {
+    RequestResponseProcessPool pool = createPool(Duration.ofMinutes(5));
+    assertThatThrownBy(() -> pool.send("echo broken >&2; exit\n", () -> {}))
+        .isInstanceOf(EOFException.class)
+        .hasMessage("broken");
+    assertThat(pool.send(":\n", () -> {})).isEmpty();
     assertThat(readWorkerPids()).hasSize(2);
   }
 
   @Test
-  void killsWorkerOnTimeout() throws IOException {
-
-    assertThat(createPool(Duration.ofMillis(200)).run("exec sleep 3017\n")).isFalse();
+  void killsWorkerOnTimeout() {
+    assertThatThrownBy(() -> createPool(Duration.ofMillis(200)).send("exec sleep 3017\n", () -> {}))
+        .isInstanceOf(TimeoutException.class);
     assertThat(ProcessHandle.current().children())
         .noneMatch(child -> child.info().commandLine().orElse("").endsWith("sleep 3017"));
   }
 
   @Test
   void killsWorkerOnInterrupt() throws Exception {
-    FutureTask<Boolean> staysInterrupted =
-        new FutureTask<>(() -> {
-          assertThatThrownBy(() -> createPool(Duration.ofMinutes(5)).run(": > began; sleep 300\n"))
-              .isInstanceOf(CancellationException.class);
-          return Thread.interrupted();
-        });
-    Thread thread = Thread.ofPlatform().start(staysInterrupted);
+    FutureTask<String> request =
+        new FutureTask<>(
+            () -> createPool(Duration.ofMinutes(5)).send(": > began; sleep 300\n", () -> {}));
+    Thread thread = Thread.ofPlatform().start(request);
     while (!Files.exists(folder.resolve("began"))) {
       Thread.sleep(10);
     }
     thread.interrupt();
 
-    assertThat(staysInterrupted.get()).isTrue();
+    assertThatThrownBy(request::get).hasCauseInstanceOf(InterruptedException.class);
     assertThat(firstWorker()).isEmpty();
   }
 }
