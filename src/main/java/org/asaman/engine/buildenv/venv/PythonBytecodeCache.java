@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.python.PythonInterpreter;
@@ -44,8 +45,7 @@ final class PythonBytecodeCache {
 
   /// Adds `.pyc` files to the virtual environment in `folder`. If an identical module was compiled
   /// earlier, hard-links its `.pyc` file instead of compiling again.
-  void writeBytecode(BuildEnvironment environment, CachingSubfolderCreator folder)
-      throws IOException {
+  void writeBytecode(BuildEnvironment environment, ExtractionDirectory folder) throws IOException {
     List<BuildEnvironment.Entry.File> uncompiledModules = new ArrayList<>();
     for (BuildEnvironment.Entry.File module : modulesToCompile(environment)) {
       Path cachedPyc = pycBySourceDigest.get(module.content());
@@ -100,7 +100,7 @@ final class PythonBytecodeCache {
 
   /// Compiles the modules to `.pyc` files in `folder`. Skips modules that this Python version
   /// cannot compile, such as Python 2 code.
-  private void compile(CachingSubfolderCreator folder, List<BuildEnvironment.Entry.File> modules)
+  private void compile(ExtractionDirectory folder, List<BuildEnvironment.Entry.File> modules)
       throws IOException {
     try (ScratchFolder outputFolder = store.createScratchFolder("bytecode")) {
       boolean succeeded =

@@ -11,11 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.IOConsumer;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.python.PythonInterpreter;
@@ -124,18 +127,19 @@ final class VenvWriter {
   /// that folder. The folder is filled at a temporary path and then moved into place atomically.
   private Path writeFolder(
       String key, BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
-    CachingSubfolderCreator staging = new CachingSubfolderCreator(store.createTempFolder("tree"));
+    ExtractionDirectory staging = new ExtractionDirectory(store.createTempFolder("tree"));
     try {
       for (BuildEnvironment.Entry entry : subset.entries()) {
         writeEntry(entry, staging, reader);
       }
       for (String mountPoint : mountPoints) {
-        staging.createFolder(mountPoint);
+        staging.createFolders(mountPoint);
       }
       bytecodeCache.writeBytecode(subset, staging);
       FilePermissions.makeTraversable(staging.path());
-      for (Path subfolder : staging.folders()) {
-        FileTimeNormalizer.setFixedMtime(subfolder);
+      try (Stream<Path> subfolders =
+          Files.find(staging.path(), Integer.MAX_VALUE, (_, stat) -> stat.isDirectory())) {
+        IOConsumer.forEach(subfolders, FileTimeNormalizer::setFixedMtime);
       }
       Path folder =
           directoryCache(key).put(staging.path(), key, subset.fileDigests(staging.path()));
@@ -150,7 +154,7 @@ final class VenvWriter {
   }
 
   private void writeEntry(
-      BuildEnvironment.Entry entry, CachingSubfolderCreator folder, VenvFileReader reader)
+      BuildEnvironment.Entry entry, ExtractionDirectory folder, VenvFileReader reader)
       throws IOException {
     switch (entry) {
       case BuildEnvironment.Entry.Symlink(String path, String target) ->

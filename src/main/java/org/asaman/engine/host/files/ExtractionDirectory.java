@@ -45,4 +45,15 @@ public record ExtractionDirectory(Path path) {
       Path _ = FilePermissions.createPublicFolder(prepareFile(relativePath));
     }
   }
+
+  /// Creates `file` as a hard link to `existing`. Returns false if linking fails.
+  public boolean tryHardLink(String file, Path existing) throws IOException {
+    Path link = prepareFile(file);
+    try {
+      Files.createLink(link, existing);
+      return true;
+    } catch (IOException | UnsupportedOperationException _) {
+      return false;
+    }
+  }
 }

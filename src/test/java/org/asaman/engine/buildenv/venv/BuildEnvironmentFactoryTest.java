@@ -29,6 +29,7 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
@@ -201,7 +202,7 @@ class BuildEnvironmentFactoryTest {
               content,
               List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
       new PythonBytecodeCache(store, PYTHON)
-          .writeBytecode(environment, new CachingSubfolderCreator(venv));
+          .writeBytecode(environment, new ExtractionDirectory(venv));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
   }
@@ -453,10 +454,9 @@ class BuildEnvironmentFactoryTest {
       var plantedPyc =
           new BuildEnvironment.Entry.File(
               pyc.replace("pycache", "PYCACHE"), /* executable= */ false, module.content());
-      CachingSubfolderCreator maliciousFolder =
-          new CachingSubfolderCreator(store.createTempFolder("hostile"));
-      CachingSubfolderCreator cleanFolder =
-          new CachingSubfolderCreator(store.createTempFolder("other"));
+      ExtractionDirectory maliciousFolder =
+          new ExtractionDirectory(store.createTempFolder("hostile"));
+      ExtractionDirectory cleanFolder = new ExtractionDirectory(store.createTempFolder("other"));
       Files.createFile(maliciousFolder.prepareFile(pyc));
       Files.createFile(cleanFolder.prepareFile(module.path()));
       PythonBytecodeCache bytecodeCache = new PythonBytecodeCache(store, PYTHON);
