@@ -1,17 +1,12 @@
 package org.asaman.engine.buildenv.resolver;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.FileDependentResultCache;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -36,18 +31,10 @@ public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache fileCach
   /// Reads uv's default index URL from the output of `uv pip compile --help`. This works even
   /// without Python, a cache or network access.
   private String readUrlFromUvHelp() {
-    List<String> command = List.of(uv.toString(), "pip", "compile", "--help");
-    try {
-      Matcher matcher =
-          DEFAULT_INDEX_PATTERN.matcher(
-              new ChildProcess(command, Map.of(), Path.of(""), "", Duration.ofSeconds(30))
-                  .run()
-                  .stdout());
-      if (matcher.find()) {
-        return matcher.group(1);
-      }
-    } catch (IOException | TimeoutException e) {
-      throw UvRunner.launchError(uv, e);
+    Matcher matcher =
+        DEFAULT_INDEX_PATTERN.matcher(UvRunner.readOutput(uv, "pip", "compile", "--help"));
+    if (matcher.find()) {
+      return matcher.group(1);
     }
     throw new AsamanException(
         new Problem.BadTool(

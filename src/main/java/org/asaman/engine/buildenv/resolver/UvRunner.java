@@ -58,27 +58,28 @@ public record UvRunner(
       DiskCacheStore store,
       Supplier<IndexConfiguration> indexes,
       Map<String, String> environment) {
-    ChildProcess process =
-        new ChildProcess(
-            List.of(binary.toString(), "--version"),
-            Map.of("UV_NO_CONFIG", "1"),
-            store.root(),
-            "",
-            Duration.ofSeconds(30));
     String version =
         FileDependentResultCache.backedBy(store)
             .getOrRun(
                 "version of " + binary,
-                () -> {
-                  try {
-                    String output = process.run().stdout().strip();
-                    return new FileDependentResultCache.ProgramOutput(
-                        output, Optional.of(List.of(binary)));
-                  } catch (IOException | TimeoutException e) {
-                    throw launchError(binary, e);
-                  }
-                });
+                () ->
+                    new FileDependentResultCache.ProgramOutput(
+                        readOutput(binary, "--version").strip(), Optional.of(List.of(binary))));
     return new UvRunner(binary, version, store, indexes, environment);
+  }
+
+  /// Runs a uv command that only describes uv itself, and returns its stdout.
+  static String readOutput(Path binary, String... arguments) {
+    List<String> command =
+        Stream.concat(Stream.of(binary.toString()), Stream.of(arguments)).toList();
+    try {
+      return new ChildProcess(
+              command, Map.of("UV_NO_CONFIG", "1"), Path.of(""), "", Duration.ofSeconds(30))
+          .run()
+          .stdout();
+    } catch (IOException | TimeoutException e) {
+      throw launchError(binary, e);
+    }
   }
 
   /// Runs `uv pip compile` on the given requirements.
@@ -244,7 +245,7 @@ public record UvRunner(
     }
   }
 
-  static AsamanException launchError(Path binary, Exception e) {
+  private static AsamanException launchError(Path binary, Exception e) {
     return AsamanException.badTool(
         binary.toString(),
         Message.of("failed to start uv")
