@@ -22,8 +22,8 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Finds installed Python interpreters. On this machine, it searches `PATH` and the install folders
 /// of pyenv, uv and GitHub Actions. In a `--root` image, it searches `/opt/python`, where manylinux
@@ -170,10 +170,9 @@ record PythonDiscovery(
 
   /// Returns the paths that match `folder/glob/relativePath` and are executable or symlinks.
   private static Stream<Path> listMatching(Path folder, String glob, String relativePath) {
-    try (var entries =
-        Files.newDirectoryStream(FileAccessTracker.trackListing(folder, glob), glob)) {
-      List<Path> paths = new ArrayList<>();
-      entries.forEach(path -> paths.add(path.resolve(relativePath)));
+    try {
+      List<Path> paths = new ArrayList<>(DirectoryLister.glob(folder, glob));
+      paths.replaceAll(path -> path.resolve(relativePath));
       // Keep symlinks even if they look broken. An absolute symlink in an image resolves only
       // inside that image.
       paths.removeIf(path -> !Files.isSymbolicLink(path) && !Files.isExecutable(path));

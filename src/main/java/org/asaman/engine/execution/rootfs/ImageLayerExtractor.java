@@ -3,7 +3,6 @@ package org.asaman.engine.execution.rootfs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.DirectoryLister;
 
 /// Extracts one layer of a container image over the lower layers. Regular entries replace existing
 /// files. A whiteout entry, named `.wh.NAME`, deletes the file `NAME`.
@@ -109,10 +109,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   private void applyOpaqueWhiteout(String path) throws IOException {
     Path folder = rootfs.folder().resolve(path);
     if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
-        for (Path entry : entries) {
-          applyWhiteout(rootfs.folder().relativize(entry).toString());
-        }
+      for (Path entry : DirectoryLister.listUntracked(folder)) {
+        applyWhiteout(rootfs.folder().relativize(entry).toString());
       }
     }
   }

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.DirectoryLister;
 
 /// A cache directory that has passed two safety checks.
 ///
@@ -98,12 +98,9 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// Returns true if the folder is empty, ignoring `lost+found`, `.gitkeep` and the temporary files
   /// of concurrent runs.
   private static boolean isEmpty(Path root) throws IOException {
-    try (Stream<Path> entries = Files.list(root)) {
-      return entries
-          .map(entry -> String.valueOf(entry.getFileName()))
-          .allMatch(
-              name -> name.startsWith(AtomicFile.TEMP_PREFIX) || IGNORED_NAMES.contains(name));
-    }
+    return DirectoryLister.listUntracked(root).stream()
+        .map(entry -> String.valueOf(entry.getFileName()))
+        .allMatch(name -> name.startsWith(AtomicFile.TEMP_PREFIX) || IGNORED_NAMES.contains(name));
   }
 
   private static boolean hasTagFile(Path root) throws IOException {

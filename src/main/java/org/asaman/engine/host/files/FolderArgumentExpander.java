@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.DirectoryLister;
 
 /// Expands a folder given on the command line into the files it contains.
 public final class FolderArgumentExpander {
@@ -16,12 +16,11 @@ public final class FolderArgumentExpander {
   /// Returns the files in `folder` that match `pattern`, sorted. Throws if none matches. In a
   /// shared folder such as `/tmp`, also throws if a file belongs to an untrusted user.
   public static List<Path> listMatching(Path folder, Pattern pattern, String noMatchMessage) {
-    try (Stream<Path> entries = Files.list(folder)) {
+    try {
       List<Path> files =
-          entries
+          DirectoryLister.listUntracked(folder).stream()
               .filter(
                   file -> pattern.matcher(file.toString()).matches() && Files.isRegularFile(file))
-              .sorted()
               .toList();
       if (files.isEmpty()) {
         throw AsamanException.badFile(
