@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Encodes and decodes PEM blocks, which start with a line such as `-----BEGIN PUBLIC KEY-----`.
-final class PemCodec {
+public final class PemCodec {
   private static final Pattern BLOCK_PATTERN =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s([^-]*)-----END \\1-----");
 
   private PemCodec() {}
 
-  static String encode(String label, byte[] content) {
+  public static String encode(String label, byte[] content) {
     String body =
         Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(content);
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";

@@ -7,6 +7,7 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -167,8 +168,6 @@ public sealed interface BuildBackendResponse {
   }
 
   static String abbreviate(String text) {
-    return text.length() > MAX_DISPLAYED_CHARS
-        ? text.substring(0, MAX_DISPLAYED_CHARS) + "…"
-        : text;
+    return DisplayTextSanitizer.truncate(text, MAX_DISPLAYED_CHARS);
   }
 }

@@ -10,6 +10,7 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -62,13 +63,8 @@ record RemoteBuildResultDownloader(
 
   private void addOutput(
       Map<String, OutputFile> outputs, String path, Digest digest, boolean executable) {
-    for (String segment : path.split("/", -1)) {
-      if (segment.isEmpty()
-          || segment.equals(".")
-          || segment.equals("..")
-          || segment.indexOf('\0') >= 0) {
-        throw invalidResponse("an output file has the unsafe path '" + path + "'");
-      }
+    if (!ArchiveMemberPaths.hasOnlyPlainSegments(path) || path.indexOf('\0') >= 0) {
+      throw invalidResponse("an output file has the unsafe path '" + path + "'");
     }
     outputs.put(path, new OutputFile(path, digest, executable));
     long totalBytes = outputs.values().stream().mapToLong(file -> file.digest().size()).sum();

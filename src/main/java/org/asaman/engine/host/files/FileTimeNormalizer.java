@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,7 +45,8 @@ public final class FileTimeNormalizer {
             && Files.isRegularFile(file)) {
           Path module = folder.resolveSibling(matcher.group(1) + ".py");
           readSourceMtime(file)
-              .ifPresent(time -> moduleMtimes.merge(module, time, FileTimeNormalizer::later));
+              .ifPresent(time ->
+                  moduleMtimes.merge(module, time, BinaryOperator.maxBy(FileTime::compareTo)));
         }
       }
     }
@@ -66,10 +68,6 @@ public final class FileTimeNormalizer {
               FileTime.from(Instant.ofEpochSecond(Integer.toUnsignedLong(buffer.getInt(8)))))
           : Optional.empty();
     }
-  }
-
-  private static FileTime later(FileTime first, FileTime second) {
-    return first.compareTo(second) < 0 ? second : first;
   }
 
   /// Sets the mtime of one file or folder to [#FIXED_MTIME]. Do not use this on a `.py` file with a

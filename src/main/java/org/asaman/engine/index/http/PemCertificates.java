@@ -14,7 +14,6 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.formats.evidence.PemCodec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -69,14 +69,11 @@ final class PemCertificates {
 
   static Path write(List<Certificate> certificates, Path file) {
     try {
-      List<String> lines = new ArrayList<>();
+      StringBuilder text = new StringBuilder();
       for (Certificate certificate : certificates) {
-        lines.add("-----BEGIN CERTIFICATE-----");
-        lines.add(
-            Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded()));
-        lines.add("-----END CERTIFICATE-----");
+        text.append(PemCodec.encode("CERTIFICATE", certificate.getEncoded()));
       }
-      return Files.write(file, lines);
+      return Files.writeString(file, text);
     } catch (IOException e) {
       throw AsamanException.badFile(
           file,

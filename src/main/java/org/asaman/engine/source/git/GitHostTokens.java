@@ -1,11 +1,9 @@
 package org.asaman.engine.source.git;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
@@ -45,10 +43,10 @@ final class GitHostTokens {
   /// Adds variables to `environment` that make git authenticate to `server` with the user's token.
   /// Command-line arguments are avoided, because other users can read them.
   void addBasicAuth(Map<String, String> environment, String server) {
-    String encodedCredentials =
-        Base64.getEncoder()
-            .encodeToString(credentialsByServer.getOrDefault(server, "").getBytes(UTF_8));
-    addAuthorizationHeader(environment, server, "Basic " + encodedCredentials);
+    addAuthorizationHeader(
+        environment,
+        server,
+        HttpProxySelector.basicAuthHeader(credentialsByServer.getOrDefault(server, "")));
   }
 
   /// Adds environment variables that make git send an `Authorization: Bearer` header to `apiUrl`.
