@@ -80,11 +80,7 @@ public sealed interface ProgressEvent {
   record WheelReplaced(String fileName) implements ProgressEvent {}
 
   /// A warning for the user. The command continues.
-  record Warning(Message message) implements ProgressEvent {
-    public Warning(String summary, Hint... hints) {
-      this(Message.of(summary, hints));
-    }
-  }
+  record Warning(Message message) implements ProgressEvent {}
 
   /// Signals that this run's result must not be cached. The next run could give a different result
   /// even with unchanged input files.

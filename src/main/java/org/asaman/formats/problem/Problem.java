@@ -218,11 +218,7 @@ public sealed interface Problem {
 
   /// A pinned build input, such as a tool version in the build lock, is invalid. It contradicts the
   /// package's source, the user's settings or the package index.
-  record InvalidPin(PinnedBuildInputsFile file, Message message) implements Problem {
-    public InvalidPin(PinnedBuildInputsFile file, String summary, Hint... hints) {
-      this(file, Message.of(summary, hints));
-    }
-  }
+  record InvalidPin(PinnedBuildInputsFile file, Message message) implements Problem {}
 
   /// A generated file that is out of date. `differences` lists what regenerating it would change.
   record Outdated(String file, Message message, List<String> differences) implements Problem {

@@ -44,7 +44,7 @@ class ConsoleTest {
     console.printProblem(new Problem.BadFile(unsafeText, unsafeText, Hint.of(unsafeText)));
     try (ProgressDisplay progress = ProgressDisplay.createPlainText(console, true)) {
       progress.onEvent(new ProgressEvent.Note(unsafeText));
-      progress.onEvent(new ProgressEvent.Warning(unsafeText));
+      progress.onEvent(new ProgressEvent.Warning(Message.of(unsafeText)));
       progress.onEvent(new ProgressEvent.Phase(unsafeText, "build"));
       progress.onEvent(
           new ProgressEvent.Finished(unsafeText, ProgressEvent.Outcome.BUILT, unsafeText));
