@@ -264,25 +264,15 @@ public sealed interface Problem {
         Message message,
         List<String> logExcerpt,
         String logPath,
-        Optional<SuggestedBuildSettings> suggestedSettings,
-        boolean sourceIncomplete) {
+        Optional<SuggestedBuildSettings> suggestedSettings) {
       this(
           subject,
           message,
           logExcerpt,
           logPath,
           suggestedSettings,
-          sourceIncomplete,
+          /* sourceIncomplete= */ false,
           FailedBuildDirectory.NotKept.NOT_APPLICABLE);
-    }
-
-    public BuildFailed(
-        String subject,
-        Message message,
-        List<String> logExcerpt,
-        String logPath,
-        Optional<SuggestedBuildSettings> suggestedSettings) {
-      this(subject, message, logExcerpt, logPath, suggestedSettings, /* sourceIncomplete= */ false);
     }
 
     /// Creates a failure that has no log and no suggested settings.

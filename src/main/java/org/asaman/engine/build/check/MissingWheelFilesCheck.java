@@ -12,6 +12,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.problem.FailedBuildDirectory;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -60,7 +61,8 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
               List.of(),
               "",
               Optional.empty(),
-              /* sourceIncomplete= */ true));
+              /* sourceIncomplete= */ true,
+              FailedBuildDirectory.NotKept.NOT_APPLICABLE));
     }
     // Warn if an optional extension failed to compile, except in two cases. If an extension module
     // of the published wheel is missing, another warning already quotes the error. A hermetic build
