@@ -21,6 +21,8 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.VerificationCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
@@ -221,8 +223,8 @@ public final class VerificationJsonFormatter {
       Optional<String> tag,
       Optional<String> branch,
       @JsonProperty("compare-url") Optional<String> compareUrl,
-      Optional<SizeJson> size,
-      List<RemarkJson> news,
+      Optional<UpdateDescription.Size> size,
+      List<UpdateRemark> news,
       List<String> wheels,
       List<FileJson> files) {
     record FileJson(
@@ -231,10 +233,6 @@ public final class VerificationJsonFormatter {
         String result,
         String reason,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> rule) {}
-
-    record SizeJson(int files, long added, long removed) {}
-
-    record RemarkJson(String kind, String subject) {}
 
     static UpdateRowJson of(UpdateRow row) {
       Optional<GitRepositoryCheckResult.SourceRevision> source = row.source();
@@ -249,12 +247,8 @@ public final class VerificationJsonFormatter {
           source.flatMap(revision -> revision.tag()),
           source.flatMap(revision -> revision.branch()),
           row.compareUrl(),
-          row.description()
-              .size()
-              .map(size -> new SizeJson(size.files(), size.addedLines(), size.removedLines())),
-          row.description().remarks().stream()
-              .map(remark -> new RemarkJson(remark.kind().toString(), remark.subject()))
-              .toList(),
+          row.description().size(),
+          row.description().remarks(),
           row.wheels().stream()
               .map(wheel -> wheel.result().artifact().filename())
               .filter(name -> !name.isEmpty())

@@ -1,5 +1,6 @@
 package org.asaman.proof.result;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,10 @@ public record UpdateDescription(
     Optional<GitRepositoryCheckResult.RepositoryProblem> unreadSubmodule) {
 
   /// The number of files and lines that an update adds, changes or removes, ignoring `.dist-info`.
-  public record Size(int files, long addedLines, long removedLines) {}
+  public record Size(
+      int files,
+      @JsonProperty("added") long addedLines,
+      @JsonProperty("removed") long removedLines) {}
 
   /// Describes an update whose files could not be read.
   public static UpdateDescription ofUnread(boolean isNewPackage) {
