@@ -96,7 +96,7 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
   }
 
   RepeatableVerifyArguments repeatableArguments() {
-    return new RepeatableVerifyArguments(parseResult(), readDefaultArguments());
+    return new RepeatableVerifyArguments(formatMatchedOptions(), readDefaultArguments());
   }
 
   protected static void createDirectory(Path directory, Hint hint) {

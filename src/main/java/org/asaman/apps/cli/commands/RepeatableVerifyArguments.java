@@ -10,14 +10,13 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
 
 /// Selects the arguments of `asaman verify` or `asaman evidence` to repeat in a suggested command.
 ///
+/// @param options the parsed options, such as `--jobs=4`
 /// @param defaults the options to omit because they come from the project's settings, such as
 ///   `--python=3.12`
-record RepeatableVerifyArguments(ParseResult parsed, List<String> defaults) {
+record RepeatableVerifyArguments(List<String> options, List<String> defaults) {
   /// The options to leave out of a suggested command: those that write files or format the output.
   private static final Set<String> OMITTED_OPTIONS =
       Set.of(
@@ -60,17 +59,12 @@ record RepeatableVerifyArguments(ParseResult parsed, List<String> defaults) {
 
   private List<String> format(List<String> targets, Predicate<String> filter) {
     List<String> arguments = new ArrayList<>(targets);
-    for (OptionSpec option : parsed.matchedOptionsSet()) {
-      String name = option.longestName();
-      if (OMITTED_OPTIONS.contains(name) || !filter.test(name)) {
-        continue;
-      }
-      if (option.arity().max() == 0) {
-        arguments.add(name);
-      } else {
-        option.originalStringValues().stream()
-            .filter(value -> !defaults.contains(name + "=" + value))
-            .forEach(value -> arguments.addAll(List.of(name, value)));
+    for (String option : options) {
+      List<String> nameAndValue = List.of(option.split("=", 2));
+      String name = nameAndValue.getFirst();
+      boolean hasDefaultValue = nameAndValue.size() > 1 && defaults.contains(option);
+      if (!OMITTED_OPTIONS.contains(name) && filter.test(name) && !hasDefaultValue) {
+        arguments.addAll(nameAndValue);
       }
     }
     return arguments.stream().map(SecretRedactor::redact).toList();
