@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.IOUtils;
 
 /// Sends text, files, redirects and errors as HTTP responses.
 final class HttpResponseSender {
@@ -92,12 +92,9 @@ final class HttpResponseSender {
         response.send();
         return;
       }
-      try (OutputStream out = response.outputStream();
-          WritableByteChannel channel = Channels.newChannel(out)) {
-        long bytesSent = 1;
-        for (long position = start; position < end && bytesSent > 0; position += bytesSent) {
-          bytesSent = file.transferTo(position, Math.min(end - position, 1 << 16), channel);
-        }
+      try (OutputStream out = response.outputStream()) {
+        IOUtils.copyLarge(
+            Channels.newInputStream(file.position(start)), out, 0, end - start, new byte[1 << 16]);
       }
     }
   }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressEvent.Outcome;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.AttributedString;
@@ -218,10 +219,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
     redrawScheduler.shutdownNow();
     display.update(List.of(), 0);
     terminal.flush();
-    try {
-      terminal.close();
-    } catch (IOException _) {
-      // The terminal has disconnected, so there is nowhere to report the error.
-    }
+    // If this fails, the terminal has disconnected, so there is nowhere to report the error.
+    ExceptionTranslator.runQuietly(terminal::close);
   }
 }

@@ -2,15 +2,14 @@ package org.asaman.proof.service.cache;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.util.AbstractList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.zip.InflaterInputStream;
+import org.apache.commons.io.function.Uncheck;
 import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.proof.result.WheelFileOrigin;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,11 +29,8 @@ final class CompactListOfWheelFileOrigins extends AbstractList<WheelFileOrigin> 
 
   static String compress(List<WheelFileOrigin> memberSources) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try {
-      ZlibWriter.write(JsonMapper.shared().writeValueAsBytes(memberSources), bytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(
+        () -> ZlibWriter.write(JsonMapper.shared().writeValueAsBytes(memberSources), bytes));
     return Base64.getEncoder().encodeToString(bytes.toByteArray());
   }
 
