@@ -21,19 +21,6 @@ public record SbomPythonPackage(
     Optional<Path> file,
     Optional<GitRepositoryCheckResult> repositoryCheck,
     List<AppliedPatch> patches) {
-  /// Creates a package without patches.
-  public SbomPythonPackage(
-      String name,
-      String version,
-      String sha256,
-      Optional<Path> file,
-      Optional<GitRepositoryCheckResult> repositoryCheck) {
-    this(name, version, sha256, file, repositoryCheck, List.of());
-  }
-
-  public SbomPythonPackage withPatches(List<AppliedPatch> newPatches) {
-    return new SbomPythonPackage(name, version, sha256, file, repositoryCheck, newPatches);
-  }
 
   /// Returns the package URL. That of a patched wheel includes its hash, so that a VEX statement
   /// about it does not apply to the published release.

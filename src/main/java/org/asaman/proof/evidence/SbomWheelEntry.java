@@ -29,10 +29,6 @@ public record SbomWheelEntry(
     List<MesonWrapArchive> mesonWraps,
     List<BuildRecord.Graft> bundledLibraries,
     boolean isPublished) {
-  /// Creates an SBOM entry for a wheel whose sdist and build inputs are unknown.
-  public static SbomWheelEntry withoutBuildInputs(SbomPythonPackage wheel, boolean isPublished) {
-    return withoutBuildInputs(wheel, Optional.empty(), isPublished);
-  }
 
   /// Creates an SBOM entry for a wheel whose build dependencies and libraries are unknown because
   /// it was not rebuilt.

@@ -35,6 +35,7 @@ public final class LockedBuilds {
   public static SbomWheelEntry describe(
       PlannedWheel planned, Hash hash, Set<String> unconfirmedFixes) {
     Release release = planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease);
+    ProjectConfig config = planned.target().input().config();
     SbomPythonPackage wheel =
         new SbomPythonPackage(
             release.name().value(),
@@ -44,17 +45,17 @@ public final class LockedBuilds {
                 .wheel()
                 .filter(file -> file.exists() && file.hash().equals(hash))
                 .map(WheelFile::file),
-            Optional.empty());
+            Optional.empty(),
+            planned.entry().stream()
+                .flatMap(entry -> patches(entry, config).stream())
+                .map(patch -> patch.withoutFixes(unconfirmedFixes))
+                .toList());
     BuildLock lock = planned.buildLock();
-    ProjectConfig config = planned.target().input().config();
     return planned
         .entry()
         .map(entry ->
             new SbomWheelEntry(
-                wheel.withPatches(
-                    patches(entry, config).stream()
-                        .map(patch -> patch.withoutFixes(unconfirmedFixes))
-                        .toList()),
+                wheel,
                 SbomWheelEntry.describeSdist(entry.sdist()),
                 tools(entry, lock, config),
                 lock.toolchain()
@@ -65,7 +66,7 @@ public final class LockedBuilds {
                 entry.pins().wraps(),
                 List.of(),
                 false))
-        .orElseGet(() -> SbomWheelEntry.withoutBuildInputs(wheel, true));
+        .orElseGet(() -> SbomWheelEntry.withoutBuildInputs(wheel, Optional.empty(), true));
   }
 
   private static List<AppliedPatch> patches(LockedPackage entry, ProjectConfig config) {
@@ -78,7 +79,7 @@ public final class LockedBuilds {
       LockedPackage entry, BuildLock lock, ProjectConfig config) {
     return Stream.concat(Stream.of(entry), lock.sourceBuildEntries(entry.release()))
         .flatMap(user -> lock.toolPins(user).stream())
-        .map(pin -> tool(pin, lock).withPatches(toolPatches(pin.release(), lock, config)))
+        .map(pin -> tool(pin, lock, config))
         .distinct()
         .toList();
   }
@@ -99,7 +100,8 @@ public final class LockedBuilds {
   }
 
   /// A build tool gets a hash only if the lock allows a single wheel of it.
-  private static SbomPythonPackage tool(PinnedBuildRequirement pin, BuildLock lock) {
+  private static SbomPythonPackage tool(
+      PinnedBuildRequirement pin, BuildLock lock, ProjectConfig config) {
     List<String> hashes =
         lock.filesFor(pin).orElse(List.of()).stream()
             .filter(DistributionFile::isWheel)
@@ -110,6 +112,7 @@ public final class LockedBuilds {
         pin.version().toString(),
         hashes.size() == 1 ? hashes.getFirst() : "",
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        toolPatches(pin.release(), lock, config));
   }
 }

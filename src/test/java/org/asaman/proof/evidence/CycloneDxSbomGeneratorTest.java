@@ -69,7 +69,7 @@ final class CycloneDxSbomGeneratorTest {
         zip.write(member.getValue());
       }
     }
-    return new SbomPythonPackage(name, "1", "", Optional.of(file), Optional.empty());
+    return new SbomPythonPackage(name, "1", "", Optional.of(file), Optional.empty(), List.of());
   }
 
   private static JsonNode findComponent(JsonNode document, String name) {
@@ -130,6 +130,7 @@ final class CycloneDxSbomGeneratorTest {
         SbomWheelEntry.withoutBuildInputs(
             createWheel(
                 "a", "", "{", Map.of("a/fast.so", module, "a.libs/libpq-0123abcd.so.5.16", module)),
+            Optional.empty(),
             true);
 
     JsonNode document = generateSbom(wheel);
@@ -237,7 +238,9 @@ final class CycloneDxSbomGeneratorTest {
         Map.of("a.libs/libexpat-0123abcd.so.1", expat, "a.libs/libpq-0123abcd.so.5", client);
 
     JsonNode document =
-        generateSbom(SbomWheelEntry.withoutBuildInputs(createWheel("a", "", "", files), true));
+        generateSbom(
+            SbomWheelEntry.withoutBuildInputs(
+                createWheel("a", "", "", files), Optional.empty(), true));
 
     assertThat(findComponent(document, "expat").path("version").asString()).isEqualTo("2.7.1");
   }
@@ -254,6 +257,7 @@ final class CycloneDxSbomGeneratorTest {
     SbomWheelEntry wheel =
         SbomWheelEntry.withoutBuildInputs(
             createWheel("a", "", embeddedSbom, Map.of("a.libs/libssl-0123abcd.so.3", new byte[1])),
+            Optional.empty(),
             true);
 
     JsonNode document = generateSbom(wheel);
@@ -302,13 +306,12 @@ final class CycloneDxSbomGeneratorTest {
     List<RegistryCrate> crates = List.of(new RegistryCrate("serde", "1", HASH));
     SbomPythonPackage patched =
         new SbomPythonPackage(
-                "a",
-                "1",
-                HASH,
-                createWheel("a", "", embeddedSbom, Map.of()).file(),
-                Optional.empty())
-            .withPatches(
-                List.of(new AppliedPatch("my fixes/#1.patch", HASH, List.of("CVE-2099-1"))));
+            "a",
+            "1",
+            HASH,
+            createWheel("a", "", embeddedSbom, Map.of()).file(),
+            Optional.empty(),
+            List.of(new AppliedPatch("my fixes/#1.patch", HASH, List.of("CVE-2099-1"))));
     SbomWheelEntry[] wheels = {
       withBuildInputs(patched, List.of(), crates),
       withBuildInputs(createWheel("b", "", embeddedSbom, Map.of()), List.of(), crates)
@@ -340,9 +343,12 @@ Requires-Dist: absent; extra ~= 'odd'
 """;
     JsonNode document =
         generateSbom(
-            SbomWheelEntry.withoutBuildInputs(createWheel("web", metadata, "", Map.of()), false),
-            SbomWheelEntry.withoutBuildInputs(createWheel("driver", "", "", Map.of()), false),
-            SbomWheelEntry.withoutBuildInputs(createWheel("linter", "", "", Map.of()), false));
+            SbomWheelEntry.withoutBuildInputs(
+                createWheel("web", metadata, "", Map.of()), Optional.empty(), false),
+            SbomWheelEntry.withoutBuildInputs(
+                createWheel("driver", "", "", Map.of()), Optional.empty(), false),
+            SbomWheelEntry.withoutBuildInputs(
+                createWheel("linter", "", "", Map.of()), Optional.empty(), false));
     assertThat(listDependencies(document, "pkg:pypi/web@1#")).containsExactly("pkg:pypi/driver@1");
     assertThat(listDependencies(document, "application"))
         .containsExactly("pkg:pypi/linter@1", "pkg:pypi/web@1");
@@ -359,7 +365,7 @@ Requires-Dist: absent; extra ~= 'odd'
         findComponent(
             generateSbom(
                 SbomWheelEntry.withoutBuildInputs(
-                    createWheel("a", "", embeddedSbom, Map.of()), true)),
+                    createWheel("a", "", embeddedSbom, Map.of()), Optional.empty(), true)),
             "odd");
     assertThat(malformedComponent.propertyNames())
         .containsExactlyInAnyOrder("type", "name", "licenses", "bom-ref");
@@ -377,7 +383,7 @@ Requires-Dist: absent; extra ~= 'odd'
     JsonNode document =
         generateSbom(
             withBuildInputs(
-                new SbomPythonPackage("a", "1", "", Optional.empty(), Optional.empty()),
+                new SbomPythonPackage("a", "1", "", Optional.empty(), Optional.empty(), List.of()),
                 toolchain,
                 List.of()));
 

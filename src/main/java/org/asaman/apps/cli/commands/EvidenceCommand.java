@@ -181,9 +181,9 @@ public final class EvidenceCommand extends VerifyCommand {
       SortedSet<String> failedDownloads)
       implements AuditEvidenceArchiveWriter.SdistFetcher {
     SbomPythonPackage downloadBuildDependency(
-        String name, String version, String fileName, String sha256) {
+        String name, String version, String fileName, String sha256, List<AppliedPatch> patches) {
       Optional<Path> file = fetch(name, fileName, sha256, Optional.empty());
-      return new SbomPythonPackage(name, version, sha256, file, Optional.empty());
+      return new SbomPythonPackage(name, version, sha256, file, Optional.empty(), patches);
     }
 
     @Override
@@ -263,12 +263,13 @@ public final class EvidenceCommand extends VerifyCommand {
                 .findLocallyBuiltWheel(wheel)
                 .map(WheelWithBuildRecord::wheel)
                 .or(() -> downloader.fetch(name, filename, sha256, Optional.empty())),
-            wheel.repositoryCheck());
+            wheel.repositoryCheck(),
+            record.map(found -> wheelPatches(found, config, downloader.store())).orElse(List.of()));
     boolean isPublished = attestationWriter.isDownloadedWheelInWheelhouse(wheel);
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
       return new SbomWheelEntry(
-          sbomPackage.withPatches(wheelPatches(record.get(), config, downloader.store())),
+          sbomPackage,
           Optional.of(
               new RebuildRecipe.PublishedFile(
                   inputs.sdist().filename(),
@@ -276,10 +277,12 @@ public final class EvidenceCommand extends VerifyCommand {
                   record.get().run().sdistUrl().map(URI::create))),
           inputs.buildRequirements().stream()
               .map(tool ->
-                  downloader
-                      .downloadBuildDependency(
-                          tool.name(), tool.version(), tool.filename(), tool.sha256())
-                      .withPatches(toolPatches(tool, config)))
+                  downloader.downloadBuildDependency(
+                      tool.name(),
+                      tool.version(),
+                      tool.filename(),
+                      tool.sha256(),
+                      toolPatches(tool, config)))
               .toList(),
           inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
               .map(CondaPackage::parse)
@@ -302,7 +305,7 @@ public final class EvidenceCommand extends VerifyCommand {
         recipe.tools().stream()
             .map(tool ->
                 downloader.downloadBuildDependency(
-                    tool.name(), tool.version(), tool.filename(), tool.sha256()))
+                    tool.name(), tool.version(), tool.filename(), tool.sha256(), List.of()))
             .toList(),
         recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
         List.of(),
