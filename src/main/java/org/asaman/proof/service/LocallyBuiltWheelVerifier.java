@@ -308,7 +308,8 @@ record LocallyBuiltWheelVerifier(
             Optional.empty(),
             Optional.empty(),
             rebuildResult.rebuilds().size(),
-            rebuildResult.duration()),
+            rebuildResult.duration(),
+            Optional.empty()),
         rebuildResult.buildRecord().filter(_ -> matchesRebuild));
   }
 

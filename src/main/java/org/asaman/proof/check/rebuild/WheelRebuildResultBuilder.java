@@ -154,6 +154,7 @@ final class WheelRebuildResultBuilder {
                     rebuild -> RebuiltWheelInfo.of(rebuild.comparison().rebuiltWheel())),
                 suggestedImage,
                 attemptCount,
-                Duration.ofNanos(System.nanoTime() - startNanos)));
+                Duration.ofNanos(System.nanoTime() - startNanos),
+                Optional.empty()));
   }
 }

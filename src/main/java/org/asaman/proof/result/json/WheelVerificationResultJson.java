@@ -204,7 +204,8 @@ public record WheelVerificationResultJson(
             rebuilt,
             image,
             tries,
-            Duration.ofMillis(Math.round(seconds * 1000))),
+            Duration.ofMillis(Math.round(seconds * 1000)),
+            Optional.empty()),
         new WheelPublicationInfo(
             published
                 .map(matchesPublishedFile ->
