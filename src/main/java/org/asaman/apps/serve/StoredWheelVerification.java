@@ -126,16 +126,13 @@ public record StoredWheelVerification(
     }
     GitRepositoryCheckResult check = repositoryResult.get();
     String detail =
-        check.status() == GitRepositoryCheckResult.Status.VERIFIED
-            ? check.source().orElseThrow().repositoryUrl()
-            : check.summary();
+        check.isVerified() ? check.source().orElseThrow().repositoryUrl() : check.summary();
     return (summary.isEmpty() ? "" : summary + "; ") + check.label() + ": " + detail;
   }
 
   /// Returns the result of comparing the release with its Git repository, or empty if that
   /// comparison passed or did not run.
   Optional<GitRepositoryCheckResult> failedRepositoryCheck() {
-    return repositoryResult.filter(
-        checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED);
+    return repositoryResult.filter(checkResult -> !checkResult.isVerified());
   }
 }

@@ -117,9 +117,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
       Optional<TrustedBuilderResults.AttestationStoreFile> rebuildAttestation,
       Optional<TrustedBuilderResults> otherBuilderResults,
       Optional<GitRepositoryCheckResult> repositoryCheck) {
-    if (repositoryCheck
-        .filter(checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED)
-        .isPresent()) {
+    if (repositoryCheck.filter(checkResult -> !checkResult.isVerified()).isPresent()) {
       deleteVerificationSummary(wheel);
       return;
     }

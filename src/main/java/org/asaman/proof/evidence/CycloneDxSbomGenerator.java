@@ -392,7 +392,7 @@ public final class CycloneDxSbomGenerator {
     // them as facts.
     checkResult
         .source()
-        .filter(_ -> checkResult.status() == GitRepositoryCheckResult.Status.VERIFIED)
+        .filter(_ -> checkResult.isVerified())
         .ifPresent(source -> {
           if (source.repositoryUrl().contains("://")) {
             ObjectNode _ = addReference(component, "vcs", source.repositoryUrl());
