@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.ClasspathResources;
-import org.asaman.proof.evidence.SharedHtmlStylesheet;
 
 /// Renders a report as a self-contained HTML page. The page embeds the report's JSON and the
 /// JavaScript that displays it.
@@ -36,7 +35,9 @@ public final class HtmlReportFormatter {
   }
 
   public static String readStylesheet() {
-    return SharedHtmlStylesheet.loadCss() + ClasspathResources.text("apps/report/page.css");
+    // `base.css` has the colours, fonts and page header that attestation pages use too.
+    return ClasspathResources.text("proof/evidence/base.css")
+        + ClasspathResources.text("apps/report/page.css");
   }
 
   private static String renderPage(String json, String formAction) {

@@ -49,7 +49,7 @@ record AttestationHtmlPageFormatter(
     return ClasspathResources.text("proof/evidence/evidence.html")
         .formatted(
             escapeHtml(title),
-            SharedHtmlStylesheet.loadCss(),
+            ClasspathResources.text("proof/evidence/base.css"),
             "../".repeat(pathSegments.size()) + INDEX_FILE_NAME,
             pathSegments.isEmpty()
                 ? ""

@@ -6,6 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -20,17 +21,16 @@ import org.asaman.sync.plan.SyncPlan;
 /// Builds a wheel from modified source code, so that a check can compare it with the real wheel.
 /// The build uses the tools that the build lock pins.
 public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
-  /// A check that runs builds through `comparison`, which is valid only until the check returns.
-  public interface Task<T> {
-    T run(ComparisonBuild comparison) throws InterruptedException;
-  }
 
-  /// Builds the unmodified wheel unless it is cached, and then runs `task`.
+  /// Builds the unmodified wheel unless it is cached, and then runs `task`. The comparison that
+  /// `task` receives is valid only until `task` returns.
   ///
   /// @throws AsamanException if this machine cannot reproduce the project's wheel, or if `task`
   ///   throws
-  public <T> T run(PlannedWheel planned, Task<T> task) throws InterruptedException {
-    return runWithBuilder(planned, (builder, wheel) -> task.run(builder.newComparison(wheel)));
+  public <T> T run(
+      PlannedWheel planned, ParallelTasks.InterruptibleFunction<ComparisonBuild, T> task)
+      throws InterruptedException {
+    return runWithBuilder(planned, (builder, wheel) -> task.apply(builder.newComparison(wheel)));
   }
 
   <T> T runWithBuilder(PlannedWheel planned, SingleTargetBuildPlan.ComparisonTask<T> task)

@@ -18,16 +18,8 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 
 /// Reads and writes `asaman-accepted.toml`, which lists the verification findings that the user has
 /// reviewed and accepted.
-public final class AcceptedFindingsStore {
-  private record ProjectFindings(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
-
-  private final List<ProjectFindings> projects;
-  private final VerificationPolicy policy;
-
-  private AcceptedFindingsStore(List<ProjectFindings> projects, VerificationPolicy policy) {
-    this.projects = List.copyOf(projects);
-    this.policy = policy;
-  }
+public record AcceptedFindingsStore(List<ProjectFindings> projects, VerificationPolicy policy) {
+  record ProjectFindings(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
 
   /// Reads the `asaman-accepted.toml` of each project that is being verified.
   ///
@@ -51,7 +43,7 @@ public final class AcceptedFindingsStore {
       projects.add(
           new ProjectFindings(projectInputs, file, AcceptedFindingsFile.read(file).findings()));
     }
-    return new AcceptedFindingsStore(projects, policy);
+    return new AcceptedFindingsStore(List.copyOf(projects), policy);
   }
 
   /// Creates the policies that decide which wheels pass verification. An accepted finding applies
