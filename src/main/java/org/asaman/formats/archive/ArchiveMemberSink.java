@@ -9,8 +9,7 @@ import java.io.InputStream;
 /// no `.` or `..` segment. None of its parents is a file or symlink. In
 /// [ArchiveValidationMode#SOURCE] mode, no two paths differ only in case or Unicode form.
 ///
-/// An archive need not list parent folders: `a/b.txt` can arrive without `a`. A sink that
-/// implements only [#file] ignores folders and links.
+/// An archive need not list parent folders: `a/b.txt` can arrive without `a`.
 public interface ArchiveMemberSink {
   default void directory(String path) {}
 
@@ -21,7 +20,7 @@ public interface ArchiveMemberSink {
   ///
   /// For a source archive, `target` is already validated: it is relative, and stays inside the
   /// top-level folder, such as `demo-1.0/`. For a root file system, `target` may point anywhere.
-  default void symlink(String path, String target) {}
+  void symlink(String path, String target);
 
   /// Receives a tar member's mode, owner and timestamp. Called just before [#file], [#directory] or
   /// a link method receives that member. Not called for ZIP archives.
@@ -31,5 +30,5 @@ public interface ArchiveMemberSink {
   default void zipMetadata(ZipMember member) {}
 
   /// Receives a hard link to `target`, a regular file that appeared earlier in the archive.
-  default void hardLink(String path, String target) {}
+  void hardLink(String path, String target);
 }

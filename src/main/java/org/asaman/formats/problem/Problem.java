@@ -264,15 +264,25 @@ public sealed interface Problem {
         Message message,
         List<String> logExcerpt,
         String logPath,
-        Optional<SuggestedBuildSettings> suggestedSettings) {
+        Optional<SuggestedBuildSettings> suggestedSettings,
+        boolean sourceIncomplete) {
       this(
           subject,
           message,
           logExcerpt,
           logPath,
           suggestedSettings,
-          /* sourceIncomplete= */ false,
+          sourceIncomplete,
           FailedBuildDirectory.NotKept.NOT_APPLICABLE);
+    }
+
+    public BuildFailed(
+        String subject,
+        Message message,
+        List<String> logExcerpt,
+        String logPath,
+        Optional<SuggestedBuildSettings> suggestedSettings) {
+      this(subject, message, logExcerpt, logPath, suggestedSettings, /* sourceIncomplete= */ false);
     }
 
     /// Creates a failure that has no log and no suggested settings.

@@ -308,8 +308,7 @@ record LocallyBuiltWheelVerifier(
             Optional.empty(),
             Optional.empty(),
             rebuildResult.rebuilds().size(),
-            rebuildResult.duration(),
-            Optional.empty()),
+            rebuildResult.duration()),
         rebuildResult.buildRecord().filter(_ -> matchesRebuild));
   }
 

@@ -12,7 +12,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
-import org.asaman.formats.problem.FailedBuildDirectory;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -61,8 +60,7 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
               List.of(),
               "",
               Optional.empty(),
-              /* sourceIncomplete= */ true,
-              FailedBuildDirectory.NotKept.NOT_APPLICABLE));
+              /* sourceIncomplete= */ true));
     }
     // Warn if an optional extension failed to compile, except in two cases. If an extension module
     // of the published wheel is missing, another warning already quotes the error. A hermetic build

@@ -240,6 +240,9 @@ final class SandboxOutputReader {
     }
 
     @Override
+    public void symlink(String path, String target) {}
+
+    @Override
     public void hardLink(String path, String existingPath) {
       OutputFile file = filesByPath.get(existingPath);
       if (path.indexOf('/') < 0 && file != null) {

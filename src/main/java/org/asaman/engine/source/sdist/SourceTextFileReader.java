@@ -48,4 +48,10 @@ public record SourceTextFileReader(
   private void read(String path, InputStream content) throws IOException {
     consumer.accept(path, new String(content.readNBytes(MAX_FILE_BYTES), UTF_8));
   }
+
+  @Override
+  public void symlink(String path, String target) {}
+
+  @Override
+  public void hardLink(String path, String target) {}
 }

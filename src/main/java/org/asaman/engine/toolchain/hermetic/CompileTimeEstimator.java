@@ -92,6 +92,12 @@ public final class CompileTimeEstimator {
               text.append(new String(content.readNBytes(MAX_SCRIPT_BYTES), UTF_8));
             }
           }
+
+          @Override
+          public void symlink(String path, String target) {}
+
+          @Override
+          public void hardLink(String path, String target) {}
         };
     SourcePackage.SdistFile sdist = source.sdist();
     SdistReader.visitMembers(sink, sdist.fileName(), sdist.fileName(), sdist.digest(), store);

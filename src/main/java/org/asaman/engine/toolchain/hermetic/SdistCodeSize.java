@@ -134,5 +134,11 @@ record SdistCodeSize(long statements, boolean hasConfigureScript, boolean hasArc
               generatedStatements / GENERATED_STATEMENTS_PER_STATEMENT);
       return new SdistCodeSize(statements + cythonStatements, hasConfigureScript, hasArchive);
     }
+
+    @Override
+    public void symlink(String path, String target) {}
+
+    @Override
+    public void hardLink(String path, String target) {}
   }
 }

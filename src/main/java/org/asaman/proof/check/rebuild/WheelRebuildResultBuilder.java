@@ -154,7 +154,6 @@ final class WheelRebuildResultBuilder {
                     rebuild -> RebuiltWheelInfo.of(rebuild.comparison().rebuiltWheel())),
                 suggestedImage,
                 attemptCount,
-                Duration.ofNanos(System.nanoTime() - startNanos),
-                Optional.empty()));
+                Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 }

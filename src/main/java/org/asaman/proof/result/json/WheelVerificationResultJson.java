@@ -204,8 +204,7 @@ public record WheelVerificationResultJson(
             rebuilt,
             image,
             tries,
-            Duration.ofMillis(Math.round(seconds * 1000)),
-            Optional.empty()),
+            Duration.ofMillis(Math.round(seconds * 1000))),
         new WheelPublicationInfo(
             published
                 .map(matchesPublishedFile ->

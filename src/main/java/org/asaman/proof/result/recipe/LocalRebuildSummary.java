@@ -18,26 +18,30 @@ public record LocalRebuildSummary(
     int attemptCount,
     Duration duration,
     Optional<BuildInputOrigin> provenance) {
-
-  public static final LocalRebuildSummary NONE =
-      new LocalRebuildSummary(
-          "",
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          0,
-          Duration.ZERO,
-          Optional.empty());
-
-  public LocalRebuildSummary withoutRecipe() {
-    return new LocalRebuildSummary(
+  public LocalRebuildSummary(
+      String wheelGenerator,
+      Optional<RebuildRecipe> recipe,
+      Optional<RebuiltWheelInfo> rebuiltWheel,
+      Optional<String> manylinuxImage,
+      int attemptCount,
+      Duration duration) {
+    this(
         wheelGenerator,
-        Optional.empty(),
-        Optional.empty(),
+        recipe,
+        rebuiltWheel,
         manylinuxImage,
         attemptCount,
         duration,
         Optional.empty());
+  }
+
+  public static final LocalRebuildSummary NONE =
+      new LocalRebuildSummary(
+          "", Optional.empty(), Optional.empty(), Optional.empty(), 0, Duration.ZERO);
+
+  public LocalRebuildSummary withoutRecipe() {
+    return new LocalRebuildSummary(
+        wheelGenerator, Optional.empty(), Optional.empty(), manylinuxImage, attemptCount, duration);
   }
 
   public LocalRebuildSummary withProvenance(BuildInputOrigin newProvenance) {
