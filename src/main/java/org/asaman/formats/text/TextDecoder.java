@@ -32,8 +32,16 @@ public final class TextDecoder {
 
   /// Decodes a format that prescribes or declares its encoding. Keeps a byte order mark as U+FEFF.
   ///
-  /// @throws IllegalArgumentException with the line number, if the bytes are invalid in `charset`
+  /// @throws IllegalArgumentException if the bytes are invalid in `charset`, or contain a NUL
   public static String decodeAs(byte[] content, Charset charset) {
+    String text = decodeStrictly(content, charset);
+    if (text.indexOf('\0') >= 0) {
+      throw new IllegalArgumentException("it has NUL characters, so it is not " + charset + " text");
+    }
+    return text;
+  }
+
+  private static String decodeStrictly(byte[] content, Charset charset) {
     ByteBuffer bytes = ByteBuffer.wrap(content);
     try {
       return charset.newDecoder().decode(bytes).toString();
@@ -50,7 +58,7 @@ public final class TextDecoder {
     String text = new String(content, UTF_8);
     return text.indexOf('\ufffd') < 0
         ? Optional.of(text)
-        : ExceptionTranslator.tryParse(() -> decodeAs(content, UTF_8));
+        : ExceptionTranslator.tryParse(() -> decodeStrictly(content, UTF_8));
   }
 
   /// Returns the encoding that the byte order mark at the start of `content` names.

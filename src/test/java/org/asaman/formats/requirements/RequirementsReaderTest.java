@@ -307,6 +307,15 @@ class RequirementsReaderTest {
   }
 
   @Test
+  void namesEncodingAsCauseForUtf16WithoutByteOrderMark() throws IOException {
+    Files.writeString(folder.resolve("r.txt"), "six==1.16.0\n", UTF_16LE);
+    assertThat(readErrorMessages())
+        .singleElement()
+        .asString()
+        .contains("is not UTF-8 text", "save it as UTF-8");
+  }
+
+  @Test
   void rejectsInvalidUtf8UnlessAnotherEncodingIsDeclared() throws IOException {
     for (String line : List.of("-f caf\u00e9", "# caf\u00e9")) {
       Files.writeString(folder.resolve("r.txt"), "six\n" + line, ISO_8859_1);
