@@ -36,7 +36,8 @@ public final class TextDecoder {
   public static String decodeAs(byte[] content, Charset charset) {
     String text = decodeStrictly(content, charset);
     if (text.indexOf('\0') >= 0) {
-      throw new IllegalArgumentException("it has NUL characters, so it is not " + charset + " text");
+      throw new IllegalArgumentException(
+          "it has NUL characters, so it is not " + charset + " text");
     }
     return text;
   }

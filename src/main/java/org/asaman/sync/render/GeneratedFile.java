@@ -28,6 +28,8 @@ import org.asaman.sync.verifiedfile.VerifiedFileConverter;
 public record GeneratedFile(Path path, OutputFormat format, String text, Supplier<String> oldForm) {
   private static final int LONGEST_QUOTE = 80;
 
+  /// Renders the verified file of a project in this format.
+  ///
   /// @param targets the verified file of each Python and platform
   /// @param joiner merges those files into one
   public static GeneratedFile of(

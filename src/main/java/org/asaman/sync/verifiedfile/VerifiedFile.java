@@ -150,7 +150,9 @@ public record VerifiedFile(
 
   VerifiedFile mapLines(Function<Line, Line> mapper) {
     SortedSet<Line> mapped = new TreeSet<>(ORDER);
-    lines.stream().map(mapper).forEach(mapped::add);
+    for (Line line : lines) {
+      mapped.add(mapper.apply(line));
+    }
     return new VerifiedFile(options, mapped, selection, wheelComments, checkComments);
   }
 
