@@ -69,7 +69,7 @@ public final class VerificationMarkdownFormatter {
   /// never `passed` if an update could not be checked.
   private String formatVerdict() {
     List<UpdateRow> rows = report.updates();
-    if (!report.run().passes()) {
+    if (!report.passes()) {
       return report.isReview() && UpdateRow.count(rows, UpdateOutcome.STOPPED) > 0
           ? formatShare(rows, UpdateOutcome.STOPPED)
           : "failed";

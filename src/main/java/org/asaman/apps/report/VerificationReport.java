@@ -132,7 +132,7 @@ public record VerificationReport(
   /// besides its table, so it omits the hint if it also has a summary or a warning.
   boolean hasRoomForHint() {
     return !isReview()
-        || !run.passes()
+        || !passes()
         || (summaryLines.isEmpty() && UpdateSummary.of(run.results()).createWarning().isEmpty());
   }
 
@@ -332,6 +332,10 @@ public record VerificationReport(
         group.diffLabels().withReference("commit"),
         lines,
         findings);
+  }
+
+  boolean passes() {
+    return run.passes();
   }
 
   VerificationScope coverage() {

@@ -157,11 +157,13 @@ class PipConfigurationTest {
 
   @Test
   void reportsSettingNameForInvalidValue() {
-    Map.of("timeout", "NaN", "retries", "\"2\"", "cert", "a\0b")
+    Map.of("timeout", "NaN", "retries", "\"2\"")
         .forEach((name, value) ->
             assertThatThrownBy(() -> loadWithPipConf("[global]\n" + name + " = " + value))
                 .isInstanceOf(AsamanException.class)
                 .hasMessageContaining("invalid `" + name + "` in pip's configuration, expected a"));
+    assertThatThrownBy(() -> loadWithPipConf("[global]\ncert = a\0b"))
+        .hasMessageContaining("it has NUL characters, so it is not UTF-8 text");
   }
 
   @Test

@@ -67,13 +67,7 @@ class PipParserCompatibilityTest {
     Path file = folder.resolve("r.txt");
     JsonNode expected = testCase.json().get("pip");
 
-    if (testCase.json().get("shown").asString().equals("foo==1.0 # \u00e4\n")
-        && expected.has("error")) {
-      // The expected result comes from pip on Linux, which rejects this non-UTF-8 comment. asaman
-      // accepts it, as pip does on Windows.
-      assertThat(RequirementsFixture.read(file, environment, folder).lines().getFirst().target())
-          .hasToString("foo==1.0");
-    } else if (!testCase.json().get("stricter").asString().isEmpty() || expected.has("error")) {
+    if (!testCase.json().get("stricter").asString().isEmpty() || expected.has("error")) {
       assertThatExceptionOfType(AsamanException.class)
           .isThrownBy(() -> RequirementsFixture.read(file, environment, folder));
     } else {
