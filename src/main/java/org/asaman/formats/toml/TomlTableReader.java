@@ -141,9 +141,18 @@ public final class TomlTableReader {
   /// Parses `text` and returns its root table. Errors report `file` as their location.
   public static TomlTableReader parse(String file, String text, Hint... hints) {
     TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
-    Optional<TomlParseResult> parsed;
+    if (hasTooManyStatements(collapser.text())) {
+      throw new AsamanException(
+          new Problem.InvalidInput(
+              file,
+              1,
+              1,
+              "the file has more than " + MAX_STATEMENT_LINES + " lines with keys or tables",
+              hints));
+    }
+    TomlParseResult result;
     try {
-      parsed = parseWithinLimit(truncateAfterSyntaxError(collapser.text()));
+      result = Toml.parse(truncateAfterSyntaxError(collapser.text()), TomlVersion.V1_1_0);
     } catch (RuntimeException e) {
       // tomlj 2.2 crashes on `[{ a = 1,]` followed by another table.
       String cause = "a bracket or brace is not closed";
@@ -154,15 +163,6 @@ public final class TomlTableReader {
               .withHints(Hint.onlyIf(hints.length == 0, "add the missing `]` or `}`")),
           Message.of("is not TOML", hints).withCause(cause));
     }
-    TomlParseResult result =
-        parsed.orElseThrow(() ->
-            new AsamanException(
-                new Problem.InvalidInput(
-                    file,
-                    1,
-                    1,
-                    "the file has more than " + MAX_STATEMENT_LINES + " lines with keys or tables",
-                    hints)));
     TomlTableReader root = new TomlTableReader(file, collapser, result, FILE_START);
     if (result.hasErrors()) {
       TomlParseError error = result.errors().getFirst();
@@ -183,11 +183,8 @@ public final class TomlTableReader {
     return root;
   }
 
-  /// Parses `text`, or returns empty if it exceeds [#MAX_STATEMENT_LINES].
-  private static Optional<TomlParseResult> parseWithinLimit(String text) {
-    return statementLines(text).count() > MAX_STATEMENT_LINES
-        ? Optional.empty()
-        : Optional.of(Toml.parse(text, TomlVersion.V1_1_0));
+  private static boolean hasTooManyStatements(String text) {
+    return statementLines(text).count() > MAX_STATEMENT_LINES;
   }
 
   /// Returns the lines that may start a key or a table.
@@ -236,17 +233,18 @@ public final class TomlTableReader {
   /// wrong.
   public static TomlTableReader parseLeniently(String file, String text) {
     TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
+    if (hasTooManyStatements(collapser.text())) {
+      return parse(file, "");
+    }
     try {
       if (findSyntaxErrorInLongText(collapser.text()).isPresent()) {
         String validLines =
             statementLines(collapser.text())
-                .limit(MAX_STATEMENT_LINES)
                 .filter(line -> findSyntaxError(line).isEmpty())
                 .collect(Collectors.joining("\n"));
         collapser = TomlCommentCollapser.forReading(validLines);
       }
-      TomlTable table =
-          parseWithinLimit(collapser.text()).map(TomlTable.class::cast).orElse(EMPTY_TABLE);
+      TomlTable table = Toml.parse(collapser.text(), TomlVersion.V1_1_0);
       return new TomlTableReader(file, collapser, table, FILE_START);
     } catch (RuntimeException _) {
       return parse(file, "");

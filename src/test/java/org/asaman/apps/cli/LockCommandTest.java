@@ -669,7 +669,6 @@ final class LockCommandTest {
         Stream.concat(
                 Stream.of(
                     "bundle",
-                    "-r",
                     tempDir.resolve("requirements.txt").toString(),
                     "-o",
                     bundle.toString()),

@@ -202,7 +202,6 @@ final class PerPackageBuildSettingsTest {
       assertSucceeds(
           fixture.run(
               "bundle",
-              "-r",
               tempDir.resolve("requirements.txt").toString(),
               "-o",
               bundle.toString()));

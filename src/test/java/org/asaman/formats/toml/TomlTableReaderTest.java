@@ -72,7 +72,7 @@ class TomlTableReaderTest {
 
   @Test
   void reportsFirstOfManySyntaxErrors() {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(1_000_000)))
+    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(190_000)))
         .hasMessageStartingWith("file:2:6: Unexpected end of line");
   }
 
@@ -99,7 +99,7 @@ class TomlTableReaderTest {
   @ParameterizedTest
   @ValueSource(strings = {"[", "[\n", "{a=\n", "{\na="})
   void rejectsDeepNesting(String opener) {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = " + opener.repeat(200_000)))
+    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = " + opener.repeat(190_000)))
         .isInstanceOf(AsamanException.class);
   }
 
