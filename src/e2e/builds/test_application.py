@@ -148,8 +148,8 @@ def test_git_dependency_is_built_from_locked_commit_for_every_lock_format(app_pr
     asaman("sync -o of-uv.lock", " + cloned==3")
     assert "cloned" not in app_project.run("uv sync; poetry install --no-root")
 
-    app_project.run("uv venv --clear")
-    # Remove the settings that `asaman sync` saved in pyproject.toml. Otherwise `asaman build` would not print uv's install commands.
+    app_project.run("uv venv --clear; rm verified-uv.txt")
+    # Remove the verified file and the settings that `asaman sync` wrote. Otherwise `asaman build` would not print uv's install commands.
     write_pyproject(app_project, [requirement, "user"], POETRY_SOURCE_TOML + PDM_SETTINGS)
     shutil.rmtree(library)
     app_project.run(extract_install_commands(asaman("build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")

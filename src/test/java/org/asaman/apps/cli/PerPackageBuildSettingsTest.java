@@ -201,10 +201,7 @@ final class PerPackageBuildSettingsTest {
       Path bundle = tempDir.resolve("b.tar");
       assertSucceeds(
           fixture.run(
-              "bundle",
-              tempDir.resolve("requirements.txt").toString(),
-              "-o",
-              bundle.toString()));
+              "bundle", tempDir.resolve("requirements.txt").toString(), "-o", bundle.toString()));
       fileServer.close();
       fixture.index.close();
       assertSucceeds(fixture.buildWithCache("another", "--bundle", bundle.toString()));
