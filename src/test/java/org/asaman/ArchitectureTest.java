@@ -46,8 +46,8 @@ import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.policy.VerificationPolicy;
-import org.asaman.proof.result.policy.VerificationPolicyDecision;
+import org.asaman.proof.result.gate.Gate;
+import org.asaman.proof.result.gate.Verdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -331,17 +331,17 @@ class ArchitectureTest {
   }
 
   @Test
-  void letsOnlyVerificationPolicyDecidePassOrFail() {
-    assertThat(PRODUCTION_CLASSES.get(VerificationPolicyDecision.class).getConstructorCallsToSelf())
+  void letsOnlyTheGateDecidePassOrFail() {
+    assertThat(PRODUCTION_CLASSES.get(Verdict.class).getConstructorCallsToSelf())
         .isNotEmpty()
-        .allMatch(call -> call.getOriginOwner().isEquivalentTo(VerificationPolicy.class));
+        .allMatch(call -> call.getOriginOwner().isEquivalentTo(Gate.class));
   }
 
   @Test
   void keepsResultClassesIndependentOfBuildEngine() {
     noClasses()
         .that()
-        .resideInAnyPackage("..proof.result", "..proof.result.policy")
+        .resideInAnyPackage("..proof.result", "..proof.result.gate", "..proof.result.policy")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(

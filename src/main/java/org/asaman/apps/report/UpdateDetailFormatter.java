@@ -9,12 +9,11 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdateReason;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
 import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Reason;
 
 /// Formats the indented lines below one row of the table of package updates: why the update was
 /// stopped, and what is new in the release.
@@ -123,8 +122,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   private List<String> listContext() {
     List<String> archives =
         row.files().stream()
-            .filter(file -> file.outcome() == UpdateOutcome.STOPPED)
-            .map(UpdatedFile::archive)
+            .filter(file -> file.outcome() == Outcome.STOPPED)
+            .map(file -> file.observation().archive())
             .distinct()
             .toList();
     List<String> lines = new ArrayList<>();
@@ -155,7 +154,7 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
           .filter(_ -> !stop.repositoryProblems().isEmpty())
           .ifPresent(sentences::add);
     }
-    if (row.files().stream().anyMatch(file -> file.reason() == UpdateReason.UNREAD_SUBMODULE)) {
+    if (row.files().stream().anyMatch(file -> file.reason() == Reason.UNREAD_SUBMODULE)) {
       row.description().unreadSubmodule().ifPresent(problem -> sentences.add(problem.describe()));
     }
     List<Block> blocks = new ArrayList<>();

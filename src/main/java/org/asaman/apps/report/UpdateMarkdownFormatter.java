@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.result.UpdateOutcome;
+import org.asaman.proof.result.gate.Outcome;
 
 /// Formats the updates of a report as Markdown. Stopped updates come first, and passed ones are in
 /// a collapsed section.
@@ -21,7 +21,7 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
 
   void appendStops() {
     appendEach(
-        select(UpdateOutcome.STOPPED),
+        select(Outcome.STOPPED),
         row -> {
           List<String> cells = row.cells();
           output.appendParagraph(
@@ -59,7 +59,7 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
   }
 
   void appendUnchecked() {
-    List<UpdateRow> rows = select(UpdateOutcome.UNCHECKED);
+    List<UpdateRow> rows = select(Outcome.UNCHECKED);
     if (!rows.isEmpty()) {
       output.appendParagraph("### Unchecked");
       appendTable(rows, "reason");
@@ -67,7 +67,7 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
   }
 
   void appendPassed() {
-    List<UpdateRow> rows = select(UpdateOutcome.PASSED);
+    List<UpdateRow> rows = select(Outcome.PASSED);
     if (!rows.isEmpty()) {
       output.appendParagraph(
           "<details><summary>"
@@ -78,7 +78,7 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
     }
   }
 
-  private List<UpdateRow> select(UpdateOutcome outcome) {
+  private List<UpdateRow> select(Outcome outcome) {
     return report.updates().stream().filter(row -> row.outcome() == outcome).toList();
   }
 

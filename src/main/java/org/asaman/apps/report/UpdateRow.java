@@ -19,16 +19,15 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
-import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.UpdateRemark;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Reason;
+import org.asaman.proof.result.gate.Verdict;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
-import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
@@ -40,7 +39,7 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 /// @param stops the failures that stopped the update, which are printed below the row
 public record UpdateRow(
     WheelVerificationResult firstResult,
-    UpdateOutcome outcome,
+    Outcome outcome,
     List<WheelVerificationVerdict> wheels,
     List<WheelsWithSameFindings> stops) {
   private static final int SHORT_COMMIT_CHARS = 7;
@@ -59,8 +58,7 @@ public record UpdateRow(
             wheel -> wheel.result().displayName())
         .forEach(wheels -> rows.add(of(wheels, failures)));
     WheelsWithSameFindings.groupBy(uncheckable.stream(), WheelVerificationResult::displayName)
-        .map(results ->
-            new UpdateRow(results.getFirst(), UpdateOutcome.UNCHECKED, List.of(), List.of()))
+        .map(results -> new UpdateRow(results.getFirst(), Outcome.UNCHECKED, List.of(), List.of()))
         .forEach(rows::add);
     rows.sort(
         Comparator.comparing(UpdateRow::outcome)
@@ -75,12 +73,8 @@ public record UpdateRow(
     return new UpdateRow(
         result,
         wheels.stream().anyMatch(WheelVerificationVerdict::fails)
-            ? UpdateOutcome.STOPPED
-            : result.update().orElseThrow().obstacle().isPresent()
-                    || wheels.getFirst().updatedFiles().stream()
-                        .anyMatch(file -> file.outcome() != UpdateOutcome.PASSED)
-                ? UpdateOutcome.UNCHECKED
-                : UpdateOutcome.PASSED,
+            ? Outcome.STOPPED
+            : wheels.getFirst().updateOutcome().orElseThrow(),
         wheels,
         WheelsWithSameFindings.mergeByRelease(
             failures.stream()
@@ -97,7 +91,7 @@ public record UpdateRow(
         .filter(update ->
             failure.repositoryResult().isPresent()
                 ? result.repositoryCheck().isEmpty()
-                : update.coversQuickCheck() || update.changes().comparedFile().isEmpty())
+                : update.coversQuickCheck() || update.comparison().comparedFile().isEmpty())
         .isPresent();
   }
 
@@ -105,13 +99,13 @@ public record UpdateRow(
   static String formatTotals(List<UpdateRow> rows) {
     return ProblemFormatter.pluralize(rows.size(), "update")
         + ": "
-        + List.of(UpdateOutcome.values()).reversed().stream()
+        + Stream.of(Outcome.PASSED, Outcome.UNCHECKED, Outcome.STOPPED)
             .filter(outcome -> count(rows, outcome) > 0)
             .map(outcome -> count(rows, outcome) + " " + outcome)
             .collect(Collectors.joining(", "));
   }
 
-  static long count(List<UpdateRow> rows, UpdateOutcome outcome) {
+  static long count(List<UpdateRow> rows, Outcome outcome) {
     return rows.stream().filter(row -> row.outcome == outcome).count();
   }
 
@@ -139,7 +133,7 @@ public record UpdateRow(
   }
 
   Optional<SourceRevision> source() {
-    return firstResult.update().flatMap(update -> update.changes().source());
+    return firstResult.update().flatMap(update -> update.comparison().source());
   }
 
   /// Returns the texts of the columns: result, name, versions, size, and the commit or the reason.
@@ -185,20 +179,20 @@ public record UpdateRow(
         Stream.concat(
                 obstacle.map(UpdateRow::formatObstacle).stream(),
                 UpdatedFilesFormatter.listGaps(files()).stream()
-                    .filter(_ -> obstacle.isEmpty() && outcome == UpdateOutcome.UNCHECKED))
+                    .filter(_ -> obstacle.isEmpty() && outcome == Outcome.UNCHECKED))
             .toList();
     return (isAccepted() ? "accepted, " : "")
         + (reasons.isEmpty() ? formatRevision(source().orElseThrow()) : String.join(", ", reasons));
   }
 
   private boolean isAccepted() {
-    return outcome != UpdateOutcome.STOPPED
+    return outcome != Outcome.STOPPED
         && (!listAcceptanceReasons().isEmpty()
-            || files().stream().anyMatch(file -> file.reason() == UpdateReason.ACCEPTED));
+            || files().stream().anyMatch(file -> file.reason() == Reason.ACCEPTED));
   }
 
   /// Returns the result for each file inside the new release's archives, most serious first.
-  List<UpdatedFile> files() {
+  List<Verdict> files() {
     return wheels.isEmpty() ? List.of() : wheels.getFirst().updatedFiles();
   }
 
@@ -211,7 +205,7 @@ public record UpdateRow(
         .map(problem -> problem.reason().toString())
         .or(() ->
             files().stream()
-                .filter(file -> file.outcome() == UpdateOutcome.UNCHECKED)
+                .filter(file -> file.outcome() == Outcome.UNCHECKED)
                 .findFirst()
                 .map(file -> file.reason().toString()));
   }
@@ -266,8 +260,7 @@ public record UpdateRow(
         .flatMap(wheel -> wheel.repositoryDecision().stream())
         .flatMap(decision ->
             Stream.concat(
-                decision.violations().acceptedViolations().values().stream()
-                    .map(AcceptedFinding::reason),
+                decision.accepted().values().stream().map(AcceptedFinding::reason),
                 decision.allowEntries().stream().map(VerificationConfig.AllowEntry::reason)))
         .distinct()
         .toList();
@@ -327,9 +320,9 @@ public record UpdateRow(
       // Return before parsing `name()`, which may be a whole requirement such as `demo>=1`.
       return List.of();
     }
-    return VerificationPolicyViolation.acceptAll(
+    return AcceptedFindingsUpdatePlanner.acceptAll(
         ProjectName.of(name()),
-        AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+        AcceptedFindingsUpdatePlanner.findAcceptable(
             stops.stream().flatMap(stop -> stop.wheels().stream()).toList()),
         reason);
   }

@@ -2,11 +2,13 @@ package org.asaman.apps.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdateReason;
-import org.asaman.proof.result.UpdatedFile;
+import org.asaman.proof.result.Observation;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Reason;
+import org.asaman.proof.result.gate.Verdict;
 
 /// Formats the results for the files inside an updated release. Each method expects the files to be
 /// sorted with the most serious result first.
@@ -17,19 +19,19 @@ final class UpdatedFilesFormatter {
 
   /// Returns up to two short reasons why some files could not be checked, such as `machine code` or
   /// `2 generated files`.
-  static List<String> listGaps(List<UpdatedFile> files) {
+  static List<String> listGaps(List<Verdict> files) {
     return WheelsWithSameFindings.groupBy(
-            files.stream().filter(file -> file.outcome() == UpdateOutcome.UNCHECKED),
+            files.stream().filter(file -> file.outcome() == Outcome.UNCHECKED),
             file -> describeGap(file.reason(), 1))
         .limit(MAX_GAPS)
         .map(group ->
             describeGap(
                 group.getFirst().reason(),
-                (int) group.stream().map(UpdatedFile::path).distinct().count()))
+                (int) group.stream().map(file -> file.observation().path()).distinct().count()))
         .toList();
   }
 
-  private static String describeGap(UpdateReason reason, int fileCount) {
+  private static String describeGap(Reason reason, int fileCount) {
     return switch (reason) {
       case MISSING_FILE -> "a hash without a file";
       case UNCONFIRMED_REPOSITORY -> "unconfirmed repository";
@@ -44,22 +46,23 @@ final class UpdatedFilesFormatter {
 
   /// Returns the lines for `-v`: the number of files for each reason, followed by the names of the
   /// files that did not pass.
-  static List<String> formatLines(List<UpdatedFile> files) {
+  static List<String> formatLines(List<Verdict> files) {
     List<String> lines = new ArrayList<>();
-    WheelsWithSameFindings.groupBy(files.stream(), file -> List.of(file.reason(), file.rule()))
+    WheelsWithSameFindings.groupBy(
+            files.stream(), file -> List.of(file.outcome(), file.reason(), findRule(file)))
         .forEach(group -> {
-          UpdatedFile first = group.getFirst();
-          String reason = first.reason() + first.rule().map(" "::concat).orElse("");
+          Verdict first = group.getFirst();
+          String reason = first.reason() + findRule(first).map(" "::concat).orElse("");
           String count = ProblemFormatter.pluralize(group.size(), "file");
           lines.add(
               "%s, %s: %s (%s)".formatted(first.outcome(), reason, count, explain(first.reason())));
           // If there is no trusted commit to compare with, all files are unchecked. Listing their
           // names would add nothing.
-          if (first.outcome() != UpdateOutcome.PASSED
-              && first.reason() != UpdateReason.NO_COMMIT
-              && first.reason() != UpdateReason.UNCONFIRMED_REPOSITORY) {
+          if (first.outcome() != Outcome.PASSED
+              && first.reason() != Reason.NO_COMMIT
+              && first.reason() != Reason.UNCONFIRMED_REPOSITORY) {
             group.stream()
-                .map(file -> "  " + DisplayTextSanitizer.escape(formatName(file)))
+                .map(file -> "  " + DisplayTextSanitizer.escape(formatName(file.observation())))
                 .distinct()
                 .forEach(lines::add);
           }
@@ -67,7 +70,12 @@ final class UpdatedFilesFormatter {
     return lines;
   }
 
-  private static String formatName(UpdatedFile file) {
+  /// Returns the name of the rule for which a file passes.
+  static Optional<String> findRule(Verdict file) {
+    return file.observation().rule().filter(_ -> file.reason() == Reason.RULE);
+  }
+
+  private static String formatName(Observation file) {
     return file.path().isEmpty()
         ? file.archive()
         : file.archive().endsWith(".whl")
@@ -75,7 +83,7 @@ final class UpdatedFilesFormatter {
             : file.path() + " in the source distribution";
   }
 
-  private static String explain(UpdateReason reason) {
+  private static String explain(Reason reason) {
     return switch (reason) {
       case TRIPWIRE -> "new code sets off the tripwire";
       case STARTUP_FILE -> "new or changed, and runs when Python starts";
@@ -87,7 +95,7 @@ final class UpdatedFilesFormatter {
       case UNCONFIRMED_REPOSITORY -> "from a repository that only the uploader vouches for";
       case NO_COMMIT -> "no commit to compare with";
       case MACHINE_CODE -> "published machine code, as in the old release";
-      case UNREAD_WHEEL -> "another platform's wheel of a release with machine code";
+      case UNREAD_WHEEL -> "a wheel for another platform";
       case MACHINE_CODE_SOURCE -> "not from the commit, in the source of unchecked machine code";
       case UNREADABLE_MODULE -> "the tripwire could not read it or follow it to its end";
       case GENERATED -> "generated in the old release too, and can do nothing new";
@@ -102,6 +110,7 @@ final class UpdatedFilesFormatter {
       case BUILT -> "built from the commit";
       case RULE -> "a rule explains the difference";
       case COMMIT -> "the same as in the commit";
+      default -> throw new IllegalArgumentException("no file has the reason " + reason);
     };
   }
 }

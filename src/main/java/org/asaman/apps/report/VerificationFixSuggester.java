@@ -91,6 +91,7 @@ public final class VerificationFixSuggester {
       return fix("the index has quarantined it", "remove it from your dependencies");
     }
     if (wheel.hasCause(VerificationResultCause.NO_ANSWER)
+        || wheel.hasCause(VerificationResultCause.OFFLINE)
         || group
             .repositoryResult()
             .filter(GitRepositoryCheckResult::isTransientFailure)

@@ -20,6 +20,7 @@ import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
+import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
 import org.asaman.proof.result.UpdateRemark;
@@ -29,10 +30,11 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Gate;
+import org.asaman.proof.result.gate.WaiverKey;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
-import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
@@ -71,7 +73,8 @@ public final class VerificationJsonFormatter {
       document.put("updates", report.updates().stream().map(UpdateRowJson::of).toList());
     }
     if (report.isReview()) {
-      document.put("not-reviewed", coverage.unreviewedFiles());
+      document.put(
+          "not-reviewed", coverage.unreviewedFiles().stream().map(UnreviewedFileJson::of).toList());
     }
     document.put("counts", report.counts());
     document.put(
@@ -165,9 +168,7 @@ public final class VerificationJsonFormatter {
                   .repositoryDecision()
                   .<SdistToCommitComparisonResult>map(VerificationPolicyDecision::remainingResult)
                   .orElse(wheel.result().commitComparison())),
-          wheel
-              .decisions()
-              .anyMatch(decision -> !decision.violations().unacceptedViolations().isEmpty()));
+          wheel.decisions().anyMatch(decision -> !decision.acceptable().isEmpty()));
     }
 
     private static List<String> listFindingPaths(VerificationCheckResult outcome) {
@@ -199,13 +200,13 @@ public final class VerificationJsonFormatter {
       List<String> causes,
       List<FindingSummaryJson> members,
       List<FindingSummaryJson> notes) {
-    static UpdateJson of(UpdateCheckResult update) {
+    static UpdateJson of(UpdateCheckResult update, GitRepositoryCheckResult stops) {
       return new UpdateJson(
           update.previous().map(Version::toString),
           update.obstacle().map(problem -> problem.reason().toString()),
-          update.changes().problems().stream().map(problem -> problem.reason().toString()).toList(),
-          update.changes().blockingFindings().stream().map(FindingSummaryJson::of).toList(),
-          update.changes().minorFindings().stream().map(FindingSummaryJson::of).toList());
+          stops.problems().stream().map(problem -> problem.reason().toString()).toList(),
+          stops.blockingFindings().stream().map(FindingSummaryJson::of).toList(),
+          stops.minorFindings().stream().map(FindingSummaryJson::of).toList());
     }
   }
 
@@ -256,19 +257,18 @@ public final class VerificationJsonFormatter {
           row.files().stream()
               .map(file ->
                   new FileJson(
-                      file.archive(),
-                      file.path(),
+                      file.observation().archive(),
+                      file.observation().path(),
                       file.outcome().toString(),
                       file.reason().toString(),
-                      file.rule()))
+                      UpdatedFilesFormatter.findRule(file)))
               .toList());
     }
   }
 
   record AcceptedFindingJson(
       AcceptedFinding.Check check, String member, String decision, String reason) {
-    static AcceptedFindingJson of(
-        VerificationPolicyViolation violation, AcceptedFinding acceptedFinding) {
+    static AcceptedFindingJson of(WaiverKey violation, AcceptedFinding acceptedFinding) {
       return new AcceptedFindingJson(
           violation.check(),
           violation.finding().map(VerificationFinding::path).orElse(""),
@@ -298,9 +298,9 @@ public final class VerificationJsonFormatter {
           result.wheelComparison().label(),
           result.minorFindings().stream().map(FindingSummaryJson::of).toList(),
           result.publication().newCapabilities().stream().map(FindingSummaryJson::of).toList(),
-          result.update().map(UpdateJson::of),
+          result.update().map(update -> UpdateJson.of(update, wheel.updateStops().orElseThrow())),
           wheel
-              .acceptedViolations()
+              .accepted()
               .map(entry -> AcceptedFindingJson.of(entry.getKey(), entry.getValue()))
               .toList(),
           UnacceptedFindingsJson.of(wheel),
@@ -315,6 +315,17 @@ public final class VerificationJsonFormatter {
                   new CheckDecisionsJson(
                       formatDecision(wheel.wheelDecision()), formatDecision(repositoryDecision))),
           result.localRebuild().provenance().map(provenance -> provenance.lockStatus().toString()));
+    }
+  }
+
+  record UnreviewedFileJson(
+      String file, UnreviewedFile.Reason reason, String detail, boolean fails) {
+    static UnreviewedFileJson of(UnreviewedFile file) {
+      return new UnreviewedFileJson(
+          file.file(),
+          file.reason(),
+          file.detail(),
+          Gate.decideInput(file.toObservation()).fails());
     }
   }
 

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DiffPreviewSelector;
-import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.gate.Outcome;
 
 /// Formats a verification report as Markdown, for a CI job summary or pull request comment.
 public final class VerificationMarkdownFormatter {
@@ -70,16 +70,16 @@ public final class VerificationMarkdownFormatter {
   private String formatVerdict() {
     List<UpdateRow> rows = report.updates();
     if (!report.passes()) {
-      return report.isReview() && UpdateRow.count(rows, UpdateOutcome.STOPPED) > 0
-          ? formatShare(rows, UpdateOutcome.STOPPED)
+      return report.isReview() && UpdateRow.count(rows, Outcome.STOPPED) > 0
+          ? formatShare(rows, Outcome.STOPPED)
           : "failed";
     }
     if (!report.coverage().unreviewedFiles().isEmpty()) {
       return ProblemFormatter.pluralize(report.coverage().unreviewedFiles().size(), "file")
           + " not reviewed";
     }
-    if (UpdateRow.count(rows, UpdateOutcome.UNCHECKED) > 0) {
-      return formatShare(rows, UpdateOutcome.UNCHECKED);
+    if (UpdateRow.count(rows, Outcome.UNCHECKED) > 0) {
+      return formatShare(rows, Outcome.UNCHECKED);
     }
     return !report.isReview()
         ? "passed"
@@ -88,7 +88,7 @@ public final class VerificationMarkdownFormatter {
             : ProblemFormatter.pluralize(rows.size(), "update") + " passed";
   }
 
-  private static String formatShare(List<UpdateRow> rows, UpdateOutcome outcome) {
+  private static String formatShare(List<UpdateRow> rows, Outcome outcome) {
     return "%s of %s %s"
         .formatted(
             UpdateRow.count(rows, outcome),

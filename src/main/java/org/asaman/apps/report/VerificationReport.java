@@ -3,6 +3,8 @@ package org.asaman.apps.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -322,10 +324,12 @@ public record VerificationReport(
     List<String> lines = new ArrayList<>(group.formatRepositoryAndCommit().stream().toList());
     outcome.problems().forEach(problem -> lines.add(problem.describe()));
     outcome.remarks().forEach(remark -> lines.add("note: " + remark));
+    Set<VerificationFinding> accepted =
+        group.decision().accepted().keySet().stream()
+            .flatMap(key -> key.finding().stream())
+            .collect(Collectors.toSet());
     List<VerificationFinding> findings =
-        outcome
-            .withoutAccepted(group.decision().violations().acceptedFindings()::contains, _ -> false)
-            .blockingFindings();
+        outcome.blockingFindings().stream().filter(finding -> !accepted.contains(finding)).toList();
     return new ComparisonDetail(
         group.subject() + ": " + outcome.label(),
         group.formatFileNames(),

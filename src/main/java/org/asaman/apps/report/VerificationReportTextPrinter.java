@@ -12,9 +12,9 @@ import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.gate.Outcome;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
 ///
@@ -121,7 +121,7 @@ public record VerificationReportTextPrinter(
   private void printUpdates(VerificationReport report) {
     List<UpdateRow> rows =
         report.updates().stream()
-            .filter(row -> !quiet || row.outcome() == UpdateOutcome.STOPPED)
+            .filter(row -> !quiet || row.outcome() == Outcome.STOPPED)
             .toList();
     if (rows.isEmpty()) {
       return;

@@ -427,9 +427,7 @@ record VerificationSummaryFormatter(
     Set<List<?>> findings = new HashSet<>();
     Set<AcceptedFinding> usedEntries = new HashSet<>();
     for (var entry :
-        run.evaluatedWheels().stream()
-            .flatMap(WheelVerificationVerdict::acceptedViolations)
-            .toList()) {
+        run.evaluatedWheels().stream().flatMap(WheelVerificationVerdict::accepted).toList()) {
       findings.add(List.of(entry.getValue().name(), entry.getKey().subject()));
       usedEntries.add(entry.getValue());
     }

@@ -27,7 +27,6 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
-import org.asaman.proof.result.policy.WheelPolicyViolations;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Wheels from one release that have the same verification findings, and so share one entry in a
@@ -149,18 +148,17 @@ public record WheelsWithSameFindings(
         groupWheels.getFirst().wheelDecision();
     List<VerificationFinding> findings =
         new ArrayList<>(decision.remainingResult().majorFindings());
-    decision.violations().unacceptedViolations().stream()
+    decision.acceptable().stream()
         .filter(violation -> violation.check() == AcceptedFinding.Check.UPDATE)
         .forEach(violation -> violation.finding().ifPresent(findings::add));
     findings.removeIf(finding ->
         wheel.matchLevel() == WheelMatchLevel.DIFFERS
             && finding.category().matchLevel() == WheelMatchLevel.REPACKED);
     findings.sort(VerificationFinding.WORST_FIRST);
-    WheelPolicyViolations violations = decision.violations();
     // The wheel's original summary could name a finding that the user has accepted, and must then
     // be replaced.
     boolean needsNewSummary =
-        !violations.acceptedViolations().isEmpty()
+        !decision.accepted().isEmpty()
             || findings.stream()
                 .map(VerificationFinding::type)
                 .anyMatch(
@@ -169,8 +167,8 @@ public record WheelsWithSameFindings(
     WheelToSdistComparisonResult comparison = wheel.wheelComparison();
     boolean namesFirstFile =
         needsNewSummary
-            && !violations.unacceptedViolations().isEmpty()
-            && violations.unacceptedViolations().stream()
+            && !decision.acceptable().isEmpty()
+            && decision.acceptable().stream()
                 .allMatch(violation -> violation.finding().isPresent());
     Message message;
     if (namesFirstFile) {
@@ -237,7 +235,7 @@ public record WheelsWithSameFindings(
   }
 
   boolean canBeAccepted() {
-    return !decision.violations().unacceptedViolations().isEmpty();
+    return !decision.acceptable().isEmpty();
   }
 
   DiffSideLabels diffLabels() {

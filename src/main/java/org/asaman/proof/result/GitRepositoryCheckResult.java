@@ -1,12 +1,11 @@
 package org.asaman.proof.result;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
@@ -130,16 +129,16 @@ public record GitRepositoryCheckResult(
   ///
   /// @param detail extra information, such as a URL or Git's error message; may be empty. SARIF
   ///   fingerprints hash this text, so its wording must not change
-  /// @param repositoryNotFound true if the Git host answered that the repository does not exist.
-  ///   This flag is not serialized, so reports show that case as `unreachable`
+  /// @param repositoryNotFound true if the Git host answered that the repository does not exist
   public record RepositoryProblem(
-      ProblemReason reason, String detail, @JsonIgnore boolean repositoryNotFound) {
+      ProblemReason reason,
+      String detail,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonProperty("not-found")
+          boolean repositoryNotFound) {
     private static final String NO_EARLIER_REPOSITORY_SUFFIX =
         " names none; if it is the right one, add it to [tool.asaman.verify.repositories]";
 
-    @JsonCreator
-    public RepositoryProblem(
-        @JsonProperty("reason") ProblemReason reason, @JsonProperty("detail") String detail) {
+    public RepositoryProblem(ProblemReason reason, String detail) {
       this(reason, detail, /* repositoryNotFound= */ false);
     }
 
@@ -247,17 +246,6 @@ public record GitRepositoryCheckResult(
         Stream.concat(findings.stream(), additionalFindings.stream())
             .sorted(VerificationFinding.WORST_FIRST)
             .toList());
-  }
-
-  public GitRepositoryCheckResult withoutAccepted(
-      Predicate<VerificationFinding> isFindingAccepted,
-      Predicate<RepositoryProblem> isProblemAccepted) {
-    return new GitRepositoryCheckResult(
-        source,
-        problems.stream().filter(isProblemAccepted.negate()).toList(),
-        findings.stream().filter(isFindingAccepted.negate()).toList(),
-        remarks,
-        comparedFile);
   }
 
   /// Returns the compared sdist or wheel, or a placeholder with empty strings if no file was

@@ -2,15 +2,16 @@ package org.asaman.proof.result;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
+import java.util.Set;
 
 /// A changed dependency file, such as `uv.lock`, that `asaman review` skipped completely or in
 /// part.
 ///
 /// @param detail the explanation to show to the user
-/// @param fails whether the file makes the review fail
-public record UnreviewedFile(String file, Reason reason, String detail, boolean fails) {
-  public UnreviewedFile(String file, Reason reason, String detail) {
-    this(file, reason, detail, /* fails= */ false);
+public record UnreviewedFile(String file, Reason reason, String detail) {
+  public Observation toObservation() {
+    return Observation.of(
+        Set.of(reason == Reason.OUTDATED ? Fact.LOCK_IS_OUTDATED : Fact.IS_NOT_REVIEWED));
   }
 
   /// The reason why `asaman review` skipped a file.

@@ -2,21 +2,20 @@ package org.asaman.proof.result;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
-/// The result of checking a dependency update: the new release is compared with its Git commit and
-/// with the previous release.
+/// What asaman saw when it compared an update with its commit and with the old release.
 ///
 /// @param previous the version before the update; empty for a newly added package
-/// @param changes the findings and repository problems that make the update fail. Also contains a
-///   minor finding for each file that differs from its source but is only reported as `unchecked`
+/// @param comparison the commit and the file that were compared. Its only findings are minor ones,
+///   which name the files that differ from their source but are `unchecked`
 /// @param obstacle the problem, if any, that prevented a comparison with a trusted Git repository
-/// @param files the verdict on each file, before applying the findings that the user has accepted
-/// @param lostAttestation a finding that reports the missing attestation, if the previous release
-///   had an attestation and the new one has none
+/// @param files the facts on each file
+/// @param release the facts on each aspect of the release as a whole
 /// @param sourceDiffers whether the sdist differs from its commit, even if this wheel is unaffected
 /// @param coversQuickCheck true if this result alone decides whether the wheel passes, overriding
 ///   the comparison of the wheel with its sdist
@@ -24,15 +23,14 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 ///   empty if the release could not be read
 public record UpdateCheckResult(
     Optional<Version> previous,
-    GitRepositoryCheckResult changes,
+    GitRepositoryCheckResult comparison,
     Optional<RepositoryProblem> obstacle,
-    List<UpdatedFile> files,
-    Optional<VerificationFinding> lostAttestation,
+    List<Observation> files,
+    List<Observation> release,
     boolean sourceDiffers,
     boolean coversQuickCheck,
     UpdateDescription description,
     Optional<AcceptedFinding.LockedRelease> lockedRelease) {
-
   /// Creates the result for an update whose files could not be downloaded or read.
   public static UpdateCheckResult ofUnread(Optional<Version> previous) {
     return new UpdateCheckResult(
@@ -41,30 +39,31 @@ public record UpdateCheckResult(
             Optional.empty(), List.of(), List.of(), List.of(), Optional.empty()),
         Optional.of(new RepositoryProblem(GitRepositoryCheckResult.ProblemReason.UNREADABLE, "")),
         List.of(),
-        Optional.empty(),
+        List.of(Observation.of(Set.of(Fact.WAS_NOT_READ))),
         /* sourceDiffers= */ false,
         /* coversQuickCheck= */ false,
         UpdateDescription.ofUnread(previous.isEmpty()),
         Optional.empty());
   }
 
-  public UpdateCheckResult withChanges(GitRepositoryCheckResult newChanges) {
-    return copyWith(newChanges, coversQuickCheck);
+  /// Returns a copy with one more observation on the release as a whole.
+  public UpdateCheckResult with(Observation aspect) {
+    return copyWith(union(release, List.of(aspect)), coversQuickCheck);
   }
 
   /// Returns a copy with `coversQuickCheck` set, so that it overrides the comparison of the wheel
   /// with its sdist. The flag stays false if no file of the update was checked.
   public UpdateCheckResult coveringQuickCheck() {
-    return copyWith(changes, !files.isEmpty());
+    return copyWith(release, !files.isEmpty());
   }
 
-  private UpdateCheckResult copyWith(GitRepositoryCheckResult changes, boolean coversQuickCheck) {
+  private UpdateCheckResult copyWith(List<Observation> release, boolean coversQuickCheck) {
     return new UpdateCheckResult(
         previous,
-        changes,
+        comparison,
         obstacle,
         files,
-        lostAttestation,
+        release,
         sourceDiffers,
         coversQuickCheck,
         description,
@@ -77,41 +76,14 @@ public record UpdateCheckResult(
     return obstacle.filter(RepositoryProblem::isUnanswered).isPresent();
   }
 
-  /// Returns true if the update installs a prebuilt native binary that asaman could not verify.
-  public boolean hasUncheckedMachineCode() {
-    return files.stream().anyMatch(file -> file.reason().isMachineCode());
-  }
-
-  /// Returns what the user must accept before the update passes, or empty if there is nothing.
-  public Optional<GitRepositoryCheckResult> findBlockingChanges(VerificationStrictness strictness) {
-    boolean isStrict = strictness == VerificationStrictness.STRICT;
-    List<VerificationFinding> generatedFiles =
-        files.stream()
-            .filter(file -> isStrict && file.reason().isGenerated())
-            .flatMap(file -> file.finding().stream())
-            .distinct()
-            .toList();
-    GitRepositoryCheckResult result =
-        changes
-            .withProblems(
-                union(
-                    changes.problems(),
-                    obstacle.filter(_ -> isStrict && isIncomplete()).stream().toList()))
-            .withAddedFindings(generatedFiles);
-    return Optional.of(result)
-        .filter(_ -> !result.problems().isEmpty() || !result.blockingFindings().isEmpty());
-  }
-
   /// Merges this result with the result for another wheel or sdist of the same release.
   public UpdateCheckResult merge(UpdateCheckResult other) {
     return new UpdateCheckResult(
         previous,
-        changes
-            .withProblems(union(changes.problems(), other.changes.problems()))
-            .withFindings(union(changes.findings(), other.changes.findings())),
+        comparison.withFindings(union(comparison.findings(), other.comparison.findings())),
         other.isIncomplete() ? other.obstacle : obstacle.or(other::obstacle),
         union(files, other.files),
-        lostAttestation.or(other::lostAttestation),
+        union(release, other.release),
         sourceDiffers || other.sourceDiffers,
         coversQuickCheck || other.coversQuickCheck,
         description.merge(other.description),

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -78,6 +79,11 @@ public record VerificationScope(
         isQuickCheck,
         offline,
         unreviewedFiles);
+  }
+
+  /// Returns the facts on the run's inputs that need a verdict.
+  public Stream<Observation> observations() {
+    return unreviewedFiles.stream().map(UnreviewedFile::toObservation);
   }
 
   public List<String> skippedNames(SkipReason reason) {

@@ -59,11 +59,6 @@ public enum VerificationStrictness {
             .toList();
   }
 
-  public boolean rejectsMachineCodeProof(WheelToSdistComparisonResult comparison) {
-    return this == STRICT
-        && comparison.causes().contains(VerificationResultCause.OTHER_INSTRUCTIONS);
-  }
-
   /// Returns true if a stored verification result is recent enough to reuse at this strictness.
   ///
   /// @param rulesVersion the version of asaman's verification rules that produced the result

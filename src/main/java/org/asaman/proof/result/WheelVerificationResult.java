@@ -50,6 +50,13 @@ public record WheelVerificationResult(
         Optional.empty());
   }
 
+  /// Creates the result of a run that checks only the update, and compares no wheel with its sdist.
+  public static WheelVerificationResult ofUpdate(
+      DistributionFileId artifact, UpdateCheckResult update) {
+    return of(artifact, WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))
+        .withUpdate(update);
+  }
+
   public static WheelVerificationResult unknown(DistributionFileId artifact, String reason) {
     return of(artifact, new VerificationNotRunResult(reason));
   }

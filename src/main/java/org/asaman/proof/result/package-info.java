@@ -17,5 +17,5 @@
 /// - A match level, such as `repacked`, says how closely a wheel matches its rebuild
 ///   ([WheelMatchLevel]).
 ///
-/// A result only says what was found. The `policy` package decides whether it passes.
+/// A result only says what was found. The `gate` package decides whether it passes.
 package org.asaman.proof.result;

@@ -20,9 +20,9 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.WaiverKey;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationPolicy;
-import org.asaman.proof.result.policy.VerificationPolicyViolation;
 
 /// Diffs a flagged file against the version that the user accepted earlier, so that the user needs
 /// to review only the new changes.
@@ -49,9 +49,8 @@ record FileChangesSinceLastReviewFinder(
                 .computeIfAbsent(filename, _ -> fetchArchive(ProjectName.of(projectName), filename))
                 .map(SdistOrWheelWithGitBlobIds::files);
     try {
-      for (VerificationPolicyViolation violation :
-          AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
-              List.of(policy.evaluate(result)))) {
+      for (WaiverKey violation :
+          AcceptedFindingsUpdatePlanner.findAcceptable(List.of(policy.evaluate(result)))) {
         if (violation.subject() instanceof AcceptedFinding.File currentFile
             && replacements.size() < MAX_COMPARED_FILES) {
           VerificationFinding finding = violation.finding().orElseThrow();

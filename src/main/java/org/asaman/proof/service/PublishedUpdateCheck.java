@@ -21,12 +21,13 @@ import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.UpdateFileSelector.OtherWheels;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateReason;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.FileTable;
 
 /// Checks dependency updates that come from one package index. For each update, checks the wheels
 /// and sdists that the lock file allows an installer to use.
@@ -68,9 +69,8 @@ record PublishedUpdateCheck(
       return results.stream()
           .flatMap(result -> result.update().stream())
           .anyMatch(update ->
-              !update.hasUncheckedMachineCode()
-                  && update.files().stream()
-                      .anyMatch(file -> file.reason() == UpdateReason.UNREAD_WHEEL));
+              !FileTable.hasMachineCode(update.files())
+                  && update.release().stream().anyMatch(aspect -> aspect.has(Fact.UNREAD_WHEEL)));
     }
   }
 

@@ -32,10 +32,9 @@ import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UnreviewedFile;
-import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Outcome;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
@@ -160,8 +159,7 @@ public final class UpdateReviewService {
         new UnreviewedFile(
             file.toString(),
             UnreviewedFile.Reason.OUTDATED,
-            "it is out of date with " + check.manifestName(),
-            options.policy().strictness() == VerificationStrictness.STRICT));
+            "it is out of date with " + check.manifestName()));
   }
 
   private List<PublishedUpdateCheck.CheckedRelease> check(
@@ -250,7 +248,7 @@ public final class UpdateReviewService {
                 Comparator.comparing((WheelVerificationVerdict wheel) -> !wheel.fails())
                     .thenComparing(wheel ->
                         wheel.updatedFiles().stream()
-                            .allMatch(file -> file.outcome() == UpdateOutcome.PASSED)))
+                            .allMatch(file -> file.outcome() == Outcome.PASSED)))
             .toList(),
         new VerificationScope(
                 scopes.stream().flatMap(scope -> scope.pythonVersion().stream()).findFirst(),

@@ -22,7 +22,7 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
   void reportQuickCheckFailure(Stream<WheelVerificationResult> results) {
     results
         .map(policy::evaluate)
-        .filter(decision -> decision.fails() && decision.acceptedViolations().findAny().isEmpty())
+        .filter(decision -> decision.fails() && decision.accepted().findAny().isEmpty())
         .map(WheelVerificationVerdict::result)
         .filter(result -> result.wheelComparison().label() == VerificationResultLabel.UNEXPLAINED)
         .findFirst()

@@ -26,7 +26,7 @@ import org.asaman.sync.verifiedfile.CheckComment.Status;
 /// gets for a new release. Each method takes the planned wheels of one release.
 record CheckCommentFactory(ProjectUpdateCheck check, UpdateBaseline baseline) {
   CheckComment ofResult(List<PlannedWheel> wheels, UpdateCheckResult result) {
-    Optional<SourceRevision> source = result.changes().source();
+    Optional<SourceRevision> source = result.comparison().source();
     Status status = result.obstacle().map(CheckCommentFactory::toStatus).orElse(Status.COMPARED);
     CheckComment comment =
         create(wheels, status)

@@ -26,8 +26,6 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateSummary;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -182,12 +180,13 @@ public final class UpdateStep {
     List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
       Release release = planned.publicRelease();
+      WheelFile wheel = planned.chosenWheel();
+      UpdateCheckResult update = Objects.requireNonNull(results.get(release));
       WheelVerificationVerdict verdict =
-          (earlierStops.contains(release)
-                      && Objects.requireNonNull(results.get(release)).isIncomplete()
-                  ? strictPolicy
-                  : policy)
-              .evaluate(toResult(planned.chosenWheel()).withUpdateFrom(results));
+          (earlierStops.contains(release) && update.isIncomplete() ? strictPolicy : policy)
+              .evaluate(
+                  WheelVerificationResult.ofUpdate(
+                      DistributionFileId.of(wheel.name(), wheel.digest().hash()), update));
       verdicts.add(verdict);
       if (verdict.fails()) {
         earlierStops.add(release);
@@ -201,14 +200,6 @@ public final class UpdateStep {
       }
     }
     return new VerificationRunResult(verdicts, VerificationScope.NONE);
-  }
-
-  /// Returns a placeholder result that says the wheel matches its sdist. A sync does not make that
-  /// comparison, and the placeholder ensures that only the update check can fail the wheel.
-  private static WheelVerificationResult toResult(WheelFile wheel) {
-    return WheelVerificationResult.of(
-        DistributionFileId.of(wheel.name(), wheel.digest().hash()),
-        WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""));
   }
 
   private void suggestCheckOnce(SyncRequest request) {

@@ -10,8 +10,10 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateSummary;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.update.CheckCommentVerifier;
@@ -57,7 +59,12 @@ final class UpdateVerifier {
                 .warn(warning.withHints(Hint.of("run `asaman sync` when git can reach the host"))));
     return results.entrySet().stream()
         .filter(entry ->
-            entry.getValue().findBlockingChanges(options.policy().strictness()).isPresent())
+            options
+                .policy()
+                .evaluate(
+                    WheelVerificationResult.ofUpdate(
+                        DistributionFileId.of(entry.getKey()), entry.getValue()))
+                .hasStops())
         .map(entry -> entry.getKey().name())
         .collect(Collectors.toSet());
   }

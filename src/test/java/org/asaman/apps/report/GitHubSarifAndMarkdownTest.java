@@ -9,21 +9,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.LineLocation;
-import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.policy.PolicyDecisionStatus;
-import org.asaman.proof.result.policy.VerificationPolicyDecision;
+import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelPolicyViolations;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,28 +163,30 @@ class GitHubSarifAndMarkdownTest {
                     .withMessageDetail(new VerificationFindingDetail.AddedLine(longText)))
             .toList();
     List<WheelVerificationVerdict> entries = new ArrayList<>();
-    VerificationConfig.AllowEntry allowEntry =
-        new VerificationConfig.AllowEntry(
-            ProjectName.of("a"),
-            Optional.empty(),
-            VerificationResultLabel.DIFFERS,
-            Optional.empty(),
-            "read",
-            List.of());
     for (int i = 0; i < 300; i++) {
       WheelVerificationResult wheel =
           VerificationReportFixture.createMismatchResult(i + longText, findings);
       entries.add(VerificationReportFixture.DEFAULT_POLICY.evaluate(wheel));
-      entries.add(
-          new WheelVerificationVerdict(
-              wheel,
-              new VerificationPolicyDecision<>(
-                  PolicyDecisionStatus.ALLOWED,
-                  wheel.wheelComparison(),
-                  List.of(allowEntry),
-                  WheelPolicyViolations.NONE),
+      Release release = Release.parse("a" + i + "==1.0");
+      VerificationConfig.AllowEntry allowEntry =
+          new VerificationConfig.AllowEntry(
+              release.name(),
+              Optional.of(release.version()),
+              VerificationResultLabel.DIFFERS,
               Optional.empty(),
-              List.of()));
+              longText,
+              List.of());
+      entries.add(
+          new VerificationPolicy(
+                  WheelMatchLevel.COMPILED,
+                  new VerificationConfig(
+                      Optional.empty(),
+                      Set.of(),
+                      false,
+                      List.of(allowEntry),
+                      GitRepositoryConfig.NONE,
+                      List.of()))
+              .evaluate(VerificationReportFixture.createMismatchResult("a" + i, findings)));
     }
     String markdown =
         VerificationMarkdownFormatter.format(

@@ -23,7 +23,6 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationPolicy;
-import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,9 +52,9 @@ final class VerificationFixSuggesterTest {
     VerificationRunResult resultAfterAccept =
         applyStrictPolicy(
             result,
-            VerificationPolicyViolation.acceptAll(
+            AcceptedFindingsUpdatePlanner.acceptAll(
                 ProjectName.of("tool"),
-                AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+                AcceptedFindingsUpdatePlanner.findAcceptable(
                     applyStrictPolicy(result, List.of()).evaluatedWheels()),
                 "read"));
     List<String> lines =
@@ -97,7 +96,7 @@ final class VerificationFixSuggesterTest {
                     WHEEL, new VerificationNotRunResult("", List.of(cause), List.of(), List.of()))))
         .matches(
             switch (cause) {
-              case NO_ANSWER -> ".*run again";
+              case NO_ANSWER, OFFLINE -> ".*run again";
               case QUARANTINED -> ".*remove it.*";
               case NOT_IN_INDEX -> ".*configure its index.*";
               case OTHER_INPUTS -> ".*build it again";

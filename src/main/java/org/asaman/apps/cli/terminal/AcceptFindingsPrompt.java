@@ -22,8 +22,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.gate.WaiverKey;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
-import org.asaman.proof.result.policy.VerificationPolicyViolation;
 
 /// The interactive prompt of `asaman verify --accept`, which shows each package's findings and asks
 /// whether to accept them.
@@ -44,12 +44,10 @@ public final class AcceptFindingsPrompt {
 
   /// One package's violations of the verification policy, for the user to review.
   public record PackageViolations(
-      ProjectName name,
-      VerificationReport report,
-      List<VerificationPolicyViolation> unacceptedViolations) {
+      ProjectName name, VerificationReport report, List<WaiverKey> stops) {
     public static Optional<PackageViolations> fromReport(VerificationReport report) {
-      List<VerificationPolicyViolation> violations =
-          AcceptedFindingsUpdatePlanner.findUnacceptedViolations(report.run().evaluatedWheels());
+      List<WaiverKey> violations =
+          AcceptedFindingsUpdatePlanner.findAcceptable(report.run().evaluatedWheels());
       if (violations.isEmpty()) {
         return Optional.empty();
       }
@@ -58,7 +56,7 @@ public final class AcceptFindingsPrompt {
     }
 
     public List<AcceptedFinding> acceptAll(String reason) {
-      return VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason);
+      return AcceptedFindingsUpdatePlanner.acceptAll(name, stops, reason);
     }
 
     /// Whether the prompt should propose a glob such as `pkg/data/*.json`, which accepts any
@@ -72,7 +70,7 @@ public final class AcceptFindingsPrompt {
     /// accept them together.
     Set<List<?>> similarityKey() {
       // Files that run at Python startup count as a separate type.
-      return unacceptedViolations.stream()
+      return stops.stream()
           .<List<?>>map(violation ->
               List.of(
                   violation.id(),
@@ -117,14 +115,13 @@ public final class AcceptFindingsPrompt {
       String progressLabel,
       List<PackageViolations> similarPackages) {
     ProjectName name = packageViolations.name();
-    List<VerificationPolicyViolation> unacceptedViolations =
-        new ArrayList<>(packageViolations.unacceptedViolations());
+    List<WaiverKey> stops = new ArrayList<>(packageViolations.stops());
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     console.status("");
     printFindings(packageViolations, false);
-    while (!unacceptedViolations.isEmpty() && !hasQuit) {
+    while (!stops.isEmpty() && !hasQuit) {
       Optional<PathGlob> pattern =
-          suggestPathPattern(unacceptedViolations)
+          suggestPathPattern(stops)
               .filter(
                   text -> ArchiveMemberPaths.hasOnlyPlainSegments(text) && !text.matches("[*/]+"))
               .map(PathGlob::new);
@@ -134,26 +131,22 @@ public final class AcceptFindingsPrompt {
                   .formatted(
                       progressLabel,
                       name,
-                      ProblemFormatter.pluralize(unacceptedViolations.size(), "finding"),
+                      ProblemFormatter.pluralize(stops.size(), "finding"),
                       pattern.isEmpty() ? "" : "accept a [p]attern, ",
                       similarPackages.isEmpty()
                           ? ""
                           : "accept all " + (similarPackages.size() + 1) + " of this [k]ind, "));
       switch (answer.toLowerCase(Locale.ROOT)) {
-        case "a", "accept" ->
-            acceptedFindings.addAll(promptAndAcceptAll(name, unacceptedViolations, List.of()));
+        case "a", "accept" -> acceptedFindings.addAll(promptAndAcceptAll(name, stops, List.of()));
         case "k", "kind" ->
-            acceptedFindings.addAll(
-                promptAndAcceptAll(name, unacceptedViolations, similarPackages));
-        case "s", "skip" -> unacceptedViolations.clear();
+            acceptedFindings.addAll(promptAndAcceptAll(name, stops, similarPackages));
+        case "s", "skip" -> stops.clear();
         case "l", "all", "show", "show all" -> printFindings(packageViolations, true);
         case "p", "pattern" -> {
           if (pattern.isPresent()) {
             acceptedFindings.addAll(
                 promptAndAcceptPattern(
-                    name,
-                    pattern.filter(_ -> packageViolations.getsSuggestedPattern()),
-                    unacceptedViolations));
+                    name, pattern.filter(_ -> packageViolations.getsSuggestedPattern()), stops));
           }
         }
         case "q", "quit" -> hasQuit = true;
@@ -171,32 +164,27 @@ public final class AcceptFindingsPrompt {
   /// Asks the user why the violations are harmless, and accepts all of them if the user gives a
   /// reason.
   ///
-  /// @param unacceptedViolations the violations of the package `name`; this list is cleared on
-  ///   acceptance
+  /// @param stops the violations of the package `name`; this list is cleared on acceptance
   /// @param otherPackages more packages whose violations are accepted for the same reason
   private List<AcceptedFinding> promptAndAcceptAll(
-      ProjectName name,
-      List<VerificationPolicyViolation> unacceptedViolations,
-      List<PackageViolations> otherPackages) {
+      ProjectName name, List<WaiverKey> stops, List<PackageViolations> otherPackages) {
     otherPackages.forEach(otherPackage -> printFindings(otherPackage, false));
     Optional<String> reason = promptForReason();
     if (reason.isEmpty()) {
       return List.of();
     }
     List<AcceptedFinding> acceptedFindings =
-        new ArrayList<>(
-            VerificationPolicyViolation.acceptAll(name, unacceptedViolations, reason.get()));
-    unacceptedViolations.clear();
+        new ArrayList<>(AcceptedFindingsUpdatePlanner.acceptAll(name, stops, reason.get()));
+    stops.clear();
     otherPackages.forEach(other -> acceptedFindings.addAll(other.acceptAll(reason.get())));
     return acceptedFindings;
   }
 
   /// Suggests a glob with which the user can accept several violations at once, such as
   /// `pkg/data/*.json` for the unexpected file `pkg/data/a.json`.
-  private static Optional<String> suggestPathPattern(
-      List<VerificationPolicyViolation> unacceptedViolations) {
-    return unacceptedViolations.stream()
-        .filter(VerificationPolicyViolation::canBeAcceptedByGlob)
+  private static Optional<String> suggestPathPattern(List<WaiverKey> stops) {
+    return stops.stream()
+        .filter(WaiverKey::allowsPattern)
         .flatMap(violation ->
             violation.subject()
                         instanceof AcceptedFinding.File(String path, String sha256, String source)
@@ -213,13 +201,10 @@ public final class AcceptFindingsPrompt {
   /// Asks the user for a glob such as `pkg/data/*.json`, and accepts the violations in all matching
   /// files.
   ///
-  /// @param unacceptedViolations the violations left to review; accepted ones are removed from this
-  ///   list
+  /// @param stops the violations left to review; accepted ones are removed from this list
   /// @return the entries to add to `asaman-accepted.toml`
   private List<AcceptedFinding> promptAndAcceptPattern(
-      ProjectName name,
-      Optional<PathGlob> suggestion,
-      List<VerificationPolicyViolation> unacceptedViolations) {
+      ProjectName name, Optional<PathGlob> suggestion, List<WaiverKey> stops) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");
     console.status("`*` matches part of a name, and `**` matches any directories.");
     String text =
@@ -229,21 +214,21 @@ public final class AcceptFindingsPrompt {
     }
     try {
       PathGlob pattern = text.isEmpty() ? suggestion.orElseThrow() : new PathGlob(text);
-      List<VerificationPolicyViolation> matchingViolations =
-          unacceptedViolations.stream().filter(violation -> violation.matches(pattern)).toList();
+      List<WaiverKey> matchingViolations =
+          stops.stream().filter(violation -> violation.matches(pattern)).toList();
       console.status(
           "It covers "
               + matchingViolations.size()
               + " of "
-              + ProblemFormatter.pluralize(unacceptedViolations.size(), "finding")
+              + ProblemFormatter.pluralize(stops.size(), "finding")
               + ".");
       Optional<String> reason =
           matchingViolations.isEmpty() || hasQuit ? Optional.empty() : promptForReason();
       if (reason.isEmpty()) {
         return List.of();
       }
-      unacceptedViolations.removeAll(new HashSet<>(matchingViolations));
-      return VerificationPolicyViolation.acceptByPattern(
+      stops.removeAll(new HashSet<>(matchingViolations));
+      return AcceptedFindingsUpdatePlanner.acceptByPattern(
           name, pattern, matchingViolations, reason.get());
     } catch (IllegalArgumentException e) {
       console.status(String.valueOf(e.getMessage()));

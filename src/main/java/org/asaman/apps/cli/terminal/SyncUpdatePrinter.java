@@ -71,7 +71,7 @@ public record SyncUpdatePrinter(
         previousReleases.size() == results.size()
             ? manager.lockAdapter().pinHint("to stay on the old release", input, previousReleases)
             : Hint.of("to stay with what you have, undo the change of " + input));
-    if (!AcceptedFindingsUpdatePlanner.findUnacceptedViolations(updates.evaluatedWheels()).isEmpty()
+    if (!AcceptedFindingsUpdatePlanner.findAcceptable(updates.evaluatedWheels()).isEmpty()
         && !command.contains("--accept")) {
       console.hint(
           Hint.command(

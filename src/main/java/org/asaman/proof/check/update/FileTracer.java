@@ -28,6 +28,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 

@@ -13,6 +13,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;

@@ -33,6 +33,7 @@ import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.VerificationFinding;
 

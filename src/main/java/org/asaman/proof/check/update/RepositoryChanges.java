@@ -1,9 +1,11 @@
 package org.asaman.proof.check.update;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
@@ -13,14 +15,16 @@ import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.check.update.RepositorySelector.Basis;
 import org.asaman.proof.check.update.RepositorySelector.Selection;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Decides which problems with an update's repository are new. Only new problems stop the update.
+/// Collects the facts on an update's repository and commit, and on those of the old release.
 ///
 /// @param writesComment whether asaman will save an outage in a comment in the generated
 ///   requirements file, so that a later run repeats the check
@@ -31,7 +35,7 @@ record RepositoryChanges(
     PreviousRelease previous,
     boolean writesComment,
     Optional<RepositoryProblem> outage) {
-  /// Creates the result that stops an update whose sdist or wheel cannot be downloaded, as when its
+  /// Creates the result for an update whose sdist or wheel cannot be downloaded, as when its
   /// release was deleted. The result carries the previous release's repository, so that the next
   /// update is still compared with it.
   static RepositoryChanges ofUnreadable(
@@ -84,40 +88,59 @@ record RepositoryChanges(
     return time.isPresent() && previous.precedes(time.get());
   }
 
-  /// Returns the problems with the repository that stop this update.
-  ///
-  /// @param hasUncommittedFiles whether the update installs a file that does not match its commit
-  List<RepositoryProblem> findNewProblems(boolean hasUncommittedFiles) {
+  /// Collects the facts.
+  List<Observation> collect() {
+    List<Observation> observations = new ArrayList<>();
+    selection.change().map(this::describeChange).ifPresent(observations::add);
+    findUnconfirmedRepository()
+        .ifPresent(problem ->
+            observations.add(Observation.of(problem, Set.of(Fact.UNCONFIRMED_REPOSITORY))));
     if (outage.isPresent()) {
-      // The host is down, so only a change of repository can stop the update. If a later run will
-      // repeat the check (`writesComment`), let that run report the change, unless the repository
-      // came from the update's own metadata.
-      return selection
-          .change()
-          .filter(_ -> !writesComment || selection.basis() == Basis.UPDATE)
-          .stream()
-          .toList();
+      observations.add(
+          Observation.of(
+              outage.get(),
+              Set.of(writesComment ? Fact.CHECK_IS_POSTPONED : Fact.HOST_DID_NOT_ANSWER)));
+    } else if (current.differences().isPresent()) {
+      observations.add(Observation.of(Set.of(Fact.HAS_COMMIT)));
+      current
+          .result()
+          .problems()
+          .forEach(problem -> describeCommit(problem).ifPresent(observations::add));
+      findOlderCommit()
+          .ifPresent(
+              problem -> observations.add(Observation.of(problem, Set.of(Fact.HAS_OLDER_COMMIT))));
+    } else if (selection.change().isEmpty()) {
+      observations.add(describeMissingCommit(current.result().problems().getLast()));
     }
-    if (current.differences().isEmpty()) {
-      return selection.change().or(this::findEvasion).stream().toList();
+    return observations;
+  }
+
+  private Observation describeChange(RepositoryProblem change) {
+    Set<Fact> facts = EnumSet.of(isSourceUnread() ? Fact.SOURCE_IS_GONE : Fact.CHANGES_REPOSITORY);
+    Fact.HOST_DID_NOT_ANSWER.addIf(change.isUnanswered(), facts);
+    // The run that repeats the check reports the change, unless the check comment would save a
+    // repository from the update's own metadata.
+    Fact.CHECK_IS_POSTPONED.addIf(
+        outage.isPresent() && writesComment && selection.basis() != Basis.UPDATE, facts);
+    return Observation.of(change, facts);
+  }
+
+  /// Describes a problem with the commit that was compared. Returns empty for one that says nothing
+  /// about the content of the release.
+  private Optional<Observation> describeCommit(RepositoryProblem problem) {
+    Set<Fact> facts = EnumSet.noneOf(Fact.class);
+    switch (problem.reason()) {
+      case NO_COMMIT -> {
+        facts.add(Fact.HAS_INEXACT_COMMIT);
+        Fact.COMMIT_HAS_OTHER_VERSION.addIf(hasOtherVersion(), facts);
+      }
+      case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> facts.add(Fact.HAS_DOUBTFUL_COMMIT);
+      default -> {
+        return Optional.empty();
+      }
     }
-    return Stream.of(
-            selection.change().stream(),
-            current.result().problems().stream()
-                .filter(problem ->
-                    switch (problem.reason()) {
-                      // No commit matches exactly. That is a problem if the closest commit declares
-                      // another version, or if it lacks an installed file and the previous release
-                      // did match a commit.
-                      case NO_COMMIT ->
-                          hasOtherVersion() || (hasUncommittedFiles && !hadProblem(problem));
-                      case NOT_ON_BRANCH, TOO_LARGE, UNREADABLE -> !hadProblem(problem);
-                      // The other reasons say nothing about the content of the release.
-                      default -> false;
-                    }),
-            findOlderCommit().stream())
-        .flatMap(problems -> problems)
-        .toList();
+    Fact.OLD_HAD_SAME_PROBLEM.addIf(hadProblem(problem), facts);
+    return Optional.of(Observation.of(problem, facts));
   }
 
   /// Returns a problem if the update's commit is older than the previous release's, or if the old
@@ -154,22 +177,22 @@ record RepositoryChanges(
     };
   }
 
-  /// Returns the problem that stops an update which could not be compared with any commit. An
-  /// uploader can prevent the comparison on purpose, so the problem is usually ignored only if the
-  /// previous release had no commit either.
-  private Optional<RepositoryProblem> findEvasion() {
-    RepositoryProblem problem = current.result().problems().getLast();
-    return Optional.of(problem).filter(_ -> !isExcused(problem));
+  /// Describes an update that could not be compared with any commit.
+  private Observation describeMissingCommit(RepositoryProblem problem) {
+    Set<Fact> facts = EnumSet.of(Fact.HAS_NO_COMMIT);
+    Fact.HOST_DID_NOT_ANSWER.addIf(problem.isUnanswered(), facts);
+    Fact.CONFIGURED_REPOSITORY_IS_GONE.addIf(
+        problem.repositoryNotFound() && selection.basis() == Basis.SETTINGS, facts);
+    Fact.IS_FIRST_RELEASE.addIf(previous.version().isEmpty(), facts);
+    Fact.HAS_NOTHING_TO_SEARCH.addIf(
+        !current.has(ProblemReason.NO_COMMIT) && !current.has(ProblemReason.UNREADABLE), facts);
+    Fact.OLD_HAD_SAME_PROBLEM.addIf(
+        previous.version().isPresent() && !problem.isUnanswered() && hadNoCommit(), facts);
+    return Observation.of(problem, facts);
   }
 
-  private boolean isExcused(RepositoryProblem problem) {
-    if (problem.isUnanswered()
-        || (problem.repositoryNotFound() && selection.basis() == Basis.SETTINGS)) {
-      return false;
-    }
-    if (previous.version().isEmpty()) {
-      return !current.has(ProblemReason.NO_COMMIT) && !current.has(ProblemReason.UNREADABLE);
-    }
+  /// Whether the old release named no repository, or matched no commit in it.
+  private boolean hadNoCommit() {
     return selection.basis() == Basis.UPDATE
         || (previous.evidence() != RepositoryEvidence.COMPARED
             && previous.hasSource()

@@ -22,9 +22,12 @@ import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.SdistUse;
-import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.Fact;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.gate.FileTable;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Reason;
 
 /// Describes each file in a release's sdist that differs from the git commit. Such a file matters
 /// if it may have affected the wheel's machine code, or if the lock file lets an installer build
@@ -88,11 +91,11 @@ final class SdistEvidence {
   }
 
   /// Whether some file of the sdist would stop the update, or need a build to pass.
-  boolean needsBuild(List<FileFacts> wheelFiles) {
+  boolean needsBuild(List<Observation> wheelFiles) {
     return wheel.isBuilt
         ? !findCandidates().isEmpty()
         : describe(wheelFiles).stream()
-            .anyMatch(file -> file.reason().outcome() == UpdateOutcome.STOPPED);
+            .anyMatch(file -> FileTable.findRow(file).outcome() == Outcome.STOPPED);
   }
 
   /// Returns the differences that neither a rule nor a build of the commit explains.
@@ -108,7 +111,7 @@ final class SdistEvidence {
   ///
   /// @param wheelFiles the facts on the wheel's files. An sdist file that the wheel has a copy of
   ///   is not described again
-  List<FileFacts> describe(List<FileFacts> wheelFiles) {
+  List<Observation> describe(List<Observation> wheelFiles) {
     SdistUse use = update.ignoresSdist() ? SdistUse.NONE : update.otherFiles().sdistUse();
     List<VerificationFinding> findings =
         use == SdistUse.NONE && !hasMachineCode() ? List.of() : listUnexplained();
@@ -132,8 +135,9 @@ final class SdistEvidence {
             ? compilerInputs.get().findLikelyInputs(reportedPaths, unexplained)
             : Set.of();
     boolean isBesideMachineCode =
-        wheelFiles.stream().anyMatch(file -> file.reason() == UpdateReason.MACHINE_CODE);
-    List<FileFacts> files = new ArrayList<>();
+        wheelFiles.stream()
+            .anyMatch(file -> FileTable.findRow(file).reason() == Reason.MACHINE_CODE);
+    List<Observation> files = new ArrayList<>();
     for (VerificationFinding finding : findings) {
       String path = finding.path();
       boolean isInput = inputs.contains(path);
@@ -150,7 +154,7 @@ final class SdistEvidence {
         Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
         // Compare with the old sdist, except for a compiler input if the old release compiled
         // nothing: that file was then never checked.
-        if (VerdictTable.decide(facts).outcome() != UpdateOutcome.PASSED
+        if (FileTable.TABLE.findRow(facts).outcome() != Outcome.PASSED
             && (!isInput || compilerInputs.get().wasCompiled())) {
           facts.addAll(previousFiles.get().describe(finding));
         }
@@ -177,9 +181,8 @@ final class SdistEvidence {
                     || SdistBuildInputs.isSourceOrSettings(path))));
   }
 
-  private FileFacts toFile(VerificationFinding finding, Set<Fact> facts) {
-    return new FileFacts(
-        update.source().filename(), finding.path(), facts, Optional.empty(), Optional.of(finding));
+  private Observation toFile(VerificationFinding finding, Set<Fact> facts) {
+    return Observation.ofFile(update.source().filename(), finding.path(), facts, finding);
   }
 
   private List<VerificationFinding> findCandidates() {
@@ -193,7 +196,7 @@ final class SdistEvidence {
   /// Returns the facts on the differing files in the sdist from which asaman compiled the wheel. It
   /// builds the sdist again with the differences reverted, to see which of them affect the machine
   /// code.
-  List<FileFacts> describeByBuilding() throws InterruptedException {
+  List<Observation> describeByBuilding() throws InterruptedException {
     List<VerificationFinding> candidates = findCandidates();
     if (candidates.isEmpty()) {
       return List.of();

@@ -12,7 +12,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
@@ -41,20 +40,22 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdateReason;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.gate.FileTable;
+import org.asaman.proof.result.gate.Reason;
 
 /// Checks package updates, for `asaman review`, `asaman sync` and `asaman verify --since`.
 ///
-/// It finds each update's commit. [UpdateEvidence] then collects the facts on each file, and
-/// [VerdictTable] gives the verdicts. The commands differ only in their input: the builders in
+/// It finds each update's commit. [UpdateEvidence] then collects the facts on each file, and the
+/// gate gives the verdicts later. The commands differ only in their input: the builders in
 /// [Resources], and the package's history and other files in each [PackageUpdate].
 public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
@@ -154,9 +155,11 @@ public final class UpdateCheck {
       }
       return UpdateCheckResult.ofUnread(
               update.history().replaced().map(old -> old.release().version()))
-          .withChanges(
-              GitRepositoryCheckResult.ofEarlyFailure(
-                  ProblemReason.UNREADABLE, ProblemFormatter.oneLine(problem)));
+          .with(
+              Observation.of(
+                  new RepositoryProblem(
+                      ProblemReason.UNREADABLE, ProblemFormatter.oneLine(problem)),
+                  Set.of(Fact.CHECK_FAILED)));
     }
   }
 
@@ -187,7 +190,7 @@ public final class UpdateCheck {
             Pattern.quote(previous.version().orElse(update.release().version()).toString()),
             archives);
     FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);
-    List<FileFacts> facts =
+    List<Observation> facts =
         new ArrayList<>(
             new UpdateEvidence(
                     update,
@@ -198,21 +201,27 @@ public final class UpdateCheck {
                 .collect());
     Predicate<String> isCommitted = findCommittedFiles(facts, tracer)::contains;
     facts.addAll(describeNewBehavior(update, tripwire, tracer, isCommitted));
-    facts.addAll(describeUnreadArchives(update.otherFiles()));
-    List<UpdatedFile> files = facts.stream().map(FileFacts::decide).toList();
-    UpdateFindings findings = new UpdateFindings(update, tracer, previous, files);
-    GitRepositoryCheckResult changes = findings.addTo(repository);
+
+    List<Observation> release = new ArrayList<>(repository.collect());
+    release.addAll(new ReleaseEvidence(update, source, previous).collect(facts));
+    FileExcerpts excerpts = new FileExcerpts(update, tracer);
+    GitRepositoryCheckResult comparison =
+        repository
+            .current()
+            .result()
+            .withProblems(List.of())
+            .withFindings(excerpts.listNotes(facts));
     return new UpdateCheckResult(
         previous.version(),
-        changes,
+        comparison,
         repository.findObstacle(),
-        files,
-        findings.findLostAttestation(),
+        excerpts.attachTo(facts),
+        release,
         repository.isSourceUnread()
             || source.differences().stream().anyMatch(ComparisonResult::hasDifferences),
         /* coversQuickCheck= */ false,
-        new UpdateDescriber(update, tracer, tripwire, previous, files)
-            .describe(changes, repository, tripwire.findCallsOfTests(isCommitted)),
+        new UpdateDescriber(update, tracer, tripwire, previous, facts)
+            .describe(comparison, repository, tripwire.findCallsOfTests(isCommitted)),
         Optional.of(lockedRelease.get()));
   }
 
@@ -255,18 +264,20 @@ public final class UpdateCheck {
   }
 
   /// Returns the installed paths of the files that match the commit of a confirmed repository.
-  private static Set<String> findCommittedFiles(List<FileFacts> files, FileTracer tracer) {
+  private static Set<String> findCommittedFiles(List<Observation> files, FileTracer tracer) {
     return files.stream()
         .filter(file -> file.archive().equals(tracer.archive.fileName()))
-        .filter(file -> file.reason() == UpdateReason.COMMIT || file.reason() == UpdateReason.BUILT)
+        .filter(file ->
+            FileTable.findRow(file).reason() == Reason.COMMIT
+                || FileTable.findRow(file).reason() == Reason.BUILT)
         .flatMap(file -> tracer.findInstalledPath(file.path()).stream())
         .collect(Collectors.toSet());
   }
 
-  /// Returns a [FileFacts] for each dangerous new behavior that [Tripwire] finds, unless the user's
-  /// patches cause it. These are not merged with the file's other facts, because the user must
-  /// accept each such finding separately.
-  private static List<FileFacts> describeNewBehavior(
+  /// Returns an observation for each dangerous new behavior that [Tripwire] finds, unless the
+  /// user's patches cause it. These are not merged with the file's other facts, because the user
+  /// must accept each such finding separately.
+  private static List<Observation> describeNewBehavior(
       PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
     List<VerificationFinding> stops = tripwire.findStops(isCommitted);
     if (!stops.isEmpty()
@@ -280,36 +291,22 @@ public final class UpdateCheck {
     }
     return stops.stream()
         .map(stop ->
-            new FileFacts(
+            Observation.ofFile(
                 update.fileName(),
                 tracer.installed.originalPath(stop.path()),
                 Set.of(Fact.SETS_OFF_TRIPWIRE),
-                Optional.empty(),
-                Optional.of(stop)))
+                stop))
         .toList();
   }
 
-  private static List<FileFacts> describeUnreadArchives(PackageUpdate.OtherFiles files) {
-    return Stream.concat(
-            files.unreadWheels().stream().map(name -> FileFacts.ofArchive(name, Fact.UNREAD_WHEEL)),
-            files.missingHashes().stream().map(hash -> FileFacts.ofArchive(hash, Fact.HAS_NO_FILE)))
-        .toList();
-  }
-
-  /// Adds a finding that stops an update which comes from another index than the old release. Adds
-  /// none if the update is clearly the same project, because all its files match a commit in the
-  /// old release's repository.
+  /// Adds the fact that an update comes from another index than the old release.
   public static UpdateCheckResult addIndexChange(
       UpdateCheckResult result, Release release, IndexChange change) {
-    if (result.obstacle().isEmpty()
-        && result.files().stream().allMatch(file -> file.outcome() == UpdateOutcome.PASSED)) {
-      return result;
-    }
     RiskyWheelCapabilities.Ability move =
         new RiskyWheelCapabilities.Ability(
             ReasonCode.OTHER_INDEX.with(change.after()),
             "may be another project: it comes from %s, and the old release came from %s"
                 .formatted(change.after(), change.before()));
-    return result.withChanges(result.changes().withAddedFindings(List.of(move.toFinding(release))));
+    return result.with(Observation.of(move.toFinding(release), Set.of(Fact.CHANGES_INDEX)));
   }
 }

@@ -32,24 +32,25 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateDescription;
-import org.asaman.proof.result.UpdateOutcome;
 import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.UpdateRemark.Kind;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.gate.FileTable;
+import org.asaman.proof.result.gate.Outcome;
 
-/// Summarizes what an update changes, such as its size and new dependencies, for the report. It
+/// Summarizes what an update compared, such as its size and new dependencies, for the report. It
 /// runs no build.
 ///
 /// @param tracer traces the update's wheel, or its sdist if the update has no wheel
-/// @param verdicts the verdicts on the update's files
+/// @param observations the facts on the update's files
 record UpdateDescriber(
     PackageUpdate update,
     FileTracer tracer,
     Tripwire tripwire,
     PreviousRelease previous,
-    List<UpdatedFile> verdicts) {
+    List<Observation> observations) {
   private static final int MAX_DIFFS = 50;
   private static final Duration MAX_REPORTED_AGE = Duration.ofDays(7);
 
@@ -61,9 +62,9 @@ record UpdateDescriber(
   /// Describes the update. Any part of the old release that cannot be read is treated as absent, so
   /// the description may overstate what is new.
   ///
-  /// @param changes the update's findings, and the commit that it was compared with
+  /// @param compared the commit that the update was compared with
   UpdateDescription describe(
-      GitRepositoryCheckResult changes,
+      GitRepositoryCheckResult compared,
       RepositoryChanges repository,
       List<UpdateRemark> callsOfTests) {
     CommitComparison comparison = repository.current();
@@ -80,7 +81,7 @@ record UpdateDescriber(
     List<UpdateRemark> remarks = new ArrayList<>(callsOfTests);
     findAge().ifPresent(remarks::add);
     if (repository.selection().basis() == RepositorySelector.Basis.SAME_OWNER) {
-      remarks.add(new UpdateRemark(Kind.MOVED, changes.source().orElseThrow().repositoryUrl()));
+      remarks.add(new UpdateRemark(Kind.MOVED, compared.source().orElseThrow().repositoryUrl()));
     }
     // A new package gets no remarks on its capabilities, because all of them are new.
     if (!isNewPackage()) {
@@ -97,7 +98,7 @@ record UpdateDescriber(
     // Give no commit for a release that a tool generates, as with typeshed's stubs. The closest
     // commit is not its source, so a link to it would mislead.
     Optional<SourceRevision> source =
-        changes
+        compared
             .source()
             .filter(revision ->
                 revision.commit().isPresent()
@@ -286,9 +287,11 @@ record UpdateDescriber(
   /// commit.
   private Map<String, List<ArchiveDifference>> computeDiffs(FileTree old) {
     Map<String, List<ArchiveDifference>> diffs = new HashMap<>();
-    for (UpdatedFile file : verdicts) {
+    for (Observation file : observations) {
       VerificationFinding finding =
-          file.finding().filter(_ -> file.outcome() == UpdateOutcome.STOPPED).orElse(null);
+          file.finding()
+              .filter(_ -> FileTable.findRow(file).outcome() == Outcome.STOPPED)
+              .orElse(null);
       if (finding != null
           && !finding.existsInReference()
           && file.archive().equals(update.fileName())

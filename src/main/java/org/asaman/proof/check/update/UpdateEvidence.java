@@ -9,11 +9,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.UpdateOutcome;
-import org.asaman.proof.result.UpdateReason;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
+import org.asaman.proof.result.gate.FileTable;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Reason;
 
 /// Collects the facts on each file of an update's wheel, or of the sdist that an installer would
 /// build. [SdistEvidence] adds the files of a wheel's sdist.
@@ -54,15 +57,15 @@ final class UpdateEvidence {
 
   /// Collects the facts. Runs the builds that may explain a file, cheapest first: an sdist from the
   /// commit, a wheel from the sdist without its differences, and a wheel from the commit.
-  List<FileFacts> collect() throws InterruptedException {
-    List<FileFacts> files = describeFiles();
+  List<Observation> collect() throws InterruptedException {
+    List<Observation> files = describeFiles();
     if (sdist.hasReportedDifferences()
         && (needsBuild(files) || sdist.needsBuild(files))
         && source.resources().canBuild()) {
       source.sdist().orElseThrow().buildSource();
       files = describeFiles();
     }
-    List<FileFacts> sources = tracer.isBuilt ? sdist.describeByBuilding() : sdist.describe(files);
+    List<Observation> sources = tracer.isBuilt ? sdist.describeByBuilding() : sdist.describe(files);
     if (needsBuild(files) && sdist.buildWithoutUnusedFiles()) {
       files = describeFiles();
     }
@@ -84,29 +87,29 @@ final class UpdateEvidence {
     return Stream.concat(files.stream(), sources.stream()).toList();
   }
 
-  private boolean needsBuild(List<FileFacts> files) {
+  private boolean needsBuild(List<Observation> files) {
     return files.stream()
         .anyMatch(file ->
             isGeneratedCodeOrData(file)
                 || (file.facts().contains(Fact.DIFFERS)
-                    && file.reason().outcome() == UpdateOutcome.STOPPED));
+                    && FileTable.findRow(file).outcome() == Outcome.STOPPED));
   }
 
   /// Whether the file is generated code or data that a build might explain. Excludes type stubs and
   /// web assets, because a build that runs npm takes minutes to fail without a network.
-  private boolean isGeneratedCodeOrData(FileFacts file) {
-    return file.reason().isGenerated()
+  private boolean isGeneratedCodeOrData(Observation file) {
+    return FileTable.findRow(file).reason().isGenerated()
         && tracer
             .findInstalledPath(file.path())
             .filter(path -> GeneratedData.isAsset(tracer.installed, path))
             .isEmpty();
   }
 
-  private List<FileFacts> describeFiles() {
+  private List<Observation> describeFiles() {
     return tracer.listPaths().stream().map(this::describe).toList();
   }
 
-  private FileFacts describe(String path) {
+  private Observation describe(String path) {
     FileTracer.Trace trace = tracer.trace(path);
     if (trace.fact() == Fact.DIFFERS && tracer.isBuilt && isMachineCode(path)) {
       // asaman compiled this binary itself, so it cannot be in the commit. [SdistEvidence] checks
@@ -120,13 +123,14 @@ final class UpdateEvidence {
     Fact.NEW_STARTUP_FILE.addIf(startupFiles.containsKey(path), facts);
     Fact.PATCHED.addIf(isPatched(path), facts);
     trace.finding().ifPresent(finding -> describeDifference(finding, facts));
-    return new FileFacts(
+    return new Observation(
         tracer.archive.fileName(),
         path,
         facts,
         trace.rule(),
         Optional.ofNullable(startupFiles.get(path))
-            .or(() -> tracer.trace(path).finding().map(finding -> toReported(finding, facts))));
+            .or(() -> tracer.trace(path).finding().map(finding -> toReported(finding, facts))),
+        Optional.empty());
   }
 
   private void describeDifference(VerificationFinding finding, Set<Fact> facts) {
@@ -203,7 +207,7 @@ final class UpdateEvidence {
   private VerificationFinding toReported(VerificationFinding finding, Set<Fact> facts) {
     String path = tracer.findInstalledPath(finding.path()).orElse("");
     if (finding.type() == FindingType.NOT_CHECKED
-        && VerdictTable.decide(facts) == UpdateReason.FIRST_MACHINE_CODE) {
+        && FileTable.TABLE.findRow(facts).reason() == Reason.FIRST_MACHINE_CODE) {
       return finding.withMessageDetail(
           new VerificationFindingDetail.Remark("it is the package's first machine code"));
     }

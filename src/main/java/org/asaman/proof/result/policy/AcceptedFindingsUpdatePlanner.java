@@ -1,6 +1,5 @@
 package org.asaman.proof.result.policy;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFinding.Check;
+import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -17,9 +19,10 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Waiver;
+import org.asaman.proof.result.gate.WaiverKey;
 
 /// Determines how `--accept` updates `asaman-accepted.toml`, the file of findings that the user has
 /// reviewed: which entries to add and which to remove.
@@ -42,19 +45,44 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         VerificationScope.NONE);
   }
 
-  /// Returns the policy violations that `--accept` can offer to the user, without duplicates.
-  public static List<VerificationPolicyViolation> findUnacceptedViolations(
-      List<WheelVerificationVerdict> wheels) {
+  /// Returns the stops that `--accept` can offer to the user, without duplicates.
+  public static List<WaiverKey> findAcceptable(List<WheelVerificationVerdict> wheels) {
     Set<List<?>> seenKeys = new HashSet<>();
     return wheels.stream()
         .flatMap(WheelVerificationVerdict::decisions)
-        .flatMap(decision -> decision.violations().unacceptedViolations().stream())
-        .filter(violation ->
+        .flatMap(decision -> decision.acceptable().stream())
+        .filter(key ->
             seenKeys.add(
                 List.of(
-                    violation.subject(),
-                    violation.release(),
-                    violation.check().appliesTo(Check.QUICK) ? Check.QUICK : violation.check())))
+                    key.subject(),
+                    key.release(),
+                    key.check().appliesTo(Check.QUICK) ? Check.QUICK : key.check())))
+        .toList();
+  }
+
+  /// Creates the `asaman-accepted.toml` entries that accept the stops. All stops of a dependency
+  /// update share a single entry for the release.
+  public static List<AcceptedFinding> acceptAll(
+      ProjectName name, List<WaiverKey> stops, String reason) {
+    return stops.stream()
+        .map(key ->
+            key.release().isPresent()
+                ? new AcceptedFinding(name, Check.UPDATE, key.release().get(), "", reason)
+                : new AcceptedFinding(
+                    name, key.check(), key.subject(), key.distributionFilename(), reason))
+        .distinct()
+        .toList();
+  }
+
+  /// Creates `asaman-accepted.toml` entries that accept all files matching `pattern`. An entry
+  /// applies to one kind of check, so one is created for each kind that occurs in `stops`.
+  public static List<AcceptedFinding> acceptByPattern(
+      ProjectName name, PathGlob pattern, List<WaiverKey> stops, String reason) {
+    return stops.stream()
+        .map(WaiverKey::check)
+        .distinct()
+        .map(check ->
+            new AcceptedFinding(name, check, new AcceptedFinding.Paths(pattern), "", reason))
         .toList();
   }
 
@@ -90,30 +118,18 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
 
   /// Returns the findings that the user accepted earlier and that still occur in this wheel.
   private Stream<AcceptedFinding> findAcceptedFindingsStillPresent(WheelVerificationResult result) {
-    // Use the strictest mode, with and without a rebuild, to keep every entry that some run may
+    // Use the strictest settings, with and without a rebuild, to keep every entry that some run may
     // need.
-    WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
-    List<VerificationPolicyViolation> violations =
-        new ArrayList<>(VerificationPolicyViolation.findUpdateViolations(wheel));
-    Stream.concat(
-            wheel.repositoryCheck().stream(),
-            wheel
-                .update()
-                .flatMap(update -> update.findBlockingChanges(VerificationStrictness.STRICT))
-                .stream())
-        .map(check -> VerificationPolicyViolation.findRepositoryViolations(check, wheel.artifact()))
-        .forEach(violations::addAll);
-    for (WheelMatchLevel requiredLevel : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)) {
-      includeQuickCheckResult(wheel)
-          .forEach(checkResult ->
-              violations.addAll(
-                  VerificationPolicyViolation.findWheelViolations(
-                      checkResult, requiredLevel, VerificationStrictness.STRICT)));
-    }
-    return WheelPolicyViolations.partition(wheel, violations, policy.config().acceptedFindings())
-        .acceptedViolations()
-        .values()
-        .stream();
+    VerificationConfig strictest =
+        policy
+            .config()
+            .withFlagIf(BooleanVerificationSetting.STRICT, true)
+            .withFlagIf(BooleanVerificationSetting.REPOSITORY, true);
+    return Stream.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)
+        .flatMap(level ->
+            includeQuickCheckResult(result).map(new VerificationPolicy(level, strictest)::evaluate))
+        .flatMap(WheelVerificationVerdict::verdicts)
+        .flatMap(verdict -> verdict.waiver().flatMap(Waiver::accepted).stream());
   }
 
   private static Stream<WheelVerificationResult> includeQuickCheckResult(

@@ -1,7 +1,6 @@
 package org.asaman.proof.result.policy;
 
-/// The decision on whether a verification result is acceptable under the user's settings. Only
-/// `UNCONFIRMED` and `FAILS` fail a run.
+/// The word with which reports sum up the verdicts on one comparison.
 public enum PolicyDecisionStatus {
   /// The result meets the policy's requirements.
   PASSES,

@@ -3,19 +3,22 @@ package org.asaman.proof.result.policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.Message;
-import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Gate;
 
 /// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
 public record VerificationRunResult(
     List<WheelVerificationVerdict> evaluatedWheels, VerificationScope coverage) {
-  /// Returns true if no wheel or lock fails the policy, which means exit code 0.
+  /// Returns true if the gate lets the run pass, which means exit code 0.
   public boolean passes() {
-    return evaluatedWheels.stream().noneMatch(WheelVerificationVerdict::fails)
-        && coverage.unreviewedFiles().stream().noneMatch(UnreviewedFile::fails);
+    return Gate.passes(
+        Stream.concat(
+            evaluatedWheels.stream().flatMap(WheelVerificationVerdict::verdicts),
+            coverage.observations().map(Gate::decideInput)));
   }
 
   public List<WheelVerificationResult> results() {
@@ -41,8 +44,8 @@ public record VerificationRunResult(
           new WheelVerificationVerdict(
               result.withWheelComparison(result.wheelComparison().mapExplanation(mapper)),
               verdict.wheelDecision(),
-              verdict.repositoryDecision(),
-              verdict.updatedFiles()));
+              verdict.repository(),
+              verdict.update()));
     }
     return new VerificationRunResult(List.copyOf(verdicts), coverage);
   }

@@ -1,41 +1,100 @@
 package org.asaman.proof.result.policy;
 
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Gate;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Verdict;
+import org.asaman.proof.result.gate.WaiverKey;
 
-/// The verification result of a wheel, with the policy's pass or fail decisions.
+/// The verification result of a wheel, with the gate's verdicts on each comparison.
 ///
-/// @param wheelDecision the decision on the comparison of the wheel with the sdist
-/// @param repositoryDecision the decision on the comparison of the sdist with the commit; empty if
-///   not required or not run
-/// @param updatedFiles if the release was checked as a dependency update, the verdict on each of
-///   its files, worst first; otherwise empty
+/// @param wheelDecision the verdicts on the comparison of the wheel with the sdist
+/// @param repository the verdicts of `--repository`; empty if that check was not required or not
+///   run
+/// @param update the verdicts of the check of updates; empty if the release was not checked as one
 public record WheelVerificationVerdict(
     WheelVerificationResult result,
     VerificationPolicyDecision<WheelToSdistComparisonResult> wheelDecision,
-    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision,
-    List<UpdatedFile> updatedFiles) {
-  public Stream<VerificationPolicyDecision<?>> decisions() {
-    return Stream.concat(Stream.of(wheelDecision), repositoryDecision.stream());
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repository,
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> update) {
+  public Stream<Verdict> verdicts() {
+    return Stream.of(Optional.of(wheelDecision), repository, update)
+        .flatMap(Optional::stream)
+        .flatMap(decision -> decision.verdicts().stream());
   }
 
   public boolean fails() {
-    return decisions().anyMatch(VerificationPolicyDecision::fails);
+    return !Gate.passes(verdicts());
+  }
+
+  /// Returns true if the wheel fails, or would fail without the user's waivers.
+  public boolean hasStops() {
+    return verdicts().anyMatch(verdict -> verdict.unwaived().fails());
+  }
+
+  /// Returns the comparison with a commit that reports show: the first that fails, or else the
+  /// first. An update without a stop needs only its row.
+  public Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision() {
+    return Stream.concat(
+            repository.stream(),
+            update.stream().filter(decision -> decision.stops().findAny().isPresent()))
+        .min(Comparator.comparing(decision -> !decision.fails()));
+  }
+
+  /// Returns the decisions that reports show.
+  public Stream<VerificationPolicyDecision<?>> decisions() {
+    return Stream.concat(Stream.of(wheelDecision), repositoryDecision().stream());
+  }
+
+  /// Returns the worst verdict on each file and unread archive of the update, worst first. A file
+  /// has one verdict for each of its findings, and for each wheel that it was checked for.
+  public List<Verdict> updatedFiles() {
+    Set<List<String>> seenFiles = new HashSet<>();
+    return update.stream()
+        .flatMap(decision -> decision.verdicts().stream())
+        .filter(verdict -> !verdict.observation().archive().isEmpty())
+        .sorted(Comparator.comparing(Verdict::outcome).thenComparing(Verdict::reason))
+        .filter(verdict ->
+            seenFiles.add(List.of(verdict.observation().archive(), verdict.observation().path())))
+        .toList();
+  }
+
+  /// Returns the worst outcome of the check of updates.
+  public Optional<Outcome> updateOutcome() {
+    return update.stream()
+        .flatMap(decision -> decision.verdicts().stream())
+        .map(Verdict::outcome)
+        .min(Comparator.naturalOrder());
+  }
+
+  /// Returns what stops the update without `--strict`, whether or not the user has waived it.
+  public Optional<GitRepositoryCheckResult> updateStops() {
+    return update.map(decision ->
+        VerificationPolicyDecision.withStops(
+            decision.remainingResult(),
+            decision.verdicts().stream()
+                .filter(verdict -> verdict.row().outcome().fails())
+                .toList()));
   }
 
   /// Returns the single decision that reports show for this wheel. A failing decision takes
   /// precedence.
   public VerificationPolicyDecision<?> overallDecision() {
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision =
+        repositoryDecision();
     return repositoryDecision.isPresent()
             && !wheelDecision.fails()
             && (fails() || wheelDecision.status() == PolicyDecisionStatus.PASSES)
@@ -56,10 +115,9 @@ public record WheelVerificationVerdict(
     return settingsFile.verifyHint("to let it pass unverified", "allow", List.of(entry));
   }
 
-  /// Returns each accepted violation of this wheel, paired with the matching entry in the file of
+  /// Returns each accepted stop of this wheel, paired with the matching entry in the file of
   /// accepted findings.
-  public Stream<Map.Entry<VerificationPolicyViolation, AcceptedFinding>> acceptedViolations() {
-    return decisions()
-        .flatMap(decision -> decision.violations().acceptedViolations().entrySet().stream());
+  public Stream<Map.Entry<WaiverKey, AcceptedFinding>> accepted() {
+    return decisions().flatMap(decision -> decision.accepted().entrySet().stream());
   }
 }

@@ -10,6 +10,8 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
@@ -18,11 +20,13 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
 import org.asaman.proof.result.VerificationFinding;
@@ -57,7 +61,7 @@ final class AcceptFindingsPromptTest {
                     Optional.of("main"),
                     "")),
             List.of(),
-            List.of(findings),
+            List.of(),
             List.of(),
             Optional.of(new GitRepositoryCheckResult.ComparedFile("demo-1.1.tar.gz", HASH)));
     UpdateCheckResult update =
@@ -65,8 +69,12 @@ final class AcceptFindingsPromptTest {
             Optional.of(Version.parse("1.0")),
             changes,
             Optional.empty(),
+            Stream.of(findings)
+                .map(finding ->
+                    Observation.ofFile(
+                        "demo-1.1.tar.gz", finding.path(), Set.of(Fact.DIFFERS), finding))
+                .toList(),
             List.of(),
-            Optional.empty(),
             /* sourceDiffers= */ true,
             /* coversQuickCheck= */ false,
             UpdateDescription.ofUnread(false),

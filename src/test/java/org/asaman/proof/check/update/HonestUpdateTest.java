@@ -11,9 +11,9 @@ import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateReason;
-import org.asaman.proof.result.UpdatedFile;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.gate.Reason;
+import org.asaman.proof.result.gate.Verdict;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ final class HonestUpdateTest {
   }
 
   private void assertCommit(Upload upload, String branch) {
-    assertThat(result.changes().source().orElseThrow())
+    assertThat(UpdateCheckFixture.listStops(result).source().orElseThrow())
         .returns(Optional.of(upload.commit), SourceRevision::commit)
         .returns(Optional.of(branch), SourceRevision::branch)
         .returns(Optional.empty(), SourceRevision::tag);
@@ -158,7 +158,9 @@ final class HonestUpdateTest {
             .withWheelFile("demo-1.1.data/data/share/man/man1/demo.1", ".TH DEMO 1\n")
             .withWheelFile("man/man1/demo.1", ".TH DEMO 1\n");
     assertThat(check(update, old)).isEqualTo("stopped: man/man1/demo.1");
-    assertThat(result.changes().findings()).filteredOn(VerificationFinding::isMinor).hasSize(1);
+    assertThat(UpdateCheckFixture.listStops(result).findings())
+        .filteredOn(VerificationFinding::isMinor)
+        .hasSize(1);
   }
 
   @Test
@@ -171,7 +173,7 @@ final class HonestUpdateTest {
                 demo.release("1.1").commitTo(REAL).withWheelFile("v.py", "version('1.1')\r\n"),
                 old))
         .isEqualTo(REAL);
-    assertThat(result.changes().findings()).isEmpty();
+    assertThat(UpdateCheckFixture.listStops(result).findings()).isEmpty();
     assertThat(
             check(
                 demo.release("1.2").commitTo(REAL).withWheelFile("v.py", "version('1.2')\rexit()"),
@@ -212,10 +214,10 @@ final class HonestUpdateTest {
             .append("backend/__pycache__/own.cpython-313.pyc", "\0")
             .append("setup.py", "# edited\n");
     assertThat(check(update, old)).isEqualTo(REAL);
-    assertThat(result.files())
-        .filteredOn(file -> file.path().equals("parser.c"))
-        .extracting(UpdatedFile::reason)
-        .containsExactly(UpdateReason.UNCHANGED);
+    assertThat(UpdateCheckFixture.decide(result).updatedFiles())
+        .filteredOn(file -> file.observation().path().equals("parser.c"))
+        .extracting(Verdict::reason)
+        .containsExactly(Reason.UNCHANGED);
 
     Upload edited =
         compiled("1.2", "1f__mypyc.so")

@@ -24,7 +24,6 @@ import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateRemark;
-import org.asaman.proof.result.VerificationStrictness;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,7 +94,8 @@ final class RepositorySelectorTest {
     Upload update = demo.release("1.1").commitTo(REAL).naming(COPY).upload();
     GitTestCommands.git(demo.hostDirectory, "clone", "-q", "team/demo", "stranger/demo");
     assertThat(check(update, locked(old))).isEqualTo(MOVED);
-    assertThat(result.changes().problems().getFirst().detail()).isEqualTo("1.0 names " + REAL);
+    assertThat(UpdateCheckFixture.listStops(result).problems().getFirst().detail())
+        .isEqualTo("1.0 names " + REAL);
 
     demo.host.redirects.put("/stranger/demo", "/team/demo");
     assertThat(check(update, compared(old))).isEqualTo(MOVED);
@@ -124,8 +124,8 @@ final class RepositorySelectorTest {
     demo.host.throttleStatus = status;
     demo.host.pagesToThrottle.set(100);
     assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
-    assertThat(result.changes().isUnreachable()).isTrue();
-    assertThat(result.changes().problems().getFirst().detail())
+    assertThat(UpdateCheckFixture.listStops(result).isUnreachable()).isTrue();
+    assertThat(UpdateCheckFixture.listStops(result).problems().getFirst().detail())
         .contains("cannot check for a rename", String.valueOf(status));
 
     demo.host.pagesToThrottle.set(1);
@@ -544,7 +544,8 @@ final class RepositorySelectorTest {
     PackageHistory history = commented(old, "", RepositoryEvidence.IN_COMMENT);
     check(update, history);
     UpdateCheckResult finished = result;
-    assertThat(finished.findBlockingChanges(VerificationStrictness.STRICT)).isEmpty();
+    assertThat(UpdateCheckFixture.decide(finished).verdicts())
+        .noneMatch(verdict -> verdict.row().strictOutcome().fails());
 
     hasGit = false;
     assertThat(check(update, history)).isEqualTo("pending");

@@ -15,14 +15,19 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Runs the check of updates on the published wheels of a [HostedPackageFixture], without a build.
 final class UpdateCheckFixture {
@@ -78,10 +83,21 @@ final class UpdateCheckFixture {
     }
   }
 
+  static WheelVerificationVerdict decide(UpdateCheckResult result) {
+    return VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE)
+        .evaluate(WheelVerificationResult.ofUpdate(DistributionFileId.ofName("demo"), result));
+  }
+
+  /// Returns the problems and findings that stop the update, and its minor findings.
+  static GitRepositoryCheckResult listStops(UpdateCheckResult result) {
+    return decide(result).updateStops().orElseThrow();
+  }
+
   /// Returns what stops the update, or else why it is unchecked, or else its repository.
   static String summarize(UpdateCheckResult result) {
-    return result
-        .findBlockingChanges(VerificationStrictness.DEFAULT)
+    return Optional.of(decide(result))
+        .filter(WheelVerificationVerdict::fails)
+        .flatMap(WheelVerificationVerdict::updateStops)
         .map(changes ->
             Stream.concat(
                     changes.problems().stream().map(problem -> problem.reason().toString()),
@@ -92,6 +108,6 @@ final class UpdateCheckFixture {
                 .obstacle()
                 .map(problem ->
                     result.isIncomplete() ? "pending" : "unchecked: " + problem.reason()))
-        .orElseGet(() -> result.changes().source().orElseThrow().repositoryUrl());
+        .orElseGet(() -> result.comparison().source().orElseThrow().repositoryUrl());
   }
 }

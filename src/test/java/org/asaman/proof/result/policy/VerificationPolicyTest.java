@@ -196,12 +196,7 @@ class VerificationPolicyTest {
   @Test
   void doesNotSuggestAllowlistingWheelAlteredAfterPublication() {
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
-    assertThat(
-            policy
-                .evaluate(createResult(WheelMatchLevel.DIFFERS))
-                .wheelDecision()
-                .violations()
-                .unacceptedViolations())
+    assertThat(policy.evaluate(createResult(WheelMatchLevel.DIFFERS)).wheelDecision().acceptable())
         .hasSize(1);
     assertThat(
             policy
@@ -209,8 +204,7 @@ class VerificationPolicyTest {
                     createResult(WheelMatchLevel.DIFFERS)
                         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED))
                 .wheelDecision()
-                .violations()
-                .unacceptedViolations())
+                .acceptable())
         .isEmpty();
   }
 }

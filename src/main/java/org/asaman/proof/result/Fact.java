@@ -1,0 +1,183 @@
+package org.asaman.proof.result;
+
+import java.util.Set;
+
+/// Something that asaman saw about a file, a release, a wheel or a run. A table of the gate derives
+/// the verdict from the facts of an [Observation], and from nothing else.
+public enum Fact {
+  // How the file relates to its source. A file has at most one of these.
+
+  EQUALS_COMMIT,
+  /// A rule explains the difference from the source as harmless, such as changed line endings.
+  /// `HarmlessDifferenceRuleRegistry` lists most rules, and `FileTracer` adds two.
+  MEETS_RULE,
+  /// A build of the commit produces the file, or asaman has compiled it from separately checked
+  /// files.
+  BUILT_FROM_COMMIT,
+  /// The file is in the sdist, and a build without it gives the same machine code.
+  HAS_NO_EFFECT,
+  /// No commit was found, and the file matches the sdist, or the release has no sdist.
+  EQUALS_SDIST,
+  /// The file was added, changed or omitted compared with the source, and nothing explains why.
+  DIFFERS,
+
+  // Facts that may apply to any file.
+
+  /// The `Tripwire` found new dangerous behavior in the file, such as starting a process on import.
+  SETS_OFF_TRIPWIRE,
+  /// The file results from applying the user's patch to a committed file.
+  PATCHED,
+  /// The file runs when Python starts, as a `.pth` file does, and the old release had no startup
+  /// file with this content.
+  NEW_STARTUP_FILE,
+  /// The file is a new or changed module that the `Tripwire`, which scans for dangerous behavior,
+  /// could not parse or fully analyze.
+  UNREADABLE_MODULE,
+  /// Neither the user's settings nor a trusted earlier release names the repository. It may belong
+  /// to a malicious uploader, so a match with its commit proves nothing.
+  UNCONFIRMED_REPOSITORY,
+
+  // Facts that apply only to a file that differs from its source.
+
+  /// Python may import the file in place of another module of the wheel.
+  HIDES_MODULE,
+  /// The file is a binary in a published wheel, and is not in the commit.
+  MACHINE_CODE,
+  /// The file may come from a submodule that asaman could not fetch.
+  IN_UNREAD_SUBMODULE,
+  /// No code of the package loads the file, as with a manual page.
+  NEVER_LOADED,
+  /// The file is in the sdist but not in the commit, and looks like a compiler input.
+  ADDED_COMPILER_INPUT,
+  /// The file is in the sdist, and is neither part of a package nor a build script or compiler
+  /// input.
+  UNUSED_SDIST_FILE,
+  /// Every platform has a wheel, so no installer will build the sdist.
+  SDIST_IS_SPARE,
+  /// The file is in the sdist, and the release's published wheel has machine code that asaman has
+  /// not checked.
+  BESIDE_MACHINE_CODE,
+
+  // How a file that differs relates to the old release.
+
+  /// The old release had the same file, apart from the version number and commit ID, or both
+  /// releases omit the file. For metadata: it declares no new requirement or entry point.
+  EQUALS_OLD,
+  /// The file's source was added, changed or deleted in the repository since the old release.
+  SOURCE_CHANGED,
+  /// The old release's published wheel also had a binary that is not in its commit, or the package
+  /// is new to the project.
+  HAD_MACHINE_CODE,
+  /// The old release's file at this path also differed from its commit without explanation, so the
+  /// release process probably generates it.
+  WAS_GENERATED,
+  /// The file is data of the same kind as in the old release, or a module that uses no import,
+  /// builtin or attribute that its old version did not use.
+  CAN_DO_NOTHING_NEW,
+  /// The file is new data or a new asset, in a directory where the old release had generated files
+  /// of the same kind.
+  LIKE_GENERATED_FILES,
+
+  // The code host of a release.
+  /// The code host did not answer, even after retries.
+  HOST_DID_NOT_ANSWER,
+  /// The code host is down, and a check comment makes the next run repeat the check.
+  CHECK_IS_POSTPONED,
+  /// The comparison ended in an error before it had a result.
+  CHECK_FAILED,
+  /// The comparison with the commit lacks a part, such as a submodule or the repository itself.
+  FETCH_FAILED,
+
+  // The repository and the commit of a release.
+  HAS_COMMIT,
+  /// The update names a repository that the old release does not confirm, or drops the old one.
+  CHANGES_REPOSITORY,
+  /// No commit was found to compare the release with.
+  HAS_NO_COMMIT,
+  /// The package has no earlier release.
+  IS_FIRST_RELEASE,
+  /// The release has no repository in which asaman could look for a commit.
+  HAS_NOTHING_TO_SEARCH,
+  /// The repository that the user's settings name does not exist.
+  CONFIGURED_REPOSITORY_IS_GONE,
+  /// The closest commit is not tagged as this release, and differs from it.
+  HAS_INEXACT_COMMIT,
+  /// The closest commit declares another version.
+  COMMIT_HAS_OTHER_VERSION,
+  /// The commit is on no branch, or a part of it is too large or unreadable.
+  HAS_DOUBTFUL_COMMIT,
+  /// The commit is older than that of the old release, or may be.
+  HAS_OLDER_COMMIT,
+  /// The old release had the same problem with its own repository or commit.
+  OLD_HAD_SAME_PROBLEM,
+
+  // The archives and the metadata of a release.
+  /// asaman read no archive of the release. The result of each wheel says why.
+  WAS_NOT_READ,
+  /// The release's sdist could not be downloaded, as after its deletion.
+  SOURCE_IS_GONE,
+  /// The lock file lists a hash that matches no file on the index.
+  HAS_NO_FILE,
+  /// The lock file allows this wheel to be installed, but asaman has not read it.
+  UNREAD_WHEEL,
+  /// The old release had an sdist, and this one has neither an sdist nor a commit.
+  LOST_SDIST,
+  /// The old release had an attestation, and a file of this one has none.
+  LOST_ATTESTATION,
+  /// The release comes from another index than the old release.
+  CHANGES_INDEX,
+  /// The release brings a package into the lock that no installed wheel requires.
+  HAS_HIDDEN_REQUIREMENT,
+
+  // What the verdicts on a release's files have in common. The gate adds these facts.
+  EVERY_FILE_PASSES,
+  /// Every file passes or stops, so that none gets installed unread.
+  NO_FILE_IS_UNCHECKED,
+  /// No file stops for a difference from its source.
+  NO_FILE_IS_UNEXPLAINED,
+  HAS_PUBLISHED_MACHINE_CODE,
+
+  // The comparison of a whole wheel with its sdist.
+  /// The check of updates has judged every file of the wheel.
+  IS_JUDGED_AS_UPDATE,
+  /// The comparison is at least as close as the `require` setting asks. For a wheel without an
+  /// sdist, that is the comparison with its commit.
+  HAS_REQUIRED_LEVEL,
+  /// Too few trusted builders confirm a wheel that nothing else speaks against.
+  LACKS_QUORUM,
+  /// A trusted builder got another wheel, and this machine got none.
+  IS_DISPUTED,
+  /// The installer builds the sdist itself, or the release has no sdist and a reviewed file has the
+  /// wheel's hash.
+  HAS_NOTHING_TO_COMPARE,
+  IS_QUARANTINED,
+  /// The file is not the published one, or was changed after its installation.
+  IS_ALTERED,
+  /// A build or a generated file does not follow from the files that the user reviews.
+  HAS_OTHER_INPUTS,
+  /// An index or a tool did not answer, or the run is offline.
+  GOT_NO_ANSWER,
+  /// The result is about no release, as for a version range or a stray file.
+  IS_NO_RELEASE,
+  /// The index no longer lists the locked file.
+  IS_WITHDRAWN,
+  /// There is no finding whose hash an entry of `asaman-accepted.toml` could name, as for a file
+  /// that could not be read.
+  HAS_NOTHING_TO_ACCEPT,
+  /// The machine code is proven equivalent, but some functions use other instructions.
+  HAS_OTHER_INSTRUCTIONS,
+  /// The wheel can do something risky that the old release could not.
+  HAS_NEW_CAPABILITY,
+
+  // The inputs of a run.
+  /// A changed dependency file was left out of the review.
+  IS_NOT_REVIEWED,
+  /// The lock file is out of date with its manifest.
+  LOCK_IS_OUTDATED;
+
+  public void addIf(boolean isTrue, Set<Fact> facts) {
+    if (isTrue) {
+      facts.add(this);
+    }
+  }
+}

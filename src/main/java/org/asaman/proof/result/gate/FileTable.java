@@ -1,0 +1,94 @@
+package org.asaman.proof.result.gate;
+
+import static org.asaman.proof.result.Fact.ADDED_COMPILER_INPUT;
+import static org.asaman.proof.result.Fact.BESIDE_MACHINE_CODE;
+import static org.asaman.proof.result.Fact.BUILT_FROM_COMMIT;
+import static org.asaman.proof.result.Fact.CAN_DO_NOTHING_NEW;
+import static org.asaman.proof.result.Fact.DIFFERS;
+import static org.asaman.proof.result.Fact.EQUALS_COMMIT;
+import static org.asaman.proof.result.Fact.EQUALS_OLD;
+import static org.asaman.proof.result.Fact.EQUALS_SDIST;
+import static org.asaman.proof.result.Fact.HAD_MACHINE_CODE;
+import static org.asaman.proof.result.Fact.HAS_NO_EFFECT;
+import static org.asaman.proof.result.Fact.HIDES_MODULE;
+import static org.asaman.proof.result.Fact.IN_UNREAD_SUBMODULE;
+import static org.asaman.proof.result.Fact.LIKE_GENERATED_FILES;
+import static org.asaman.proof.result.Fact.MACHINE_CODE;
+import static org.asaman.proof.result.Fact.MEETS_RULE;
+import static org.asaman.proof.result.Fact.NEVER_LOADED;
+import static org.asaman.proof.result.Fact.NEW_STARTUP_FILE;
+import static org.asaman.proof.result.Fact.PATCHED;
+import static org.asaman.proof.result.Fact.SDIST_IS_SPARE;
+import static org.asaman.proof.result.Fact.SETS_OFF_TRIPWIRE;
+import static org.asaman.proof.result.Fact.SOURCE_CHANGED;
+import static org.asaman.proof.result.Fact.UNCONFIRMED_REPOSITORY;
+import static org.asaman.proof.result.Fact.UNREADABLE_MODULE;
+import static org.asaman.proof.result.Fact.UNUSED_SDIST_FILE;
+import static org.asaman.proof.result.Fact.WAS_GENERATED;
+import static org.asaman.proof.result.gate.Table.pass;
+import static org.asaman.proof.result.gate.Table.stop;
+import static org.asaman.proof.result.gate.Table.unchecked;
+
+import java.util.List;
+import org.asaman.proof.result.Observation;
+
+/// Gives each file its verdict, by how it relates to its source and to the old release.
+/// docs/concepts/updates.md has the same table for users.
+public final class FileTable {
+  public static final Table TABLE =
+      Table.of(
+          // These rows apply even to a file that equals the commit, because an attacker with push
+          // access
+          // can commit malicious files.
+          stop(Reason.TRIPWIRE, SETS_OFF_TRIPWIRE),
+          pass(Reason.PATCH, PATCHED),
+          stop(Reason.STARTUP_FILE, NEW_STARTUP_FILE),
+
+          // The source explains the file.
+          unchecked(Reason.NO_COMMIT, EQUALS_SDIST),
+          unchecked(Reason.UNCONFIRMED_REPOSITORY, UNCONFIRMED_REPOSITORY).unless(DIFFERS),
+          unchecked(Reason.UNREADABLE_MODULE, UNREADABLE_MODULE).unless(DIFFERS),
+          pass(Reason.COMMIT, EQUALS_COMMIT),
+          pass(Reason.RULE, MEETS_RULE),
+          pass(Reason.BUILT, BUILT_FROM_COMMIT),
+          pass(Reason.NO_EFFECT, HAS_NO_EFFECT),
+
+          // The file differs from its source, but nothing new gets installed.
+          pass(Reason.NOT_BUILT, UNUSED_SDIST_FILE, SDIST_IS_SPARE),
+          stop(Reason.HIDES_MODULE, HIDES_MODULE),
+          pass(Reason.UNCHANGED, EQUALS_OLD).unless(SOURCE_CHANGED),
+
+          // Only a build could check machine code.
+          unchecked(Reason.MACHINE_CODE, MACHINE_CODE, HAD_MACHINE_CODE),
+          stop(Reason.FIRST_MACHINE_CODE, MACHINE_CODE),
+          unchecked(Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
+
+          // The commit seems to lack the files of an unread submodule. Match them here, so that the
+          // rows
+          // below do not treat them as generated.
+          stop(Reason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
+
+          // asaman cannot check the file, but tolerates it because the old release had one like it,
+          // or
+          // because no code loads it.
+          unchecked(
+              Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, ADDED_COMPILER_INPUT, WAS_GENERATED),
+          unchecked(Reason.NEVER_LOADED, NEVER_LOADED),
+          unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED),
+          unchecked(Reason.NEW_GENERATED, LIKE_GENERATED_FILES).ifStrict(Outcome.STOPPED));
+
+  private FileTable() {}
+
+  /// Returns the row for a file. A check may ask for it to learn whether more facts are worth their
+  /// cost, such as those of a build.
+  public static Table.Row findRow(Observation file) {
+    return TABLE.findRow(file.facts());
+  }
+
+  /// Returns true if one of the files is published machine code that differs from the source.
+  public static boolean hasMachineCode(List<Observation> files) {
+    return files.stream()
+        .map(file -> findRow(file).reason())
+        .anyMatch(reason -> reason == Reason.MACHINE_CODE || reason == Reason.FIRST_MACHINE_CODE);
+  }
+}

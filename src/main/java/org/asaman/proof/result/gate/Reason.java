@@ -1,0 +1,65 @@
+package org.asaman.proof.result.gate;
+
+import java.util.Locale;
+
+/// The reason for a verdict. Reports identify each reason by a stable ID, such as `machine-code`,
+/// and list files of the same outcome in this order.
+public enum Reason {
+  // The reasons of files.
+  TRIPWIRE,
+  STARTUP_FILE,
+  HIDES_MODULE,
+  FIRST_MACHINE_CODE,
+  UNREAD_SUBMODULE,
+  UNEXPLAINED,
+  MISSING_FILE,
+  UNCONFIRMED_REPOSITORY,
+  NO_COMMIT,
+  MACHINE_CODE,
+  UNREAD_WHEEL,
+  MACHINE_CODE_SOURCE,
+  UNREADABLE_MODULE,
+  GENERATED,
+  NEW_GENERATED,
+  PATTERN,
+  NEVER_LOADED,
+  ACCEPTED,
+  PATCH,
+  UNCHANGED,
+  NOT_BUILT,
+  NO_EFFECT,
+  BUILT,
+  RULE,
+  COMMIT,
+  // The other reasons of releases.
+  UNREACHABLE,
+  UNREADABLE,
+  OTHER_REPOSITORY,
+  DOUBTFUL_COMMIT,
+  OLDER_COMMIT,
+  LOST_SDIST,
+  LOST_ATTESTATION,
+  OTHER_INDEX,
+  HIDDEN_REQUIREMENT,
+  // The other reasons of wheels and runs.
+  MATCHES,
+  NOT_COUNTED,
+  QUARANTINED,
+  ALTERED,
+  OTHER_INPUTS,
+  UNCONFIRMED,
+  WITHDRAWN,
+  OTHER_INSTRUCTIONS,
+  NEW_CAPABILITY,
+  NOT_REVIEWED;
+
+  /// Returns true if the reason is that the publisher's release process generates the file.
+  public boolean isGenerated() {
+    return this == GENERATED || this == NEW_GENERATED;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
