@@ -25,6 +25,8 @@ from asaman import launcher  # noqa: E402
 SERVER_CLASS = "org.asaman.apps.cli.ResidentJvmServer"
 # These JVM options give ResidentJvmServer.java access to JDK internals, so it can set the working directory and PATH per command.
 OPENED_PACKAGES = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in ("java.io", "java.lang", "sun.nio.fs")]
+# The launcher's small heap, and the full garbage collections that asaman asks for, suit a JVM that runs only one command.
+HEAP_OPTIONS = ["-Xms512m", "-XX:+DisableExplicitGC"]
 
 
 def pytest_addoption(parser):
@@ -57,7 +59,8 @@ class ResidentJvm:
 
     def start(self):
         program = find_built_program()
-        *command, class_path, _ = launcher.jvm(program.jdk, str(program.folder), *OPENED_PACKAGES, f"-Dasaman.uv={program.uv}", arguments=("sync",))
+        options = [*OPENED_PACKAGES, *HEAP_OPTIONS, f"-Dasaman.uv={program.uv}"]
+        *command, class_path, _ = launcher.jvm(program.jdk, str(program.folder), *options, arguments=("sync",))
         command += [f"{class_path}:{compile_java_helper(self.shared, SERVER_CLASS)}", SERVER_CLASS, self.folder / "socket"]
         self.process = subprocess.Popen(command, env=launcher.create_jvm_environment(),
                                         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, process_group=0)

@@ -49,12 +49,14 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Gate;
 import org.asaman.proof.result.gate.Verdict;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /// Checks the compiled classes against the layers and folders in ARCHITECTURE.md and the coding
 /// rules in contributing/conventions.md.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
   private static final String ROOT_PACKAGE = "org.asaman";
   private static final Path SOURCE_ROOT = Path.of("src/main/java/org/asaman");
@@ -64,17 +66,18 @@ class ArchitectureTest {
   /// The ArchUnit patterns for the Java packages that run builds.
   private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.pinning"};
 
-  /// All production classes of asaman, excluding generated protocol classes.
-  private static final JavaClasses PRODUCTION_CLASSES =
+  /// All production classes of asaman, excluding generated protocol classes. They fill much of the
+  /// heap, so a static field would slow down each garbage collection in later tests.
+  private final JavaClasses productionClasses =
       new ClassFileImporter()
           .withImportOption(location -> location.contains("/org/asaman/"))
           .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
 
   @Test
   void assignsEveryClassToOneOfFiveLayers() {
-    assertThat(PRODUCTION_CLASSES.size()).isGreaterThan(350);
+    assertThat(productionClasses.size()).isGreaterThan(350);
     assertThat(
-            PRODUCTION_CLASSES.stream()
+            productionClasses.stream()
                 .map(ArchitectureTest::getLayerName)
                 .collect(Collectors.toSet()))
         .containsExactlyInAnyOrder("formats", "engine", "proof", "sync", "apps");
@@ -102,7 +105,7 @@ class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("sync", "apps")
         .whereLayer("engine")
         .mayOnlyBeAccessedByLayers("proof", "sync", "apps")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @ParameterizedTest
@@ -127,7 +130,7 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(higherPackages.toArray(String[]::new))
           .because("a folder may use only the folders below it in ARCHITECTURE.md")
-          .check(PRODUCTION_CLASSES);
+          .check(productionClasses);
       // The compiler copies constants into the class that uses them, so check the imports too.
       assertThat(readImportedPackages(layerDirectory.resolve(folder)))
           .as("the imports of %s/%s that point up in ARCHITECTURE.md", layer, folder)
@@ -149,7 +152,7 @@ class ArchitectureTest {
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class, Process.class, java.net.Socket.class)
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   /// Only the build planner may choose between the host's compilers and pinned compilers. Code that
@@ -173,7 +176,7 @@ class ArchitectureTest {
                         .getName()
                         .matches(
                             "(is|says|select|open|with)?[hH]ermetic(Toolchains?|Specs|Systems?)?|isHost")))
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -188,7 +191,7 @@ class ArchitectureTest {
         .callMethod(BuildLockFile.class, "read", Path.class)
         .orShould()
         .callMethod(BuildLockFile.class, "readProject", Path.class)
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -201,13 +204,13 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .belongToAnyOf(
             Files.class, WheelBuildService.class, BuildPlanner.class, DiskCacheStore.class)
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
   void handlesLegacyProjectLayoutsInOnePackageOnly() {
     assertThat(
-            PRODUCTION_CLASSES
+            productionClasses
                 .get(ROOT_PACKAGE + ".sync.read.ProjectLayout$ChoiceSource")
                 .getDirectDependenciesToSelf())
         .isNotEmpty()
@@ -218,7 +221,7 @@ class ArchitectureTest {
   @Test
   void readsSyncSettingsInOnePackageOnly() {
     assertThat(
-            PRODUCTION_CLASSES
+            productionClasses
                 .get(ProjectConfig.class)
                 .getMethod("findSyncConfig", Path.class)
                 .getAccessesToSelf())
@@ -230,7 +233,7 @@ class ArchitectureTest {
   @Test
   void allowsOnlyBuildServiceToUseComponentFactory() {
     assertThat(
-            PRODUCTION_CLASSES
+            productionClasses
                 .get(ROOT_PACKAGE + ".engine.service.BuildComponentFactory")
                 .getDirectDependenciesToSelf())
         .allMatch(dependency ->
@@ -248,12 +251,12 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..cli.commands")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
   void forbidsPackageCycles() {
-    slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(PRODUCTION_CLASSES);
+    slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(productionClasses);
   }
 
   /// The subfolders of a folder have no written order. Each counts together with its own
@@ -264,7 +267,7 @@ class ArchitectureTest {
         .matching(ROOT_PACKAGE + ".(*).(*).(*)..")
         .should()
         .beFreeOfCycles()
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -276,7 +279,7 @@ class ArchitectureTest {
         .orShould(
             accessTargetWhere(
                 describe("System.in, exit or getenv", ArchitectureTest::accessesStdinExitOrGetenv)))
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -295,7 +298,7 @@ class ArchitectureTest {
             JarOutputStream.class,
             ZipOutputStream.class)
         .because("its zlib, and so the bytes, differ between machines: use CanonicalZipWriter")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   /// Verification results must be handled as typed objects, not as `JsonNode`.
@@ -308,7 +311,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -327,12 +330,12 @@ class ArchitectureTest {
             String.class)
         .orShould()
         .callMethod(WheelMatchLevel.class, "isAtLeastAsGoodAs", WheelMatchLevel.class)
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
   void letsOnlyTheGateDecidePassOrFail() {
-    assertThat(PRODUCTION_CLASSES.get(Verdict.class).getConstructorCallsToSelf())
+    assertThat(productionClasses.get(Verdict.class).getConstructorCallsToSelf())
         .isNotEmpty()
         .allMatch(call -> call.getOriginOwner().isEquivalentTo(Gate.class));
   }
@@ -346,7 +349,7 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "..engine..", "..proof.compare.diff", "..proof.check..", "..proof.service..")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -358,7 +361,7 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideOutsideOfPackages(
             "java..", "..formats..", "..proof.compare.filetree", "..proof.compare.equivalence")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   /// Where an installer puts a file decides what may pass, so only `WheelPath` and
@@ -389,7 +392,7 @@ class ArchitectureTest {
         .onlyBeCalled()
         .byClassesThat()
         .haveNameMatching(".*\\.(WheelVerificationPipeline|PublishedUpdateCheck)")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   /// The text, Markdown and SARIF formatters must only render a finished report. The JSON formatter
@@ -405,13 +408,13 @@ class ArchitectureTest {
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(WheelVerificationResult.class)
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
   void requiresUniqueNamesForVerificationClasses() {
     Map<String, List<JavaClass>> classesByName =
-        PRODUCTION_CLASSES.stream()
+        productionClasses.stream()
             .filter(JavaClass::isTopLevelClass)
             .filter(javaClass -> !javaClass.getSimpleName().equals("package-info"))
             .collect(Collectors.groupingBy(JavaClass::getSimpleName));
@@ -432,7 +435,7 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "io.helidon..", "org.jdbi..", "org.flywaydb..", "com.zaxxer..", "gg.jte..")
         .because("the launcher loads them for asaman serve alone")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   @Test
@@ -442,7 +445,7 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("java.util.logging..", "org.slf4j..", "org.apache.logging..")
         .because("what happens is a ProgressEvent, and what is wrong is a Problem")
-        .check(PRODUCTION_CLASSES);
+        .check(productionClasses);
   }
 
   /// Returns the folders in a layer's table in ARCHITECTURE.md, from the top to the bottom.
