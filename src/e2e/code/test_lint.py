@@ -1,7 +1,7 @@
 """Runs linters on Python files, shell scripts, workflows and the manual, except for the files in tools/lint-exempt.txt."""
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from pathlib import Path
 
 import pytest
@@ -48,10 +48,16 @@ def test_python_files_pass_ruff(checkout):
 
 @pytest.mark.fast
 def test_python_sources_pass_mypy(checkout, project):
-    """mypy checks one file at a time, because it rejects two scripts with the same name in one run."""
+    """mypy checks one directory at a time, because it rejects two scripts with the same name in one run.
+
+    A script without a suffix gets a run of its own, because mypy names each of them `__main__`.
+    """
+    batches = defaultdict(list)
     for file in list_scripts_to_lint(checkout, ".py", b"#!.*python"):
         if not file.startswith(("src/test/", "src/e2e/")):
-            checkout.run(["python3", "-m", "mypy", "--cache-dir", project, file])
+            batches[Path(file).parent if file.endswith(".py") else file].append(file)
+    for files in batches.values():
+        checkout.run(["python3", "-m", "mypy", "--cache-dir", project, *files])
 
 
 @pytest.mark.fast
