@@ -95,6 +95,8 @@ def copied_server_data(project, workspace, server_url):
 def pip_runner(project, venv_with_pip):
     """Returns a function that runs pip against a given server URL, ignoring any other configured index or CA certificate."""
     isolated_project = project.at(PIP_CONFIG_FILE="/dev/null", PIP_FIND_LINKS=None, REQUESTS_CA_BUNDLE=None, CURL_CA_BUNDLE=None)
+    # uv installs pip without bytecode. If Python saved none, each run would compile pip twice.
+    isolated_project.env["PYTHONDONTWRITEBYTECODE"] = None
     pip_command = f"{venv_with_pip}/bin/pip --python {venv_with_pip} --disable-pip-version-check --no-cache-dir"
     return lambda base_url, arguments, *expected, **options: isolated_project.run(
         f"{pip_command} {arguments} --no-deps -i {base_url}/simple/", *expected, **options
