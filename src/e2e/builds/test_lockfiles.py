@@ -96,8 +96,11 @@ LOCK_CASES = {
     "uv-export": ({"pyproject.toml": APP_PYPROJECT}, "uv export -o pylock.toml", "pylock.toml", {"": "uv pip sync --python .venv pylock.toml"}),
 }
 
+# These cases are slow, and CI runs the usual lock format of the same package manager.
+HEAVY_CASES = {"poetry-1", "pdm-without-markers"}
 
-@pytest.mark.parametrize("name", LOCK_CASES)
+
+@pytest.mark.parametrize("name", [pytest.param(name, marks=pytest.mark.heavy if name in HEAVY_CASES else []) for name in LOCK_CASES])
 def test_asaman_and_package_manager_select_same_packages_from_lock_file(shared, project, index, name):
     files, lock_command, lock_file, install_commands = LOCK_CASES[name]
     index.html = True

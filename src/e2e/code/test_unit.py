@@ -38,6 +38,12 @@ def test_all_java_tests_and_maven_checks_pass(checkout, subtests, request):
     maven.report_processor_times(checkout / "target", request.node)
 
 
+@pytest.mark.heavy
+def test_expensive_random_java_tests_pass_with_more_cases(checkout, subtests):
+    classes = ["VerifyWheelsPropertyTest", "TamperedBuildInputsPropertyTest", "UploaderPropertyTest"]
+    maven.run_tests(checkout, subtests, "target", "test", "-Dcases=40", "-Dgames=8", maven.format_test_filter_option(classes))
+
+
 @pytest.mark.fast(only=True)
 def test_java_packages_with_uncommitted_changes_pass_unit_tests(checkout, subtests):
     """This build needs its own directory, target/fast, because it skips the Error Prone linter for unchanged packages."""

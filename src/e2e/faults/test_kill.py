@@ -1,6 +1,6 @@
 """Tests interrupted runs and concurrent runs that share a cache.
 
-By default, three builds are interrupted, each with a different signal. With the option --long, 200 builds are interrupted.
+By default, three builds are interrupted, each with a different signal. With the option --long, 200 larger builds are interrupted.
 """
 
 import contextlib
@@ -19,6 +19,8 @@ from harness.project import wait_for
 # The cold_jvm marker starts a new JVM for every asaman command.
 pytestmark = [pytest.mark.cold_jvm, pytest.mark.empty_cache]
 PACKAGE_NAMES = ("six", "idna", "zipp", "markupsafe")
+# These two have different build backends, and markupsafe's build starts a compiler.
+SHORT_RUN_PACKAGE_NAMES = ("idna", "markupsafe")
 PINS = packages.example_pins(*PACKAGE_NAMES)
 BUILD_ARGUMENTS = "-r requirements.txt -o wheels"
 SIGNALS = ("SIGKILL", "SIGINT", "SIGTERM")
@@ -49,17 +51,22 @@ def find_leftover_mounts_and_processes(directory):
     return [entry[:200] for entry in entries if os.fsencode(directory) in entry]
 
 
+@pytest.fixture(scope="module")
+def package_names(pytestconfig):
+    return PACKAGE_NAMES if pytestconfig.option.long else SHORT_RUN_PACKAGE_NAMES
+
+
 @pytest.fixture
-def project(project):
-    return project.write({"requirements.txt": PINS})
+def project(project, package_names):
+    return project.write({"requirements.txt": packages.example_pins(*package_names)})
 
 
 @pytest.fixture(scope="module")
-def uninterrupted_build_result(workspace):
+def uninterrupted_build_result(workspace, package_names):
     """Returns the wheel hashes of an uninterrupted build, and its duration in seconds."""
-    directory, start_time = workspace.at("undisturbed").write({"requirements.txt": PINS}), time.monotonic()
+    directory, start_time = workspace.at("undisturbed").write({"requirements.txt": packages.example_pins(*package_names)}), time.monotonic()
     wheel_hashes = run_uninterrupted_build(directory)
-    assert len(wheel_hashes) == len(PACKAGE_NAMES)
+    assert len(wheel_hashes) == len(package_names)
     for name in wheel_hashes:
         with zipfile.ZipFile(directory / "wheels" / name) as archive:
             assert archive.testzip() is None
@@ -94,7 +101,7 @@ def test_concurrent_builds_can_share_cache_and_output_directory(project, uninter
 @pytest.mark.heavy
 @pytest.mark.faketime
 def test_different_commands_can_run_concurrently_on_one_cache(project):
-    project.write({"1.in": PINS, "2.in": PINS})
+    project.write({"requirements.txt": PINS, "1.in": PINS, "2.in": PINS})
     commands = ["verify six==1.16.0 zipp==3.21.0 --recipes recipes", "lock 1.in", "stress -r 1.in", BUILD_ARGUMENTS, "lock 2.in", "verify idna==3.10",
              "cache --unused 0", BUILD_ARGUMENTS, "cache --repair"]
     with contextlib.ExitStack() as stack:

@@ -20,7 +20,7 @@ from harness.packages import tiny
 from verify.uploaders import ATTACKS, COMPILE, HOST, LIBRARY_SOURCE, REAL, Uploader
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.empty_cache, pytest.mark.slow]
-GAMES, LONG_GAMES = 8, 3 * len(ATTACKS)
+CI_GAMES, GAMES, LONG_GAMES = 4, 8, 3 * len(ATTACKS)
 OUTAGE_RATE = 0.1
 UV_PLATFORMS = ["", "--python-platform aarch64-apple-darwin"]
 PIP_PLATFORMS = ["", "--platform macosx_11_0_arm64"]
@@ -33,7 +33,8 @@ def pytest_generate_tests(metafunc):
     deck = random.Random(seed()).sample(sorted(ATTACKS), len(ATTACKS))
     games = range(LONG_GAMES if metafunc.config.option.long else GAMES)
     if "last_move" in metafunc.fixturenames:
-        metafunc.parametrize("number, last_move", [(number, deck[number % len(deck)]) for number in games])
+        cases = [pytest.param(number, deck[number % len(deck)], marks=[] if number < CI_GAMES else pytest.mark.heavy) for number in games]
+        metafunc.parametrize("number, last_move", cases)
 
 
 @pytest.fixture(scope="module")

@@ -31,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Set the random seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class TamperedBuildInputsPropertyTest {
   private static final long SEED = RandomSeed.VALUE;
-  private static final int CASE_COUNT = Integer.getInteger("cases", 40);
+  private static final int CASE_COUNT = Integer.getInteger("cases", 16);
 
   private final Random random = new Random(SEED);
 

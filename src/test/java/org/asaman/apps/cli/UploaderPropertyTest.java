@@ -55,7 +55,7 @@ final class UploaderPropertyTest {
   private boolean isOnMain = true;
 
   static LongStream seeds() {
-    return new Random(RandomSeed.VALUE).longs(Integer.getInteger("games", 8));
+    return new Random(RandomSeed.VALUE).longs(Integer.getInteger("games", 4));
   }
 
   @AfterEach

@@ -64,7 +64,7 @@ final class VerifyWheelsPropertyTest {
       // in `test_sync_conflicts.py`.
       List<String> tamperScripts = prepareTamperScripts(fixture, areWheelsInGit);
       Set<Boolean> observedOutcomes = new HashSet<>();
-      for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
+      for (int i = 0; i < Integer.getInteger("cases", 6); i++) {
         // The first iteration tampers with nothing, so verification must pass.
         String script =
             Stream.generate(() -> bindRandomVariables(pickRandom(tamperScripts), wheel))
@@ -142,7 +142,7 @@ final class VerifyWheelsPropertyTest {
               "cp -r ../$FROM/{wheels," + VERIFIED_REQUIREMENTS + "," + LOCK_FILE + "} .",
               "sed -i '/patch fix.patch/d' " + LOCK_FILE,
               "sed -i 's/$/\\r/' fix.patch");
-      for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
+      for (int i = 0; i < Integer.getInteger("cases", 6); i++) {
         String script =
             "FROM="
                 + pickRandom(List.of("marked", "unpatched"))
