@@ -141,6 +141,11 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
               findHttpsHost(problem.detail())
                   .ifPresentOrElse(hosts::add, () -> repositories.put(name, "URL"));
           case TOO_LARGE -> localClones.put(name, "/path/to/clone");
+          case UNREACHABLE -> {
+            if (problem.isUnanswered()) {
+              localClones.put(name, "/path/to/clone");
+            }
+          }
           default -> {}
         }
       }

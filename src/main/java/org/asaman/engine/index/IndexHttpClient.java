@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.problem.MachineSetupException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -144,6 +145,7 @@ public final class IndexHttpClient {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("interrupted while fetching " + Urls.redact(url));
         }
+        MachineSetupException.throwIfExhausted(e);
         if (Urls.isFile(url)
             || !NetworkErrorClassifier.isTransient(e)
             || !backoff.awaitRetry(

@@ -173,6 +173,7 @@ public final class AsamanException extends RuntimeException {
   /// Throws this exception again if a retry may succeed, as after a network error. Such a failure
   /// must not be saved as a fact about a package.
   public void rethrowIfTransient() {
+    MachineSetupException.throwIfExhausted(this);
     if (problem.isTransient()) {
       throw this;
     }

@@ -49,11 +49,24 @@ public final class ExceptionTranslator {
     return parse(parser, reason -> AsamanException.usage(prefix + reason, hints));
   }
 
-  /// Returns the optional result of `operation`, or empty if it throws an [AsamanException].
+  /// Returns the optional result of `operation`, or empty if it throws an [AsamanException]. A full
+  /// disk still aborts the run.
   public static <T> Optional<T> tryFind(Supplier<Optional<T>> operation) {
     try {
       return operation.get();
-    } catch (AsamanException _) {
+    } catch (AsamanException e) {
+      MachineSetupException.throwIfExhausted(e);
+      return Optional.empty();
+    }
+  }
+
+  /// Like [#tryGet], but rethrows an error that a retry may fix. Use this where an empty result
+  /// means that something does not exist, or is invalid.
+  public static <T> Optional<T> tryGetUnlessTransient(Supplier<T> operation) {
+    try {
+      return Optional.of(operation.get());
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
       return Optional.empty();
     }
   }

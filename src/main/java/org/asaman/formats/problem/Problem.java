@@ -24,6 +24,7 @@ public sealed interface Problem {
     return switch (this) {
       case IndexFailed _, RemoteFailed _, BadTool _, BadFile _ -> true;
       case UnresolvedBuildRequirements failure -> failure.indexUnreachable();
+ case BuildFailed build -> build.wasCutShort();
       case BuildDependencyFailed dependency -> dependency.problem().isTransient();
       case AtLine atLine -> atLine.problem().isTransient();
       default -> false;
@@ -245,14 +246,14 @@ public sealed interface Problem {
   /// @param logExcerpt the log lines that explain the failure
   /// @param sourceIncomplete true if the source lacks a file that the build reads, or gives an
   ///   empty wheel
+  /// @param wasCutShort true if the build was killed, or ran out of disk space or memory
   record BuildFailed(
       String subject,
       Message message,
       List<String> logExcerpt,
       String logPath,
       Optional<SuggestedBuildSettings> suggestedSettings,
-      boolean sourceIncomplete,
-      FailedBuildDirectory directory)
+      boolean sourceIncomplete, boolean wasCutShort, FailedBuildDirectory directory)
       implements Problem {
     public BuildFailed {
       // Copy the excerpt, because a sublist would keep the whole log in memory.
@@ -272,8 +273,7 @@ public sealed interface Problem {
           logExcerpt,
           logPath,
           suggestedSettings,
-          sourceIncomplete,
-          FailedBuildDirectory.NotKept.NOT_APPLICABLE);
+          sourceIncomplete, /* wasCutShort= */ false, FailedBuildDirectory.NotKept.NOT_APPLICABLE);
     }
 
     public BuildFailed(
@@ -297,7 +297,7 @@ public sealed interface Problem {
 
     public BuildFailed withDirectory(FailedBuildDirectory newDirectory) {
       return new BuildFailed(
-          subject, message, logExcerpt, logPath, suggestedSettings, sourceIncomplete, newDirectory);
+          subject, message, logExcerpt, logPath, suggestedSettings, sourceIncomplete, wasCutShort, newDirectory);
     }
   }
 

@@ -1,5 +1,6 @@
 package org.asaman.proof.input;
 
+import org.asaman.formats.problem.MachineSetupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -217,7 +218,8 @@ final class BaselineLockFileReader {
       InterpreterFilteredRequirements input,
       LockFileBaseline.FileSnapshot snapshot,
       AsamanException cause) {
-    return treatAllAsNew(
+ MachineSetupException.throwIfExhausted(cause);
+ return treatAllAsNew(
         input,
         Message.of("failed to compare with " + baseline)
             .withCause(

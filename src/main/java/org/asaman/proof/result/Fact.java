@@ -81,7 +81,8 @@ public enum Fact {
   // The code host of a release.
   /// The code host did not answer, even after retries.
   HOST_DID_NOT_ANSWER,
-  /// The code host is down, and a check comment makes the next run repeat the check.
+  /// The code host is down, the project has never reached it, and a check comment makes the next
+  /// run repeat the check.
   CHECK_IS_POSTPONED,
   /// The comparison ended in an error before it had a result.
   CHECK_FAILED,

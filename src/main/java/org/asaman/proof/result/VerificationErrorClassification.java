@@ -30,7 +30,8 @@ public record VerificationErrorClassification(
                   : VerificationResultCause.NOT_IN_INDEX;
           case Problem.InvalidPin _ -> VerificationResultCause.OTHER_INPUTS;
           case Problem.Quarantined _ -> VerificationResultCause.QUARANTINED;
-          case Problem.StaleLock _, Problem.BuildFailed _ -> VerificationResultCause.BUILD_FAILS;
+          case Problem.BuildFailed build when build.wasCutShort() -> VerificationResultCause.NO_ANSWER;
+ case Problem.StaleLock _, Problem.BuildFailed _ -> VerificationResultCause.BUILD_FAILS;
           case Problem.UnresolvedBuildRequirements resolutionFailure ->
               resolutionFailure.indexUnreachable()
                   ? VerificationResultCause.NO_ANSWER
@@ -52,6 +53,7 @@ public record VerificationErrorClassification(
   /// the run can continue with other releases. Rethrows cancellations and errors in this machine's
   /// setup.
   public static Problem toReleaseProblem(Release release, Throwable error) {
+    MachineSetupException.throwIfExhausted(error);
     return switch (error) {
       case MachineSetupException setupError -> throw setupError;
       case CancellationException cancellation -> throw cancellation;

@@ -66,8 +66,7 @@ record PublishedUpdateFactory(
             replaced.map(old -> toReplaced(old, Optional.empty())),
             Optional.empty(),
             /* writesComment= */ false,
-            trustsOldSdist),
-        UpdateBuild.NONE,
+            trustsOldSdist, /* reachedHosts= */ Optional.empty()), UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,
         otherFiles);
   }
@@ -80,7 +79,7 @@ record PublishedUpdateFactory(
       DependencyToVerify old, Optional<WheelToVerify.Published> otherPlatformWheel) {
     Set<Hash> wheels = new LinkedHashSet<>();
     if (!old.hashes().isEmpty()) {
-      ExceptionTranslator.tryGet(() -> finder.select(old)).stream()
+      ExceptionTranslator.tryGetUnlessTransient(() -> finder.select(old)).stream()
           .flatMap(selection -> selection.wheels().stream())
           .filter(wheel -> otherPlatformWheel.isPresent() || !finder.isForOtherPlatform(wheel))
           .forEach(wheel -> wheels.add(Hash.sha256(wheel.sha256())));

@@ -206,6 +206,8 @@ final class PublishedWheelVerificationRunner {
     for (PublishedUpdateCheck.CheckedRelease release :
         check.run(targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList())) {
       if (release.updates().isEmpty()) {
+        // No file of the release was checked as an update, as after a failed lookup. Report why.
+        results.addAll(release.results().stream().filter(failure -> !isReported(failure, results)).toList());
         continue;
       }
       Release name = release.dependency().release().withoutLocal();
@@ -225,6 +227,11 @@ final class PublishedWheelVerificationRunner {
                       || fileNames.contains(result.artifact().filename())))
           .forEach(result -> results.add(result.withUpdate(update.coveringQuickCheck())));
     }
+  }
+
+  private static boolean isReported(WheelVerificationResult failure, List<WheelVerificationResult> results) {
+    return results.stream().anyMatch(result -> result.artifact().equals(failure.artifact())
+        && result.wheelComparison().causes().equals(failure.wheelComparison().causes()));
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {

@@ -131,8 +131,7 @@ public record CheckCommentVerifier(
         ? unconfirmed
             .withCause("the code host did not answer")
             .withHints(
-                Hint.of("run the verification again when git can reach the host"), replacement)
-        : Message.of(file + " does not say what its update check found")
+                Hint.of("run the verification again when git can reach the host")) : Message.of(file + " does not say what its update check found")
             .withCause(
                 comment
                     .map(CheckCommentFormat::format)

@@ -1,5 +1,6 @@
 package org.asaman.sync.update;
 
+import org.asaman.sync.read.SyncProject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,14 +12,15 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.ProjectGit;
 
 /// Remembers the updates that failed the update check in this git clone. Otherwise the next sync
-/// could let one pass as unchecked while its code host is down.
+/// could postpone the check of one while its code host is down.
 ///
 /// A stopped sync must not change the project's files, so each release gets an empty marker file
 /// under `.git`. Outside a git repository, nothing is remembered.
 final class StoppedUpdates {
   private final Supplier<Optional<Path>> directory;
 
-  StoppedUpdates(ProjectGit project) {
+  StoppedUpdates(SyncProject syncProject) {
+ ProjectGit project = new ProjectGit(syncProject.request().root(), syncProject.files().environment());
     this.directory =
         new Lazy<>(() ->
             ExceptionTranslator.tryGet(() ->

@@ -69,7 +69,11 @@ public final class SyncRevision {
   /// Returns the project at `HEAD`, or empty outside a git repository or before its first commit.
   static Optional<SyncRevision> ofHead(SyncProject project, DiskCacheStore store) {
     Path input = PathCanonicalizer.resolveParent(project.request().input());
-    return tryRead(() -> {
+    if (!ProjectRootFinder.isInRepository(input.resolveSibling(""))) {
+      return Optional.empty();
+    }
+    // If git fails or is missing, the project must not pass for one without a history.
+    return FileAccessTracker.runUntracked(() -> ExceptionTranslator.tryGetUnlessTransient(() -> {
       LocalGitRevision head =
           LocalGitRevision.resolve(input.resolveSibling(""), "HEAD", project.files().environment());
       return new SyncRevision(
@@ -79,7 +83,7 @@ public final class SyncRevision {
                   LockFileBaseline.extract(
                       head, input, PathCanonicalizer.of(store.createTempFolder("revision")))),
           project.request());
-    });
+    }));
   }
 
   private static <T> Optional<T> tryRead(Supplier<T> reader) {

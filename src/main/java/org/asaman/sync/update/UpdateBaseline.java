@@ -49,6 +49,9 @@ public final class UpdateBaseline {
   /// revision has no verified file.
   private final List<Replaced> pinned;
 
+  /// Present if a check may be postponed, which only a baseline of the working tree allows.
+  private Optional<CheckPostponement> postponement = Optional.empty();
+
   private UpdateBaseline(
       ReleaseHistory history,
       Function<ProjectName, List<ListedRelease>> releaseFinder,
@@ -66,6 +69,12 @@ public final class UpdateBaseline {
   /// package or its [CheckComment] was removed from that file, the package's entry in the committed
   /// file is used instead.
   public static UpdateBaseline ofWorkingTree(SyncPlan plan, DiskCacheStore store) {
+    UpdateBaseline baseline = readWorkingTree(plan, store);
+    baseline.postponement = Optional.of(new CheckPostponement(baseline.history));
+    return baseline;
+  }
+
+  private static UpdateBaseline readWorkingTree(SyncPlan plan, DiskCacheStore store) {
     SyncProject project = plan.project();
     VerifiedFileIndex index = project.listed();
     Supplier<Optional<SyncRevision>> head = new Lazy<>(() -> SyncRevision.ofHead(project, store));
@@ -349,7 +358,6 @@ public final class UpdateBaseline {
             .map(history::describe)
             .or(() ->
                 LockFileChangeDetector.selectReplaced(pinned.stream(), Replaced::release, release)),
-        findPendingRepository(release.name()),
-        writesComment);
+        findPendingRepository(release.name()), writesComment).withReachedHosts(postponement.flatMap(rule -> rule.findReachedHosts(release)));
   }
 }

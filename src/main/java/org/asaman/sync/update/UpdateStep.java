@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateSummary;
+
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -170,26 +170,23 @@ public final class UpdateStep {
       Map<Release, UpdateCheckResult> results,
       VerificationPolicy policy,
       SyncProject project) {
-    StoppedUpdates earlierStops =
-        new StoppedUpdates(new ProjectGit(project.request().root(), engine.environment()));
-    // Use `--strict` for an update that an earlier sync stopped. Otherwise it would pass as
-    // unchecked whenever its code host is down.
-    VerificationPolicy strictPolicy =
-        VerificationPolicy.of(
-            Optional.empty(), policy.config().withFlagIf(BooleanVerificationSetting.STRICT, true));
+    StoppedUpdates earlierStops = new StoppedUpdates(project);
     List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
       Release release = planned.publicRelease();
       WheelFile wheel = planned.chosenWheel();
       UpdateCheckResult update = Objects.requireNonNull(results.get(release));
       WheelVerificationVerdict verdict =
-          (earlierStops.contains(release) && update.isIncomplete() ? strictPolicy : policy)
+          policy
               .evaluate(
                   WheelVerificationResult.ofUpdate(
                       DistributionFileId.of(wheel.name(), wheel.digest().hash()), update));
       verdicts.add(verdict);
       if (verdict.fails()) {
-        earlierStops.add(release);
+        // On a closed network, the user must be able to accept a stop and go on.
+        if (!update.isIncomplete()) {
+          earlierStops.add(release);
+        }
         if (project.listed().has(planned.chosenWheel())) {
           log.warn(
               Message.of(
@@ -224,11 +221,14 @@ public final class UpdateStep {
     if (!run.evaluatedWheels().isEmpty()) {
       log.report(new SyncChange.Checked(run));
     }
-    UpdateSummary.of(run.results())
-        .createWarning()
-        .ifPresent(warning -> {
+    run.updates().values().stream()
+        .filter(UpdateCheckResult::isIncomplete)
+        .findFirst()
+        .ifPresent(update -> {
           log.memory().markUncacheable();
-          log.warn(warning.withHints(Hint.of("run the sync again when git can reach the host")));
+          log.note(
+              Message.of("the next sync tries again to reach the code host")
+                  .withCause(update.obstacle().orElseThrow().detail()));
         });
   }
 }

@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.UpdateSummary;
+
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.plan.SyncPlan;
@@ -51,12 +51,7 @@ final class UpdateVerifier {
       return Set.of();
     }
     results.putAll(createCheck(committed).runPending(base.updateBaseline().get(), base::has));
-    new UpdateSummary(results)
-        .createWarning()
-        .ifPresent(warning ->
-            planner
-                .listener()
-                .warn(warning.withHints(Hint.of("run `asaman sync` when git can reach the host"))));
+    
     return results.entrySet().stream()
         .filter(entry ->
             options

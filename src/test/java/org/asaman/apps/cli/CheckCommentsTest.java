@@ -117,17 +117,26 @@ final class CheckCommentsTest {
     demo.setHostAnswers(false);
     assertExitCode(1, project.sync(), "could not fetch the repository");
     project.git("checkout .");
-    assertExitCode(
-        0,
-        project.verifyChange(),
-        "1 wheel unchanged",
-        "could not fetch the repository of 1 update");
-    assertExitCode(
-        1, project.verify("--since", "HEAD", "--strict"), "could not fetch the repository");
+    assertExitCode(1, project.verifyChange(), "could not fetch the repository");
 
     project.lock(old);
     assertExitCode(0, project.sync());
     assertThat(project.read(VERIFIED)).isEqualTo(verified);
+  }
+
+  @Test
+  void syncFailsDuringAnOutageOnceTheProjectHasACheckedReleaseFromTheHost() throws Exception {
+    project.start();
+    project.lock(demo.publish("1.1"));
+    assertExitCode(0, project.sync(), "1 passed");
+    project.commit();
+    lockMarker("1.2");
+    demo.setHostAnswers(false);
+    project.useNewCache();
+    Files.delete(project.app.resolve(VERIFIED));
+
+    assertExitCode(1, project.sync("--accept", "--reason", "hurry"), "could not fetch the repository");
+    assertThat(project.hasMarker()).isFalse();
   }
 
   @Test
@@ -144,7 +153,7 @@ final class CheckCommentsTest {
     assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     demo.setHostAnswers(false);
     assertExitCode(
-        1, project.verifyChange(), UNCONFIRMED, verified.lines().toList().getLast().strip());
+        1, project.verifyChange(), UNCONFIRMED, "could not fetch the repository");
 
     demo.setHostAnswers(true);
     project.write(VERIFIED, verified);

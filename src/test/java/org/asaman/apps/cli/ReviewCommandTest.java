@@ -284,13 +284,22 @@ class ReviewCommandTest extends ReviewTestBase {
   }
 
   @Test
-  void leavesAnUpdateUncheckedDuringAnOutageUnlessStrict() throws Exception {
+  void failsDuringAnOutageWhateverTheUserAccepts() throws Exception {
     start(demo.publish("1.0"));
     project.lock(demo.publish("1.1"));
     demo.setHostAnswers(false);
 
-    assertExitCode(0, runReview(), "repository unreachable", "1 update: 1 unchecked");
-    assertExitCode(1, runReview("--strict"), "1 update: 1 stopped");
+    assertExitCode(1, runReview("--accept", "--reason", "hurry"), "repository unreachable", "1 update: 1 stopped", "to use a local clone");
+  }
+
+  @Test
+  void verifyFailsIfTheIndexOfTheOldReleaseDoesNotAnswer() throws Exception {
+    project.lock(demo.publish("1.0"));
+    project.replace("requirements.txt", "^", "--index-url http://127.0.0.1:9/simple/\n");
+    project.commit();
+    project.lock(demo.publish("1.1"));
+
+    assertExitCode(1, project.run(List.of("verify", project.app.resolve("requirements.txt").toString()), "--quick", "--since", "HEAD", "--check-updates"), "index unreachable");
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.result.UpdateSummary;
+
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.sync.SyncPreview;
 import org.asaman.sync.install.EnvironmentPreview;
@@ -62,7 +62,7 @@ public final class SyncChangeFormatter {
     for (SyncChange change : changes) {
       switch (change) {
         case SyncChange.Checked(VerificationRunResult updates) ->
-            printed.addAll(UpdateSummary.of(updates.results()).results().keySet());
+            printed.addAll(updates.updates().keySet());
         case SyncChange.Locked(_, BuildLockDiff lockDiff) -> {
           locked.addAll(lockDiff.added());
           outgoing.addAll(lockDiff.removed());

@@ -1,5 +1,6 @@
 package org.asaman.engine.build.frontend;
 
+import java.util.regex.Pattern;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -49,9 +50,19 @@ public record BuildLogReporter(
     Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
     NativeOrCrossBuildStrategy buildStrategy,
     Optional<PythonVersionName> replaceablePython) {
+  private static final Pattern EXHAUSTED_PATTERN =
+ Pattern.compile("No space left on device|Cannot allocate memory|Killed signal|signal: 9, SIGKILL");
+
 
   public String read(BuildActionResult result) {
     return store.readText(result.log());
+  }
+
+  /// Returns true if a build was killed, or ran out of disk space or memory. Such a failure says
+  /// nothing about the source.
+  public boolean wasCutShort(BuildActionResult result) {
+    return result.exitCode() == BuildBackendResponse.SIGNAL_EXIT_CODE_BASE + 9
+        || (result.exitCode() != 0 && EXHAUSTED_PATTERN.matcher(read(result)).find());
   }
 
   /// If a successful build skipped an extension module of `wheel`, returns the log lines of the
@@ -154,7 +165,7 @@ public record BuildLogReporter(
             explanation.lines(),
             save(source, result).toString(),
             explanation.hint().suggestedSettings(),
-            explanation.sourceIncomplete(),
+            explanation.sourceIncomplete(), wasCutShort(result),
             result.directory()));
   }
 

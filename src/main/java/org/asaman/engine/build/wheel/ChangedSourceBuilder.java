@@ -32,9 +32,7 @@ record ChangedSourceBuilder(
     WheelBuilder builder, BuiltWheel original, Supplier<PatchedSource> originalFiles)
     implements ComparisonBuild.Builder {
   private static final String PHASE = "compare builds";
-  private static final Pattern EXHAUSTED_PATTERN =
-      Pattern.compile(
-          "No space left on device|Cannot allocate memory|Killed signal|signal: 9, SIGKILL");
+  
 
   ComparisonBuild comparison() {
     return new ComparisonBuild(
@@ -125,9 +123,7 @@ record ChangedSourceBuilder(
     if (result.exitCode() == BuildActionExecutor.TIMED_OUT
         || result.exitCode() == BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED
         || result.exitCode() == BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED
-        || result.exitCode() == BuildBackendResponse.SIGNAL_EXIT_CODE_BASE + 9
-        || (result.exitCode() != 0
-            && EXHAUSTED_PATTERN.matcher(builder.logs().read(result)).find())) {
+        || builder.logs().wasCutShort(result)) {
       throw builder
           .logs()
           .buildError(

@@ -87,6 +87,11 @@ public final class CachedGitClone implements AutoCloseable {
     return client.listRefs();
   }
 
+  /// Asks whether the repository's whole server is down, or blocked by the user's network.
+  public boolean isServerDown() {
+    return client.isServerDown();
+  }
+
   /// Asks this repository's server whether `other` is the same repository, as after a rename, or
   /// has the same owner.
   public RepositoryRelation relateTo(GitRemote other) {

@@ -1,5 +1,6 @@
 package org.asaman.engine.source.git;
 
+import org.asaman.formats.problem.MachineSetupException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,9 +110,10 @@ public record GitCloneCache(
             .run("init", "--quiet", "--template=", "--object-format=" + format.algorithm(), name);
   }
 
-  /// Explains in the terminal that a file error is about a cached clone. Reports keep their text.
-  static AsamanException asCacheError(AsamanException error) {
-    return withTerminalSummary(error, "failed to access a git clone in asaman's cache");
+  /// Returns the error for a cached clone that cannot be read or written. It aborts the run, because
+  /// it says nothing about the repository.
+  static MachineSetupException asCacheError(AsamanException error) {
+    return new MachineSetupException(withTerminalSummary(error, "failed to access a git clone in asaman's cache"));
   }
 
   /// Replaces the summary that the terminal shows for a file error. Its report text is unchanged.

@@ -1,5 +1,8 @@
 package org.asaman.engine.source.git;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Optional;
 import java.util.Locale;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -15,6 +18,10 @@ import org.asaman.formats.problem.SentenceFragments;
 ///
 /// @param fromUser true if the user specified the URL; false if a package did
 public record GitRemote(String url, boolean fromUser) {
+  /// Matches the start of a URL, or of an SSH address such as `git@host:path`.
+  private static final Pattern HOST_PATTERN =
+      Pattern.compile("(?:[\\w+]+://|(?=[^/]{2,}:(?!//)))(?:[^/]*@)?([^/:]+)");
+
   public static GitRemote fromUser(String url) {
     return new GitRemote(url, /* fromUser= */ true);
   }
@@ -48,6 +55,12 @@ public record GitRemote(String url, boolean fromUser) {
     return url.replaceFirst("://[^/]*@", "://");
   }
 
+  /// Returns the name of the host in lower case, or empty for a local repository.
+  public Optional<String> host() {
+    Matcher matcher = HOST_PATTERN.matcher(url);
+    return matcher.lookingAt() ? Optional.of(matcher.group(1).toLowerCase(Locale.ROOT)) : Optional.empty();
+  }
+
   /// Returns the server of `url` as `https://host/`, without credentials. For an SSH address such
   /// as `git@host:path`, returns `git@host`.
   static String toServerUrl(String url) {
@@ -76,6 +89,20 @@ public record GitRemote(String url, boolean fromUser) {
   public boolean isNotFoundError(AsamanException error) {
     return error.getCause() instanceof RepositoryNotFoundException cause
         && cause.canonicalUrl.equals(canonicalUrl());
+  }
+
+  /// Returns a copy of `error` for which [#isUnansweredError] is true.
+  static AsamanException asUnansweredError(AsamanException error) {
+    return new AsamanException(error.problem(), new NoAnswerException());
+  }
+
+  /// Returns true if a server gave no answer, or kept failing.
+  static boolean isUnansweredError(AsamanException error) {
+    return error.getCause() instanceof NoAnswerException;
+  }
+
+  private static final class NoAnswerException extends Exception {
+    private static final long serialVersionUID = 1L;
   }
 
   private static final class RepositoryNotFoundException extends Exception {

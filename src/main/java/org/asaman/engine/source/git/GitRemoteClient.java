@@ -1,5 +1,6 @@
 package org.asaman.engine.source.git;
 
+import java.util.Set;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class GitRemoteClient {
             case DONE, PAGE, MOVED, NOT_FOUND -> false;
             // GitHub shows the page of every public repository. Other servers may have no pages.
             case UNAUTHORIZED, FORBIDDEN -> onGitHub;
-            case FAILED -> response.serverStatus() == 0 || response.isStalled();
+            case FAILED -> response.isUnanswered();
             case THROTTLED, BUSY -> true;
           };
       if (!hasFailed) {
@@ -186,20 +187,10 @@ final class GitRemoteClient {
   /// Runs a git command that contacts the remote, and returns its stdout. Adds the remote's URL and
   /// credentials to `git`, and handles retries and redirects.
   ///
-  /// @throws MachineSetupException if rate limiting persists, or the server rejects the token. With
-  ///   [GitRetryPolicy#FAIL_FAST], both cases throw a plain `AsamanException` instead
+  /// @throws MachineSetupException if rate limiting persists, or the server rejects the token
   String execute(GitRunner git, String input, String... arguments) {
-    if (!failsFast()) {
-      return executeWithRetries(git, input, arguments);
-    }
-    try {
-      sharedState.outages.throwIfUnreachable(effectiveUrl());
-      String output = executeWithRetries(git, input, arguments);
-      sharedState.outages.markReachable(serverUrl());
-      return output;
-    } catch (MachineSetupException e) {
-      throw e.error();
-    }
+    sharedState.outages.throwIfUnreachable(effectiveUrl());
+    return executeWithRetries(git, input, arguments);
   }
 
   private boolean failsFast() {
@@ -212,21 +203,56 @@ final class GitRemoteClient {
     if (!failsFast()) {
       return git.runAllowingFailure(remote, input, arguments);
     }
+    return runWithin(GitResponseTimeout.LIMIT, git, input, arguments)
+        .or(() -> isServerDown() ? Optional.empty() : runWithin(GitResponseTimeout.RETRY_LIMIT, git, input, arguments))
+        .orElseThrow(() -> markUnreachable(timeoutError()));
+  }
+
+  /// Runs a command. Returns empty if the server does not start to respond within `limit`.
+  private Optional<ChildProcess.ProcessResult> runWithin(Duration limit, GitRunner git, String input, String... arguments) {
     try (ScratchFolder folder = cache.store().createScratchFolder("trace")) {
-      GitResponseTimeout timeout = new GitResponseTimeout(folder.resolve("packets"));
+      GitResponseTimeout timeout = new GitResponseTimeout(folder.resolve("packets"), limit);
       try {
-        return timeout.applyTo(git).runAllowingFailure(remote, input, arguments);
+        return Optional.of(timeout.applyTo(git).runAllowingFailure(remote, input, arguments));
       } catch (AsamanException e) {
-        throw timeout.hasExpired() ? markUnreachable(timeoutError()) : e;
+        if (timeout.hasExpired()) {
+          return Optional.empty();
+        }
+        throw e;
       }
     }
+  }
+
+  /// Returns true if the whole server is down or blocked. Failing repositories cannot show that,
+  /// because an uploader can name their own. So this asks for a repository with a random name,
+  /// which a working server denies at once.
+  boolean isServerDown() {
+    if (isLocal()) {
+      return false;
+    }
+    if (sharedState.outages.findError(serverUrl()).isPresent()) {
+      return true;
+    }
+    String root = effectiveUrl().replaceFirst("(://[^/]*/|:(?!//)).*", "$1");
+    String url = root + UUID.randomUUID() + "/" + UUID.randomUUID();
+    GitRunner git =
+        prepare(metadataGit, url, /* withToken= */ false, /* withCredentialHelpers= */ false)
+            // The user's `insteadOf` rules have produced this URL, and must not rewrite it again.
+            .withConfig("url.%1$s.insteadOf=%1$s".formatted(url), "http." + GitRemote.withoutCredentials(url) + ".followRedirects=false");
+    Optional<GitServerResponse> response =
+        runWithin(GitResponseTimeout.RETRY_LIMIT, git, "", "ls-remote", REMOTE_NAME).map(GitServerResponse::new);
+    // After any other failure, keep asking for each repository. Some servers forbid unknown names.
+    if (response.filter(found -> !isHttp() || !found.isUnanswered()).isEmpty()) {
+      sharedState.outages.markDown(serverUrl(), response.map(this::toException).orElseGet(this::timeoutError));
+    }
+    return response.map(GitServerResponse::kind).filter(Set.of(Kind.NOT_FOUND, Kind.UNAUTHORIZED, Kind.THROTTLED)::contains).isEmpty();
   }
 
   private AsamanException timeoutError() {
     return AsamanException.badFile(
         serverUrl(),
         Message.of(
-            "the server did not answer within " + GitResponseTimeout.LIMIT.toSeconds() + " seconds",
+            "the server did not answer within " + GitResponseTimeout.RETRY_LIMIT.toSeconds() + " seconds",
             Hint.of("check your network, and try again")));
   }
 
@@ -263,8 +289,11 @@ final class GitRemoteClient {
           // its public code anonymously.
           tokenForbidden = true;
         }
-        case BUSY -> {
-          boolean shouldRetry =
+        case BUSY, FAILED -> {
+ if (response.kind() == Kind.FAILED && !(isHttp() && response.isUnanswered())) {
+ throw toException(response);
+ }
+ boolean shouldRetry =
               failsFast()
                   ? awaitQuickRetry(errorRetries++, response)
                   : TRANSIENT_ERROR_BACKOFF.awaitRetry(
@@ -274,22 +303,20 @@ final class GitRemoteClient {
           }
         }
         case NOT_FOUND -> throw remote.asNotFoundError(toException(response));
-        case FAILED ->
-            throw isHttp() && (response.serverStatus() == 0 || response.isStalled())
-                ? markUnreachable(toException(response))
-                : toException(response);
+        
         case PAGE -> throw toException(response);
       }
     }
   }
 
   /// Returns `error` for the caller to throw. If the policy is to fail fast, later requests for
-  /// this repository fail at once.
+  /// this repository fail at once, and those for its server if that is down.
   private AsamanException markUnreachable(AsamanException error) {
     if (failsFast()) {
-      sharedState.outages.markRepositoryDown(effectiveUrl(), error);
+      sharedState.outages.markDown(effectiveUrl(), error);
+      boolean _ = isServerDown();
     }
-    return error;
+    return GitRemote.asUnansweredError(error);
   }
 
   /// Sleeps and returns true before the only retry that [GitRetryPolicy#FAIL_FAST] allows. Returns
@@ -353,9 +380,7 @@ final class GitRemoteClient {
                   "refuses the token", Hint.of("check " + GitHostTokens.ENVIRONMENT_VARIABLE))));
     }
     boolean shouldRetry =
-        failsFast()
-            ? awaitQuickRetry(previousPauses, response)
-            : previousPauses < MAX_RETRIES
+        previousPauses < MAX_RETRIES
                 && rateLimiter.tryPause(previousPauses, response.retryAfter());
     if (!shouldRetry) {
       Hint hint =
@@ -368,7 +393,7 @@ final class GitRemoteClient {
       AsamanException error =
           AsamanException.badFile(
               host, Message.of("the server " + reason, hint), Message.of(reason, hint));
-      throw failsFast() ? markUnreachable(error) : rateLimiter.giveUp(error);
+      throw rateLimiter.giveUp(error);
     }
   }
 
@@ -450,7 +475,7 @@ final class GitRemoteClient {
               new GitHubRepository(isPrivate, json.path("full_name").stringValueOpt()));
     } catch (AsamanException e) {
       if (failsFast()) {
-        sharedState.outages.markServerDown(apiUrl, e);
+        sharedState.outages.markDown(apiUrl, e);
       }
       return Optional.empty();
     } catch (JacksonException _) {

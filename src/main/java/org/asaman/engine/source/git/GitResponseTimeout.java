@@ -1,5 +1,6 @@
 package org.asaman.engine.source.git;
 
+import org.asaman.formats.problem.AsamanException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -10,22 +11,30 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Stops a git command if the server sends no packet within [#LIMIT].
+/// Stops a git command if the server sends no packet in time.
 ///
 /// Git has no setting for this. Its `http.lowSpeedTime` does not cover SSH or connecting, and a
 /// limit for the whole command would also stop a large download.
 final class GitResponseTimeout {
   static final Duration LIMIT = Duration.ofSeconds(4);
+  static final Duration RETRY_LIMIT = Duration.ofSeconds(8);
   private static final int MAX_TRACE_BYTES = 1 << 16;
 
   private final Path traceFile;
-  private final long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
+  private final long deadlineNanos;
 
   /// Starts the clock.
   ///
   /// @param traceFile a new file, to which git logs the packets
-  GitResponseTimeout(Path traceFile) {
+  GitResponseTimeout(Path traceFile, Duration limit) {
+    // Git only warns if it cannot write its trace, so a full disk would look like a silent server.
+    try {
+      Files.writeString(traceFile, "\n");
+    } catch (IOException e) {
+      throw GitCloneCache.asCacheError(AsamanException.badFile(traceFile, "cannot be written", e));
+    }
     this.traceFile = traceFile;
+    this.deadlineNanos = System.nanoTime() + limit.toNanos();
   }
 
   /// Returns a copy of `git` whose command is killed once this timeout has expired.
@@ -47,8 +56,8 @@ final class GitResponseTimeout {
     }
     try (InputStream trace = Files.newInputStream(traceFile)) {
       return !new String(trace.readNBytes(MAX_TRACE_BYTES), ISO_8859_1).contains("< ");
-    } catch (IOException _) {
-      return true; // Git creates the file when it logs the first packet.
+    } catch (IOException e) {
+ throw GitCloneCache.asCacheError(AsamanException.unreadable(traceFile, e));
     }
   }
 }

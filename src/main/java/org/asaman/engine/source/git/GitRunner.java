@@ -1,5 +1,8 @@
 package org.asaman.engine.source.git;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import org.asaman.formats.problem.MachineSetupException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -53,6 +56,12 @@ public record GitRunner(
 
   /// Limits git's concurrent subprocesses. A normal fetch uses about five.
   private static final int MAX_PROCESSES = 24;
+
+  private static final Pattern MACHINE_FAILURE_PATTERN =
+      Pattern.compile(
+          "(?m)(?:^(?:fatal|error): |^/).*?("
+              + MachineSetupException.EXHAUSTED_REGEX
+              + "|Out of diskspace|Out of memory|Read-only file system|\\S+ died of signal \\d+)");
 
   /// The git subcommands that asaman may run. With their default options, none of them runs git's
   /// clean or smudge filters, which can execute arbitrary programs.
@@ -237,11 +246,14 @@ public record GitRunner(
           boolean _ = completion.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
         };
     try (ShutdownHook _ = new ShutdownHook(interruptAndWait)) {
-      return createProcess(input, arguments)
+      ChildProcess.ProcessResult result = createProcess(input, arguments)
           .run(
               output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)),
               this::exceedsLimits);
+      throwIfMachineFailed(result);
+      return result;
     } catch (IOException e) {
+      MachineSetupException.throwIfExhausted(e);
       String reason = String.valueOf(e.getMessage());
       Message message = Message.of("git failed").withCause(reason);
       throw new AsamanException(
@@ -260,6 +272,26 @@ public record GitRunner(
       throw new AsamanException(toProblem(subject, String.valueOf(e.getMessage())), e);
     } finally {
       boolean _ = completion.complete(true);
+    }
+  }
+
+  /// Aborts the run if git was killed, or ran out of disk space or memory. Callers would take such
+  /// a failure for a missing commit, or for a server that is down.
+  private void throwIfMachineFailed(ChildProcess.ProcessResult result) {
+    if (result.exitCode() == 0) {
+      return;
+    }
+    Matcher line = MACHINE_FAILURE_PATTERN.matcher(result.stderr());
+    boolean hasCause = line.find();
+    // Signal N gives the exit code 128 + N. Git itself uses 129 for invalid options, and 255.
+    if (hasCause || (result.exitCode() > 129 && result.exitCode() < 255)) {
+      throw new MachineSetupException(
+          AsamanException.badFile(
+              folder,
+              Message.of(
+                      "git could not finish",
+                      Hint.of("check that the machine has free disk space and memory, and run again"))
+                  .withCause(hasCause ? line.group(1) : "it was killed by signal " + (result.exitCode() - 128))));
     }
   }
 

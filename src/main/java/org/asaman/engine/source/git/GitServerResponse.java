@@ -90,9 +90,10 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
             .orElse(0);
   }
 
-  /// Returns true if git gave up because the server stopped sending.
-  boolean isStalled() {
-    return hasErrorMatching("RPC failed; curl 28 |Operation too slow");
+  /// Returns true if an HTTP server gave no answer, stopped sending, or is busy.
+  boolean isUnanswered() {
+    return kind() == Kind.BUSY
+        || (kind() == Kind.FAILED && (serverStatus() == 0 || hasErrorMatching("RPC failed; curl 28 |Operation too slow")));
   }
 
   Optional<String> header(String name) {

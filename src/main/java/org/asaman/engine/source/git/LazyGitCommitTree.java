@@ -122,6 +122,10 @@ final class LazyGitCommitTree implements GitCommitTree {
       try {
         submoduleRoots.put(entry.path(), fetchSubmodule(node.repositoryRoot(), entry));
       } catch (AsamanException e) {
+        // A host that is down must not pass for a submodule that is gone.
+        if (GitRemote.isUnansweredError(e)) {
+          throw e;
+        }
         unavailableReason = Optional.of(ProblemFormatter.oneLine(e.problem()));
       }
       submodules.put(entry.path(), new Submodule(entry.path(), entry.id(), unavailableReason));

@@ -1,5 +1,6 @@
 package org.asaman.proof.check.repository;
 
+import org.asaman.formats.problem.ExceptionTranslator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -133,7 +134,8 @@ public final class GitRepositoryCheck {
     SdistOrWheelWithGitBlobIds files;
     try {
       files = SdistOrWheelWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
-    } catch (AsamanException e) {
+ } catch (AsamanException e) {
+ e.rethrowIfTransient();
       return GitRepositoryCheckResult.ofEarlyFailure(
           ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
@@ -185,7 +187,7 @@ public final class GitRepositoryCheck {
   }
 
   /// Searches the branches of `remote` for a commit that fits the release better than the one in
-  /// `original`, as [BranchCommitMatcher] describes. Returns empty if the search fails.
+  /// `original`, as [BranchCommitMatcher] describes. Returns empty if there is none.
   public Optional<BranchCommitMatcher.Match> findBranchCommit(
       Release release,
       DistributionFile file,
@@ -199,7 +201,8 @@ public final class GitRepositoryCheck {
       ReleaseCommitFinder finder =
           ReleaseCommitFinder.of(gitClone, release, files, file.uploadTime());
       return new BranchCommitMatcher(release, finder, files, comparison, baseline).find(original);
-    } catch (AsamanException _) {
+ } catch (AsamanException e) {
+ e.rethrowIfTransient();
       return Optional.empty();
     }
   }
@@ -229,7 +232,7 @@ public final class GitRepositoryCheck {
     T read(GitCommitTree commit, String projectDirectory) throws InterruptedException;
   }
 
-  /// Opens a commit that an earlier check has fetched. Returns empty if reading it fails.
+  /// Opens a commit that an earlier check has fetched. Returns empty if its content is invalid.
   ///
   /// @param tag the tag that the commit had in that check
   public <T> Optional<T> readCommit(
@@ -240,7 +243,8 @@ public final class GitRepositoryCheck {
       return commit.isEmpty()
           ? Optional.empty()
           : Optional.of(reader.read(gitClone.openTree(commit.get(), tag), source.subdirectory()));
-    } catch (AsamanException _) {
+ } catch (AsamanException e) {
+ e.rethrowIfTransient();
       return Optional.empty();
     }
   }
@@ -297,19 +301,15 @@ public final class GitRepositoryCheck {
   /// Returns the repository's branches and tags, which are cached for the whole run. Returns empty
   /// if they cannot be fetched.
   public Optional<GitRefs> findRefs(GitRemote remote) {
-    return tryListRefs(remote, CachedGitClone::refs);
-  }
-
-  /// Whether the code host answers a fresh request for the repository's branches.
-  public boolean isReachable(GitRemote remote) {
-    return tryListRefs(remote, CachedGitClone::fetchRefs).isPresent();
-  }
-
-  private Optional<GitRefs> tryListRefs(GitRemote remote, Function<CachedGitClone, GitRefs> list) {
     try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      return Optional.of(list.apply(gitClone));
-    } catch (AsamanException _) {
-      return Optional.empty();
+ return ExceptionTranslator.tryGet(gitClone::refs);
+ }
+  }
+
+  /// Whether the whole code host of `remote` is down, or blocked by the user's network.
+  public boolean isHostDown(GitRemote remote) {
+    try (CachedGitClone gitClone = cloneCache.open(remote)) {
+      return gitClone.isServerDown();
     }
   }
 
@@ -478,7 +478,8 @@ public final class GitRepositoryCheck {
             .ifPresent(problems::addFirst);
       }
     } catch (AsamanException e) {
-      problems.add(
+ MachineSetupException.throwIfExhausted(e);
+ problems.add(
           new RepositoryProblem(
               classifyProblem(claim.remote(), e.problem()),
               ProblemFormatter.oneLine(e.problem()),

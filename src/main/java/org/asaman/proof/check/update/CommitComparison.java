@@ -75,11 +75,8 @@ record CommitComparison(
                             new ComparedCommit(comparison, commit.tag()));
                         return comparison;
                       });
-    } catch (MachineSetupException e) {
-      result =
-          GitRepositoryCheckResult.ofEarlyFailure(
-              ProblemReason.UNREACHABLE, String.valueOf(e.getMessage()));
     } catch (AsamanException e) {
+ e.rethrowIfTransient();
       result =
           GitRepositoryCheckResult.ofEarlyFailure(
               ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
@@ -178,15 +175,14 @@ record CommitComparison(
 
   /// Returns the error if the repository's host, such as GitHub, is down. A malicious uploader
   /// could provoke timeouts to skip the check, so this returns empty if a commit was already
-  /// compared, or if the host answers a second request.
+  /// compared, or if only this repository fails.
   Optional<RepositoryProblem> findOutage() {
     return result.problems().stream()
         .filter(RepositoryProblem::isUnanswered)
         .findFirst()
         .filter(_ ->
             byCommit.isEmpty()
-                && (result.source().isEmpty()
-                    || !repositories.get().isReachable(candidates.remotes().getFirst())));
+                && repositories.get().isHostDown(remote()));
   }
 
   boolean has(ProblemReason reason) {

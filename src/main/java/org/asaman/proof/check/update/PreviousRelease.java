@@ -382,7 +382,7 @@ final class PreviousRelease {
   }
 
   private Optional<FileTree> loadFilesWithoutBuild() {
-    return ExceptionTranslator.tryFind(this::openWheelWithoutBuild)
+    return ExceptionTranslator.tryGetUnlessTransient(this::openWheelWithoutBuild).flatMap(old -> old)
         .map(old -> old.toInstalledLayout(release()));
   }
 

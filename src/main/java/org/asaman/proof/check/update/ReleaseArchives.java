@@ -1,5 +1,8 @@
 package org.asaman.proof.check.update;
 
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -40,13 +43,8 @@ final class ReleaseArchives implements AutoCloseable {
   /// Opens a file of the previous release. Returns empty if it is unreadable, so that the update is
   /// judged as if the file did not exist.
   Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
-    try {
-      return Optional.of(open(file));
-    } catch (AsamanException e) {
-      e.rethrowIfTransient();
-      return Optional.empty();
-    }
-  }
+    return ExceptionTranslator.tryGetUnlessTransient(() -> open(file));
+ }
 
   SdistOrWheelWithGitBlobIds open(DistributionFile file) {
     return open(file.filename(), resources.store().verifiedPath(download(file)));
@@ -76,6 +74,11 @@ final class ReleaseArchives implements AutoCloseable {
       comparisons.put(key, comparison);
     }
     return comparison;
+  }
+
+  /// Returns the errors of the code hosts that did not answer in any comparison so far.
+  Stream<RepositoryProblem> listUnanswered() {
+    return comparisons.values().stream().flatMap(comparison -> comparison.result().problems().stream()).filter(RepositoryProblem::isUnanswered);
   }
 
   /// Builds a wheel. Returns empty if the build fails, or this run builds nothing.

@@ -26,14 +26,13 @@ import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Collects the facts on an update's repository and commit, and on those of the old release.
 ///
-/// @param writesComment whether asaman will save an outage in a comment in the generated
-///   requirements file, so that a later run repeats the check
+/// @param reachedHosts see [PackageHistory#reachedHosts]
 /// @param outage the error of the selected repository's host, if it did not answer
 record RepositoryChanges(
     Selection selection,
     CommitComparison current,
     PreviousRelease previous,
-    boolean writesComment,
+    Optional<Set<String>> reachedHosts,
     Optional<RepositoryProblem> outage) {
   /// Creates the result for an update whose sdist or wheel cannot be downloaded, as when its
   /// release was deleted. The result carries the previous release's repository, so that the next
@@ -60,7 +59,7 @@ record RepositoryChanges(
             new GitRepositoryCheckResult(
                 source, List.of(problem), List.of(), List.of(), Optional.empty())),
         previous,
-        update.history().writesComment(),
+        update.history().reachedHosts(),
         Optional.empty());
   }
 
@@ -99,7 +98,7 @@ record RepositoryChanges(
       observations.add(
           Observation.of(
               outage.get(),
-              Set.of(writesComment ? Fact.CHECK_IS_POSTPONED : Fact.HOST_DID_NOT_ANSWER)));
+              Set.of(isPostponed() ? Fact.CHECK_IS_POSTPONED : Fact.HOST_DID_NOT_ANSWER)));
     } else if (current.differences().isPresent()) {
       observations.add(Observation.of(Set.of(Fact.HAS_COMMIT)));
       current
@@ -115,13 +114,24 @@ record RepositoryChanges(
     return observations;
   }
 
+  /// Whether the run may go on although the code host is down, because the project has never
+  /// reached that host. If the project reaches other hosts, the repository must also be confirmed,
+  /// or the uploader could name a host that is down or blocked.
+  private boolean isPostponed() {
+    return outage.isPresent()
+        && reachedHosts
+            .filter(reached -> selection.candidates().remotes().stream().flatMap(remote -> remote.host().stream()).noneMatch(reached::contains))
+            .filter(reached -> reached.isEmpty() || (selection.basis() != Basis.UPDATE && isConfirmed()))
+            .isPresent();
+  }
+
   private Observation describeChange(RepositoryProblem change) {
     Set<Fact> facts = EnumSet.of(isSourceUnread() ? Fact.SOURCE_IS_GONE : Fact.CHANGES_REPOSITORY);
     Fact.HOST_DID_NOT_ANSWER.addIf(change.isUnanswered(), facts);
     // The run that repeats the check reports the change, unless the check comment would save a
     // repository from the update's own metadata.
     Fact.CHECK_IS_POSTPONED.addIf(
-        outage.isPresent() && writesComment && selection.basis() != Basis.UPDATE, facts);
+        isPostponed() && selection.basis() != Basis.UPDATE, facts);
     return Observation.of(change, facts);
   }
 
@@ -180,7 +190,6 @@ record RepositoryChanges(
   /// Describes an update that could not be compared with any commit.
   private Observation describeMissingCommit(RepositoryProblem problem) {
     Set<Fact> facts = EnumSet.of(Fact.HAS_NO_COMMIT);
-    Fact.HOST_DID_NOT_ANSWER.addIf(problem.isUnanswered(), facts);
     Fact.CONFIGURED_REPOSITORY_IS_GONE.addIf(
         problem.repositoryNotFound() && selection.basis() == Basis.SETTINGS, facts);
     Fact.IS_FIRST_RELEASE.addIf(previous.version().isEmpty(), facts);

@@ -302,8 +302,7 @@ final class RepositorySelector {
             return resources.repositories().get().relate(old, target);
           } catch (AsamanException e) {
             hostError = Optional.of(e.problem());
-          } catch (MachineSetupException e) {
-            hostError = Optional.of(e.error().problem());
+          
           }
           return RepositoryRelation.UNRELATED;
         });

@@ -71,6 +71,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
             .ifPresent(change -> addFinding.accept("", change));
       }
     } catch (AsamanException e) {
+ e.rethrowIfTransient();
       addFinding.accept(
           "",
           new Ability(

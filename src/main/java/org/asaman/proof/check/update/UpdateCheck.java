@@ -204,6 +204,10 @@ public final class UpdateCheck {
 
     List<Observation> release = new ArrayList<>(repository.collect());
     release.addAll(new ReleaseEvidence(update, source, previous).collect(facts));
+    if (repository.outage().isEmpty()) {
+      // A failure to fetch the old release's commit must not pass for a release without a commit.
+      archives.listUnanswered().forEach(problem -> release.add(Observation.of(problem, Set.of(Fact.HOST_DID_NOT_ANSWER))));
+    }
     FileExcerpts excerpts = new FileExcerpts(update, tracer);
     GitRepositoryCheckResult comparison =
         repository
@@ -260,7 +264,7 @@ public final class UpdateCheck {
         archives.compareWithCommit(
             update.release(), update.source(), selection.candidates(), previous.toBaseline());
     return new RepositoryChanges(
-        selection, comparison, previous, update.history().writesComment(), comparison.findOutage());
+        selection, comparison, previous, update.history().reachedHosts(), comparison.findOutage());
   }
 
   /// Returns the installed paths of the files that match the commit of a confirmed repository.

@@ -1,5 +1,9 @@
 package org.asaman.proof.result.policy;
 
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.formats.requirements.Release;
+import java.util.TreeMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -23,6 +27,15 @@ public record VerificationRunResult(
 
   public List<WheelVerificationResult> results() {
     return evaluatedWheels.stream().map(WheelVerificationVerdict::result).toList();
+  }
+
+  /// Returns the result of each update that this run has checked, keyed by the new release.
+  public Map<Release, UpdateCheckResult> updates() {
+    Map<Release, UpdateCheckResult> updates = new TreeMap<>();
+    for (WheelVerificationResult wheel : results()) {
+      wheel.update().ifPresent(update -> updates.put(wheel.artifact().release().orElseThrow(), update));
+    }
+    return updates;
   }
 
   /// Returns the entries of the `allow` setting that waived a failure in this run, without

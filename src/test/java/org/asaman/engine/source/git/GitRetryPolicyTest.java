@@ -1,5 +1,7 @@
 package org.asaman.engine.source.git;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.asaman.formats.problem.MachineSetupException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -87,27 +89,27 @@ class GitRetryPolicyTest {
     assertThat(remote(name).isNotFoundError(error)).as(error.getMessage()).isTrue();
   }
 
-  /// Asserts that after three repositories have failed, a fourth fails with the error of one of
-  /// them, so without a request.
-  private static void assertServerIsSkipped(GitCloneCache cache) throws InterruptedException {
-    List<AsamanException> errors =
-        ParallelTasks.map(
-            3, List.of("first", "second", "third"), name -> assertUnreachable(cache, name));
-    assertThat(assertUnreachable(cache, "demo").getCause()).isIn(errors);
+  /// Asserts that after one repository has failed, the whole server counts as down.
+  private static void assertServerIsSkipped(GitCloneCache cache) {
+    assertUnreachable(cache, "first");
+    try (CachedGitClone clone = cache.open(remote("demo"))) {
+      assertThat(clone.isServerDown()).isTrue();
+    }
+    assertThat(GitRemote.isUnansweredError(assertUnreachable(cache, "demo"))).isTrue();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 429, 503})
+  @ValueSource(ints = {0, 503})
   void skipsFailingServerForOneRun(int status) throws Exception {
     server.status = status;
     assertServerIsSkipped(createCache());
-    assertThat(server.requests).hasSizeLessThanOrEqualTo(6);
+    assertThat(server.requests).hasSizeLessThanOrEqualTo(3).noneMatch(path -> path.contains("demo"));
     server.status = 200;
     fetch(createCache(), "demo");
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 403, 429, 500})
+  @ValueSource(ints = {0, 403, 500})
   void keepsUsingServerIfOneRepositoryFails(int status) throws Exception {
     server.statusByPathPrefix.put("/o/broken", status);
     GitCloneCache cache = createCache();
@@ -117,13 +119,16 @@ class GitRetryPolicyTest {
   }
 
   @Test
-  void skipsServerAfterThreeRepositoriesFailConsecutively() throws Exception {
+  void keepsUsingServerHoweverManyRepositoriesFail() throws Exception {
     server.statusByPathPrefix.put("/o/broken", 502);
     GitCloneCache cache = createCache();
-    assertUnreachable(cache, "broken1");
-    assertUnreachable(cache, "broken2");
-    AsamanException thirdError = assertUnreachable(cache, "broken3");
-    assertThat(assertUnreachable(cache, "demo").getCause()).isSameAs(thirdError);
+    for (String name : List.of("broken1", "broken2", "broken3", "broken4")) {
+      assertUnreachable(cache, name);
+      try (CachedGitClone clone = cache.open(remote(name))) {
+        assertThat(clone.isServerDown()).isFalse();
+      }
+    }
+    fetch(cache, "demo");
   }
 
   @Test
@@ -144,7 +149,7 @@ class GitRetryPolicyTest {
   }
 
   /// With status 200, the proxy accepts the tunnel and then sends nothing.
-  @ParameterizedTest
+ @ParameterizedTest
   @ValueSource(ints = {200, 403, 404, 407})
   void doesNotTakeProxyStatusForAnAnswer(int status) throws Exception {
     try (ServerSocket proxy = listen()) {
@@ -200,7 +205,8 @@ class GitRetryPolicyTest {
   void doesNotTakeRateLimitWithStatus401ForAnAnswer() throws Exception {
     server.throttleStatus = 401;
     server.requestsToThrottle.set(100);
-    assertUnreachable(createCache(), "demo");
+    GitCloneCache cache = createCache();
+    assertThatThrownBy(() -> fetch(cache, "demo")).isInstanceOf(MachineSetupException.class).hasMessageContaining("limiting git requests");
     server.statusByPathPrefix.put("/o/demo/tags", 503);
     assertUnreachable(createCache(), "demo");
   }

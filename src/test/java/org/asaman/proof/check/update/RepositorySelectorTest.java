@@ -1,5 +1,8 @@
 package org.asaman.proof.check.update;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.asaman.formats.problem.MachineSetupException;
+import java.util.Set;
 import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
 import static org.asaman.proof.check.update.HostedPackageFixture.DISALLOWED;
 import static org.asaman.proof.check.update.HostedPackageFixture.HOST;
@@ -381,16 +384,23 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void outageOfTheOldHostPostponesAMoveOnlyIfACheckCommentNamesIt() throws Exception {
+  void postponesCheckOnlyIfTheProjectHasNeverReachedAHostThatTheUploaderDidNotChoose() throws Exception {
+    Optional<Set<String>> noHost = Optional.of(Set.of());
+    Optional<Set<String>> otherHost = Optional.of(Set.of("github.com"));
     Upload old = demo.release("1.0").naming(SILENT).upload();
-    Upload update = demo.release("1.1").commitTo(COPY).naming(COPY).upload();
-    assertThat(check(update, commented(old, SILENT, RepositoryEvidence.COMPARED)))
-        .isEqualTo("pending");
-    assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
-  }
+    PackageHistory newPackage = new PackageHistory(Optional.empty(), Optional.empty(), true);
+    assertThat(check(old, newPackage.withReachedHosts(noHost))).isEqualTo("pending");
+    assertThat(check(old, newPackage.withReachedHosts(otherHost))).isEqualTo("stopped: unreachable");
 
-  @Test
-  void failedFetchIsNoOutageWhileTheHostAnswers() throws Exception {
+    Upload update = demo.release("1.1").commitTo(COPY).naming(COPY).upload();
+    PackageHistory history = commented(old, SILENT, RepositoryEvidence.IN_COMMENT);
+    assertThat(check(update, history.withReachedHosts(otherHost))).isEqualTo("pending");
+    assertThat(check(update, history.withReachedHosts(Optional.of(Set.of("gitlab.com"))))).startsWith("stopped: unreachable");
+    assertThat(check(update, locked(old))).startsWith("stopped: unreachable");
+ }
+
+ @Test
+ void failedFetchIsNoOutageWhileTheHostAnswers() throws Exception {
     Upload old = demo.publish("1.0");
     Upload update = demo.publish("1.1");
     Files.delete(
@@ -538,18 +548,21 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void missingGitLeavesTheWholeReleasePending() throws Exception {
+  void outageLeavesTheWholeReleasePendingAndMissingGitAbortsTheRun() throws Exception {
     Upload old = demo.release("1.0").naming("").upload();
     Upload update = demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n").upload();
-    PackageHistory history = commented(old, "", RepositoryEvidence.IN_COMMENT);
-    check(update, history);
-    UpdateCheckResult finished = result;
+    PackageHistory history = commented(old, "", RepositoryEvidence.IN_COMMENT).withReachedHosts(Optional.of(Set.of()));
+ check(update, history);
+ UpdateCheckResult finished = result;
     assertThat(UpdateCheckFixture.decide(finished).verdicts())
         .noneMatch(verdict -> verdict.row().strictOutcome().fails());
 
-    hasGit = false;
+    demo.setHostAnswers(false);
     assertThat(check(update, history)).isEqualTo("pending");
     assertThat(List.of(finished.merge(result), result.merge(finished)))
         .allMatch(merged -> merged.isIncomplete() && merged.sourceDiffers());
+
+    hasGit = false;
+    assertThatThrownBy(() -> check(update, history)).isInstanceOf(MachineSetupException.class).hasMessageContaining("git");
   }
 }
