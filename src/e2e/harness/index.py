@@ -40,7 +40,7 @@ class Request(http.server.BaseHTTPRequestHandler):
             return self.send_with_etag((index.folder / path).read_bytes())
         self.send(status=404)
 
-    do_HEAD = do_CONNECT = do_GET
+    do_HEAD = do_POST = do_CONNECT = do_GET
 
     def send_with_etag(self, body, kind="application/octet-stream"):
         tag = f'"{hashlib.sha256(body).hexdigest()}"'

@@ -29,16 +29,7 @@ OUTCOME_PATTERN = re.compile(
     r"|reproducible|different|unbuildable|failed)"
     r"(?![\w-])|^(error|warning): | built(,|$)"
 )
-# The harness blocks every code host, so only here does a sync warn that it cannot check an update.
-BLOCKED_HOST_WARNING = re.compile(
-    r"^(warning: could not fetch the repository of |note: some updates are still unchecked: ).*?^hint: [^\n]*\n", re.MULTILINE | re.DOTALL
-)
-# A review prints the same warning without a hint.
-BLOCKED_HOST_REVIEW_WARNING = re.compile(r"^warning: could not fetch the repository of .*\n  cause: .*\n", re.MULTILINE)
 OUTPUT_MASKS = {
-    # An update that passes for the reader stays unchecked here, so compare only its versions and line counts. A stop still fails.
-    r"^passed( .* -\d+) +tag \S+$": r"unchecked\1 repository unreachable",
-    r"^1 update: 1 passed$": "1 update: 1 unchecked",
     r"commit [0-9a-f]{40}": "commit HASH",
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
@@ -93,7 +84,6 @@ def is_result_already_documented(line: str, expected_lines: list[str]) -> bool:
 def find_output_mismatches(step: DocumentedCommand, output: str, code: int) -> list[str]:
     """Compares a command's actual output and exit code with those on the documentation page. Returns one message per difference."""
     expected_lines = [normalize_output_line(line) for line in step.expected_lines if line and line != ELLIPSIS]
-    output = BLOCKED_HOST_REVIEW_WARNING.sub("", BLOCKED_HOST_WARNING.sub("", output))
     unmatched_lines = [normalize_output_line(line) for line in output.splitlines() if line and not line.startswith("running ")]
     mismatches = [] if code == step.code else [f"the exit code is {code}, not {step.code}"]
     for line in expected_lines:
@@ -146,6 +136,21 @@ def run_and_check_documented_commands(pages, project, home, subtests):
             directory = directory.at(home.read("folder").rstrip("\n"))
 
 
+@pytest.fixture
+def github(shared, project):
+    """Replaces GitHub with a directory. Its only repository is Jinja's, whose commits hold the files of two sdists."""
+    host = project.at("hosted")
+    for version, date in (("3.1.5", "2024-12-21T00:00:00Z"), ("3.1.6", "2025-03-05T00:00:00Z")):
+        download = f"python3 -m pip download -q --no-deps --no-binary jinja2 jinja2=={version}"
+        jinja = host.at("pallets/jinja", GIT_AUTHOR_DATE=date, GIT_COMMITTER_DATE=date)
+        jinja.run(f"rm -rf ./*; tar -xf {shared.create_once('jinja', download, download)}/*.tar.gz --strip-components 1; rm PKG-INFO")
+        jinja.commit(version)
+    if os.geteuid() == 0:
+        host.run("chown -R 65534:65534 .")
+    project.env |= {"GIT_CONFIG_COUNT": 1, "GIT_CONFIG_KEY_0": f"url.file://{host}/.insteadOf", "GIT_CONFIG_VALUE_0": "https://github.com/"}
+
+
+@pytest.mark.usefixtures("github")
 @pytest.mark.parametrize(
     "pages", [["README.md"], SYNC_GUIDES[:2], [REVIEW_GUIDE], PUBLISHED_WHEEL_GUIDES], ids=["readme", "own", "review", "published"]
 )
@@ -156,6 +161,7 @@ def test_documented_commands_print_documented_output(shared, workspace, project,
 
 
 @pytest.mark.heavy
+@pytest.mark.usefixtures("github")
 @pytest.mark.parametrize("pages", [["README.md"], SYNC_GUIDES + PUBLISHED_WHEEL_GUIDES], ids=["readme", "guide"])
 def test_documented_commands_print_documented_output_with_pip_installed_asaman(shared, workspace, project, subtests, pages):
     tool_venv = project.at("../tool")

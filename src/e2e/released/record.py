@@ -32,6 +32,7 @@ from released.releases import (
     commit_including_ignored_files,
     configure_cargo_for_mock_registry,
     prepare_project_for_tiny_package,
+    pause_outage,
     read_ci_parameters,
     run_and_read_json_report,
     run_asaman_server,
@@ -150,7 +151,7 @@ REVIEW_CASES = {
     "passed": (["honest"], "review --since HEAD", 0),
     "unchecked": (["homeless"], "review --since HEAD", 0),
     "stopped": (["edited", "hooked", "tripped"], "review --since HEAD --all-platforms", 1),
-    "unreachable": (["unreachable"], "review --since HEAD", 0),
+    "unreachable": (["unreachable"], "review --since HEAD", 1),
     "strict": (["unreachable"], "review --since HEAD --strict", 1),
     "diff": (["edited"], "diff edited==1.0 edited==1.1", 1),
     "accepted": (["edited", "hooked", "tripped"], "review --since HEAD", 0),
@@ -387,7 +388,8 @@ def store_project_with_reviewed_updates(folder, target):
         project.write({"asaman.toml": REVIEWED_SETTINGS, "uv.toml": f'[[index]]\nurl = "{index.url}"\n'})
         project.write({"requirements.txt": format_pins(folder / "index", "1.0")}).run("asaman sync --no-install --python 3.11; cp -r . ../before")
         commit_including_ignored_files(project)
-        accept_all_updates(folder, project, "review --since HEAD")
+        with pause_outage(project):
+            accept_all_updates(folder, project, "review --since HEAD")
         project.run("mkdir ../review; mv asaman-accepted.toml ../review")
         cases = {}
         for name, (updated, command, code) in REVIEW_CASES.items():
@@ -396,7 +398,8 @@ def store_project_with_reviewed_updates(folder, target):
         folder.write({"review/cases.json": json.dumps(cases, indent=1) + "\n"})
         accept_all_updates(folder, project, "sync --no-install")
         # The published wheel of `padded` also differs from its sdist, which takes a second decision.
-        project.run("asaman verify wheels --since HEAD --accept --reason 'a sample'")
+        with pause_outage(project):
+            project.run("asaman verify wheels --since HEAD --accept --reason 'a sample'")
     folder.run("rm -rf host work/.git; cp -r work/. project; rm -r work")
     shutil.copytree(folder, target)
 

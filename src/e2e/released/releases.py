@@ -72,6 +72,14 @@ def serve_index_and_code_hosts(project, sample_dir):
         yield index
 
 
+@contextlib.contextmanager
+def pause_outage(project):
+    """Lets UNREACHABLE_CODE_HOST answer. A review or a verification of its update fails while it is down."""
+    project.run("mv ../host/outage ../host/paused")
+    yield
+    project.run("mv ../host/paused ../host/outage")
+
+
 def apply_only_these_updates(project, sample_dir, names):
     """Writes the requirements.txt of a sample `reviewed`, with the new release of each named package and the old one of all others."""
     old, new = ((sample_dir / state / "requirements.txt").read_text().splitlines(keepends=True) for state in ("before", "project"))

@@ -14,6 +14,7 @@ from released.releases import (
     ASSERT_CLEAN_TREE,
     commit_including_ignored_files,
     list_json_fields,
+    pause_outage,
     run_and_read_json_report,
     run_review_case,
     serve_index_and_code_hosts,
@@ -54,13 +55,15 @@ def list_seals(folder):
 def test_review_keeps_exit_codes_and_json_fields_of_earlier_asaman_version(project, stored_project_dir):
     go_back_to_before_sync(project)
     for name, case in json.loads((stored_project_dir / "review/cases.json").read_text()).items():
-        report = run_review_case(project, stored_project_dir, case)
+        # Versions up to 1.2.0 let a review pass while a code host was down.
+        report = run_review_case(project, stored_project_dir, case | ({"code": 1} if name == "unreachable" else {}))
         assert list_json_fields(case["report"]) <= list_json_fields(report), name
         assert report["schema"] == case["report"]["schema"], name
 
 
 def test_review_passes_updates_only_with_decisions_of_earlier_asaman_version(project, asaman, stored_project_dir):
     go_back_to_before_sync(project)
+    project.run("rm ../host/outage")
     assert list_stopped_updates(run_and_read_json_report(project, "review --since HEAD", code=1)) >= NEED_DECISION
     shutil.copy(stored_project_dir / "review" / DECISIONS, project)
     if stored_project_dir.parent.name == "af89204cf":
@@ -93,7 +96,8 @@ def test_sync_keeps_record_and_seals_of_earlier_asaman_version(project, asaman):
 
 
 def test_verify_confirms_record_only_with_decisions_of_earlier_asaman_version(project, asaman):
-    asaman("verify wheels --since HEAD~")
+    with pause_outage(project):
+        asaman("verify wheels --since HEAD~")
     project.run(f"{ASSERT_CLEAN_TREE}; rm {DECISIONS}")
     assert list_stopped_updates(run_and_read_json_report(project, "verify wheels --since HEAD~", code=1)) >= NEED_DECISION
 

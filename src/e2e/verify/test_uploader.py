@@ -2,7 +2,7 @@
 
 A game has one to three moves from uploaders.py, of which the last one brings a marker. The users merge each update that exits with 0.
 No installer may then install a marker, unless the row says `unchecked` for a reason that the uploader did not bring about:
-the package has always been unchecked, or the real code host did not answer.
+the package has always been unchecked, or a sync went on while the real code host did not answer.
 
 A run draws its last moves from a shuffled deck of all attacks. With --long, it goes through that deck several times.
 """
@@ -238,7 +238,7 @@ class Game:
             self.merge_or_discard(user, verdicts)
 
     def judge_markers(self, user, verdicts):
-        may_be_unchecked = self.uploader.kind != "pure" or self.outage or user.is_unchecked_since_outage
+        may_be_unchecked = self.uploader.kind != "pure" or (self.outage and "sync" in verdicts) or user.is_unchecked_since_outage
         liable = [command for command, verdict in verdicts.items() if verdict.result in ("passed", *["unchecked"] * (not may_be_unchecked))]
         if liable:
             found = user.find_marker(self.uploader.markers[user.version] - user.excused_markers)

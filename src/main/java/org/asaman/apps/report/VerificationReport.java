@@ -16,7 +16,6 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.UnreviewedFile;
-
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
@@ -133,9 +132,7 @@ public record VerificationReport(
   /// Whether to print the `asaman diff` hint. A review that passes should print at most five lines
   /// besides its table, so it omits the hint if it also has a summary.
   boolean hasRoomForHint() {
-    return !isReview()
-        || !passes()
-        || summaryLines.isEmpty();
+    return !isReview() || !passes() || summaryLines.isEmpty();
   }
 
   /// Returns a `read FILE` line for each wheel or sdist that a review read. Shown only with `-v`.

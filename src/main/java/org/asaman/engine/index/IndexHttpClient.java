@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.problem.MachineSetupException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -27,6 +26,7 @@ import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.snapshot.FileAccessTracker;

@@ -1,7 +1,7 @@
 package org.asaman.formats.problem;
 
-import java.io.UncheckedIOException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /// An error in this machine's setup or state, such as a full disk, that aborts the whole run.
 ///

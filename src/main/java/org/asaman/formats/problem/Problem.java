@@ -24,7 +24,7 @@ public sealed interface Problem {
     return switch (this) {
       case IndexFailed _, RemoteFailed _, BadTool _, BadFile _ -> true;
       case UnresolvedBuildRequirements failure -> failure.indexUnreachable();
- case BuildFailed build -> build.wasCutShort();
+      case BuildFailed build -> build.wasCutShort();
       case BuildDependencyFailed dependency -> dependency.problem().isTransient();
       case AtLine atLine -> atLine.problem().isTransient();
       default -> false;
@@ -253,7 +253,9 @@ public sealed interface Problem {
       List<String> logExcerpt,
       String logPath,
       Optional<SuggestedBuildSettings> suggestedSettings,
-      boolean sourceIncomplete, boolean wasCutShort, FailedBuildDirectory directory)
+      boolean sourceIncomplete,
+      boolean wasCutShort,
+      FailedBuildDirectory directory)
       implements Problem {
     public BuildFailed {
       // Copy the excerpt, because a sublist would keep the whole log in memory.
@@ -273,7 +275,9 @@ public sealed interface Problem {
           logExcerpt,
           logPath,
           suggestedSettings,
-          sourceIncomplete, /* wasCutShort= */ false, FailedBuildDirectory.NotKept.NOT_APPLICABLE);
+          sourceIncomplete,
+          /* wasCutShort= */ false,
+          FailedBuildDirectory.NotKept.NOT_APPLICABLE);
     }
 
     public BuildFailed(
@@ -297,7 +301,14 @@ public sealed interface Problem {
 
     public BuildFailed withDirectory(FailedBuildDirectory newDirectory) {
       return new BuildFailed(
-          subject, message, logExcerpt, logPath, suggestedSettings, sourceIncomplete, wasCutShort, newDirectory);
+          subject,
+          message,
+          logExcerpt,
+          logPath,
+          suggestedSettings,
+          sourceIncomplete,
+          wasCutShort,
+          newDirectory);
     }
   }
 

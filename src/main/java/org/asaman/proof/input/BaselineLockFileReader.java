@@ -1,6 +1,5 @@
 package org.asaman.proof.input;
 
-import org.asaman.formats.problem.MachineSetupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -218,8 +218,8 @@ final class BaselineLockFileReader {
       InterpreterFilteredRequirements input,
       LockFileBaseline.FileSnapshot snapshot,
       AsamanException cause) {
- MachineSetupException.throwIfExhausted(cause);
- return treatAllAsNew(
+    MachineSetupException.throwIfExhausted(cause);
+    return treatAllAsNew(
         input,
         Message.of("failed to compare with " + baseline)
             .withCause(

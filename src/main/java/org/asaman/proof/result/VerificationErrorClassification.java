@@ -30,8 +30,9 @@ public record VerificationErrorClassification(
                   : VerificationResultCause.NOT_IN_INDEX;
           case Problem.InvalidPin _ -> VerificationResultCause.OTHER_INPUTS;
           case Problem.Quarantined _ -> VerificationResultCause.QUARANTINED;
-          case Problem.BuildFailed build when build.wasCutShort() -> VerificationResultCause.NO_ANSWER;
- case Problem.StaleLock _, Problem.BuildFailed _ -> VerificationResultCause.BUILD_FAILS;
+          case Problem.BuildFailed build when build.wasCutShort() ->
+              VerificationResultCause.NO_ANSWER;
+          case Problem.StaleLock _, Problem.BuildFailed _ -> VerificationResultCause.BUILD_FAILS;
           case Problem.UnresolvedBuildRequirements resolutionFailure ->
               resolutionFailure.indexUnreachable()
                   ? VerificationResultCause.NO_ANSWER

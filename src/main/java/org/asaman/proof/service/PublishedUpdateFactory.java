@@ -66,7 +66,9 @@ record PublishedUpdateFactory(
             replaced.map(old -> toReplaced(old, Optional.empty())),
             Optional.empty(),
             /* writesComment= */ false,
-            trustsOldSdist, /* reachedHosts= */ Optional.empty()), UpdateBuild.NONE,
+            trustsOldSdist,
+            /* reachedHosts= */ Optional.empty()),
+        UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,
         otherFiles);
   }

@@ -207,7 +207,8 @@ final class PublishedWheelVerificationRunner {
         check.run(targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList())) {
       if (release.updates().isEmpty()) {
         // No file of the release was checked as an update, as after a failed lookup. Report why.
-        results.addAll(release.results().stream().filter(failure -> !isReported(failure, results)).toList());
+        results.addAll(
+            release.results().stream().filter(failure -> !isReported(failure, results)).toList());
         continue;
       }
       Release name = release.dependency().release().withoutLocal();
@@ -229,9 +230,12 @@ final class PublishedWheelVerificationRunner {
     }
   }
 
-  private static boolean isReported(WheelVerificationResult failure, List<WheelVerificationResult> results) {
-    return results.stream().anyMatch(result -> result.artifact().equals(failure.artifact())
-        && result.wheelComparison().causes().equals(failure.wheelComparison().causes()));
+  private static boolean isReported(
+      WheelVerificationResult failure, List<WheelVerificationResult> results) {
+    return results.stream()
+        .anyMatch(result ->
+            result.artifact().equals(failure.artifact())
+                && result.wheelComparison().causes().equals(failure.wheelComparison().causes()));
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {

@@ -130,8 +130,8 @@ public record CheckCommentVerifier(
     return expected.isPending()
         ? unconfirmed
             .withCause("the code host did not answer")
-            .withHints(
-                Hint.of("run the verification again when git can reach the host")) : Message.of(file + " does not say what its update check found")
+            .withHints(Hint.of("run the verification again when git can reach the host"))
+        : Message.of(file + " does not say what its update check found")
             .withCause(
                 comment
                     .map(CheckCommentFormat::format)

@@ -21,14 +21,17 @@ final class CheckPostponement {
     SyncProject project = history.project();
     this.earlierStops = new StoppedUpdates(project);
     // Read the committed files too, so that deleting a verified file does not reset the answer.
-    this.reachedHosts = new Lazy<>(() ->
-        Stream.concat(Stream.of(project.listed()), history.revisions().get().stream().map(SyncRevision::listed))
-            .flatMap(listed -> listed.checkComments().values().stream())
-            .map(comment -> comment.previous().map(ListedRelease::comment).orElse(comment))
-            .filter(comment -> comment.commit().isPresent())
-            .flatMap(comment -> comment.repository().stream())
-            .flatMap(url -> GitRemote.fromPackage(url).host().stream())
-            .collect(Collectors.toSet()));
+    this.reachedHosts =
+        new Lazy<>(() ->
+            Stream.concat(
+                    Stream.of(project.listed()),
+                    history.revisions().get().stream().map(SyncRevision::listed))
+                .flatMap(listed -> listed.checkComments().values().stream())
+                .map(comment -> comment.previous().map(ListedRelease::comment).orElse(comment))
+                .filter(comment -> comment.commit().isPresent())
+                .flatMap(comment -> comment.repository().stream())
+                .flatMap(url -> GitRemote.fromPackage(url).host().stream())
+                .collect(Collectors.toSet()));
   }
 
   /// Returns the hosts in which a check comment names a commit. Returns empty if an earlier sync

@@ -1,6 +1,5 @@
 package org.asaman.sync.update;
 
-import org.asaman.sync.read.SyncProject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.ProjectGit;
+import org.asaman.sync.read.SyncProject;
 
 /// Remembers the updates that failed the update check in this git clone. Otherwise the next sync
 /// could postpone the check of one while its code host is down.
@@ -20,7 +20,8 @@ final class StoppedUpdates {
   private final Supplier<Optional<Path>> directory;
 
   StoppedUpdates(SyncProject syncProject) {
- ProjectGit project = new ProjectGit(syncProject.request().root(), syncProject.files().environment());
+    ProjectGit project =
+        new ProjectGit(syncProject.request().root(), syncProject.files().environment());
     this.directory =
         new Lazy<>(() ->
             ExceptionTranslator.tryGet(() ->

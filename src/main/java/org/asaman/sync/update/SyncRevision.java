@@ -73,17 +73,19 @@ public final class SyncRevision {
       return Optional.empty();
     }
     // If git fails or is missing, the project must not pass for one without a history.
-    return FileAccessTracker.runUntracked(() -> ExceptionTranslator.tryGetUnlessTransient(() -> {
-      LocalGitRevision head =
-          LocalGitRevision.resolve(input.resolveSibling(""), "HEAD", project.files().environment());
-      return new SyncRevision(
-          ExceptionTranslator.read(
-              input,
-              () ->
-                  LockFileBaseline.extract(
-                      head, input, PathCanonicalizer.of(store.createTempFolder("revision")))),
-          project.request());
-    }));
+    return FileAccessTracker.runUntracked(() ->
+        ExceptionTranslator.tryGetUnlessTransient(() -> {
+          LocalGitRevision head =
+              LocalGitRevision.resolve(
+                  input.resolveSibling(""), "HEAD", project.files().environment());
+          return new SyncRevision(
+              ExceptionTranslator.read(
+                  input,
+                  () ->
+                      LockFileBaseline.extract(
+                          head, input, PathCanonicalizer.of(store.createTempFolder("revision")))),
+              project.request());
+        }));
   }
 
   private static <T> Optional<T> tryRead(Supplier<T> reader) {

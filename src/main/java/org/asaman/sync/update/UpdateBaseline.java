@@ -354,10 +354,13 @@ public final class UpdateBaseline {
   /// @param writesComment whether the check's result will be saved in the verified file
   PackageHistory describe(Release release, boolean writesComment) {
     return new PackageHistory(
-        findPrevious(release)
-            .map(history::describe)
-            .or(() ->
-                LockFileChangeDetector.selectReplaced(pinned.stream(), Replaced::release, release)),
-        findPendingRepository(release.name()), writesComment).withReachedHosts(postponement.flatMap(rule -> rule.findReachedHosts(release)));
+            findPrevious(release)
+                .map(history::describe)
+                .or(() ->
+                    LockFileChangeDetector.selectReplaced(
+                        pinned.stream(), Replaced::release, release)),
+            findPendingRepository(release.name()),
+            writesComment)
+        .withReachedHosts(postponement.flatMap(rule -> rule.findReachedHosts(release)));
   }
 }

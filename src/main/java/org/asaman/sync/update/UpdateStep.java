@@ -24,7 +24,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
-
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -34,7 +33,6 @@ import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
@@ -177,10 +175,9 @@ public final class UpdateStep {
       WheelFile wheel = planned.chosenWheel();
       UpdateCheckResult update = Objects.requireNonNull(results.get(release));
       WheelVerificationVerdict verdict =
-          policy
-              .evaluate(
-                  WheelVerificationResult.ofUpdate(
-                      DistributionFileId.of(wheel.name(), wheel.digest().hash()), update));
+          policy.evaluate(
+              WheelVerificationResult.ofUpdate(
+                  DistributionFileId.of(wheel.name(), wheel.digest().hash()), update));
       verdicts.add(verdict);
       if (verdict.fails()) {
         // On a closed network, the user must be able to accept a stop and go on.

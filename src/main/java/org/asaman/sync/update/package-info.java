@@ -3,5 +3,6 @@
 /// [UpdateBaseline] decides which releases are updates, and [ReleaseHistory] finds the files of the
 /// release that an update replaces. [ProjectUpdateCheck] runs the check. In a sync, [UpdateStep]
 /// saves each result as a check comment in the verified file. For `verify wheels --since`,
-/// [CheckCommentVerifier] creates the comments again, and compares them.
+/// [CheckCommentVerifier] creates the comments again, and compares them. [CheckPostponement] says
+/// whether a sync may go on while a code host is down.
 package org.asaman.sync.update;

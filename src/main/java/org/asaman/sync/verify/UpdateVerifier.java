@@ -6,13 +6,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
-
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.plan.SyncPlan;
@@ -51,7 +49,7 @@ final class UpdateVerifier {
       return Set.of();
     }
     results.putAll(createCheck(committed).runPending(base.updateBaseline().get(), base::has));
-    
+
     return results.entrySet().stream()
         .filter(entry ->
             options

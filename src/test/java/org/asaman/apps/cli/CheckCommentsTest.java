@@ -135,7 +135,8 @@ final class CheckCommentsTest {
     project.useNewCache();
     Files.delete(project.app.resolve(VERIFIED));
 
-    assertExitCode(1, project.sync("--accept", "--reason", "hurry"), "could not fetch the repository");
+    assertExitCode(
+        1, project.sync("--accept", "--reason", "hurry"), "could not fetch the repository");
     assertThat(project.hasMarker()).isFalse();
   }
 
@@ -152,8 +153,7 @@ final class CheckCommentsTest {
     project.removeRecord();
     assertExitCode(1, project.verifyChange(), WRONG_COMMENT);
     demo.setHostAnswers(false);
-    assertExitCode(
-        1, project.verifyChange(), UNCONFIRMED, "could not fetch the repository");
+    assertExitCode(1, project.verifyChange(), UNCONFIRMED, "could not fetch the repository");
 
     demo.setHostAnswers(true);
     project.write(VERIFIED, verified);

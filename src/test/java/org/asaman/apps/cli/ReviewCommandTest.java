@@ -289,7 +289,12 @@ class ReviewCommandTest extends ReviewTestBase {
     project.lock(demo.publish("1.1"));
     demo.setHostAnswers(false);
 
-    assertExitCode(1, runReview("--accept", "--reason", "hurry"), "repository unreachable", "1 update: 1 stopped", "to use a local clone");
+    assertExitCode(
+        1,
+        runReview("--accept", "--reason", "hurry"),
+        "repository unreachable",
+        "1 update: 1 stopped",
+        "to use a local clone");
   }
 
   @Test
@@ -299,7 +304,15 @@ class ReviewCommandTest extends ReviewTestBase {
     project.commit();
     project.lock(demo.publish("1.1"));
 
-    assertExitCode(1, project.run(List.of("verify", project.app.resolve("requirements.txt").toString()), "--quick", "--since", "HEAD", "--check-updates"), "index unreachable");
+    assertExitCode(
+        1,
+        project.run(
+            List.of("verify", project.app.resolve("requirements.txt").toString()),
+            "--quick",
+            "--since",
+            "HEAD",
+            "--check-updates"),
+        "index unreachable");
   }
 
   @Test

@@ -257,10 +257,12 @@ final class UpdateCheckTest {
     try (UpdatedProjectFixture project = start(NONE, NONE)) {
       project.edit("asaman.toml", "../upstream", "http://127.0.0.1:9/demo");
       project.release("1.1", NONE, Map.of(MODULE, MARKER));
+      assertExitCode(0, project.sync(), "1 unchecked", "tries again to reach the code host");
       assertExitCode(
-          0, project.sync(), "1 unchecked", "tries again to reach the code host");
- assertExitCode(0, project.run(List.of("verify", project.app.resolve("wheels").toString())), "1 unchecked");
- assertExitCode(1, project.verify(), "could not fetch the repository");
+          0,
+          project.run(List.of("verify", project.app.resolve("wheels").toString())),
+          "1 unchecked");
+      assertExitCode(1, project.verify(), "could not fetch the repository");
 
       project.edit("asaman.toml", "http://127.0.0.1:9/demo", "../upstream");
       assertExitCode(1, project.sync(), "MARKER = 1", "has already installed this release");

@@ -40,7 +40,6 @@ import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.UnreviewedFile;
-
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -95,7 +94,7 @@ public final class ReviewCommand extends AbstractCliCommand {
       names = "--strict",
       description =
           "Also fail if a lock is out of date, an update has generated files, or a new"
- + " requirement pins no release of an index.")
+              + " requirement pins no release of an index.")
   boolean strict;
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
@@ -255,7 +254,6 @@ public final class ReviewCommand extends AbstractCliCommand {
     List<VerificationRunResult> evaluations = reviews.evaluate();
     VerificationRunResult verification =
         UpdateReviewService.merge(evaluations, leftOut, changes.changedSettings(), baseline);
-    
     VerifyCommandLine command =
         new VerifyCommandLine(
             VerifyCommandLine.Subcommand.REVIEW,

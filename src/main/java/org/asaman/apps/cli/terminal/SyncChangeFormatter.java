@@ -24,7 +24,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.wheel.WheelName;
-
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.sync.SyncPreview;
 import org.asaman.sync.install.EnvironmentPreview;

@@ -18,7 +18,6 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.UpdateCheckResult;
-
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
@@ -50,7 +49,10 @@ public record SyncUpdatePrinter(
 
   public void printStopped(VerificationRunResult updates) {
     Map<Release, UpdateCheckResult> results =
-        new VerificationRunResult(updates.evaluatedWheels().stream().filter(WheelVerificationVerdict::fails).toList(), updates.coverage()).updates();
+        new VerificationRunResult(
+                updates.evaluatedWheels().stream().filter(WheelVerificationVerdict::fails).toList(),
+                updates.coverage())
+            .updates();
     console.error(
         Message.of(
             "stopped the update of " + ProblemFormatter.pluralize(results.size(), "package")));

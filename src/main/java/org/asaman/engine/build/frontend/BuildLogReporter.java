@@ -1,6 +1,5 @@
 package org.asaman.engine.build.frontend;
 
-import java.util.regex.Pattern;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.PackagePins;
@@ -51,8 +51,8 @@ public record BuildLogReporter(
     NativeOrCrossBuildStrategy buildStrategy,
     Optional<PythonVersionName> replaceablePython) {
   private static final Pattern EXHAUSTED_PATTERN =
- Pattern.compile("No space left on device|Cannot allocate memory|Killed signal|signal: 9, SIGKILL");
-
+      Pattern.compile(
+          "No space left on device|Cannot allocate memory|Killed signal|signal: 9, SIGKILL");
 
   public String read(BuildActionResult result) {
     return store.readText(result.log());
@@ -165,7 +165,8 @@ public record BuildLogReporter(
             explanation.lines(),
             save(source, result).toString(),
             explanation.hint().suggestedSettings(),
-            explanation.sourceIncomplete(), wasCutShort(result),
+            explanation.sourceIncomplete(),
+            wasCutShort(result),
             result.directory()));
   }
 

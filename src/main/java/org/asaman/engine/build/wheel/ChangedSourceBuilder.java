@@ -3,7 +3,6 @@ package org.asaman.engine.build.wheel;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.comparison.WheelDigests;
 import org.asaman.engine.build.frontend.BuildActionRunner;
@@ -32,7 +31,6 @@ record ChangedSourceBuilder(
     WheelBuilder builder, BuiltWheel original, Supplier<PatchedSource> originalFiles)
     implements ComparisonBuild.Builder {
   private static final String PHASE = "compare builds";
-  
 
   ComparisonBuild comparison() {
     return new ComparisonBuild(

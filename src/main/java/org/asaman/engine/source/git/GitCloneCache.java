@@ -1,6 +1,5 @@
 package org.asaman.engine.source.git;
 
-import org.asaman.formats.problem.MachineSetupException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
@@ -110,10 +110,11 @@ public record GitCloneCache(
             .run("init", "--quiet", "--template=", "--object-format=" + format.algorithm(), name);
   }
 
-  /// Returns the error for a cached clone that cannot be read or written. It aborts the run, because
-  /// it says nothing about the repository.
+  /// Returns the error for a cached clone that cannot be read or written. It aborts the run,
+  /// because it says nothing about the repository.
   static MachineSetupException asCacheError(AsamanException error) {
-    return new MachineSetupException(withTerminalSummary(error, "failed to access a git clone in asaman's cache"));
+    return new MachineSetupException(
+        withTerminalSummary(error, "failed to access a git clone in asaman's cache"));
   }
 
   /// Replaces the summary that the terminal shows for a file error. Its report text is unchanged.

@@ -155,7 +155,7 @@ final class GitFetcher {
                 command.toArray(String[]::new));
       }
     } catch (AsamanException e) {
- if (!isTooLarge()) {
+      if (!isTooLarge()) {
         throw e;
       }
     }

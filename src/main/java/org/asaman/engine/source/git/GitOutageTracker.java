@@ -8,10 +8,8 @@ import org.asaman.formats.problem.AsamanException;
 /// Tracks which git servers and repositories were unreachable in this run, so that no later request
 /// waits for them again. Nothing is saved to disk. This class is thread-safe.
 final class GitOutageTracker {
-  
 
   private final Map<String, AsamanException> errorsByUrl = new HashMap<>();
-  
 
   /// Returns the error that made a server or a repository count as unreachable.
   synchronized Optional<AsamanException> findError(String url) {

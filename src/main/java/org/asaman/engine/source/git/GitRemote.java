@@ -1,9 +1,9 @@
 package org.asaman.engine.source.git;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Optional;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -58,7 +58,9 @@ public record GitRemote(String url, boolean fromUser) {
   /// Returns the name of the host in lower case, or empty for a local repository.
   public Optional<String> host() {
     Matcher matcher = HOST_PATTERN.matcher(url);
-    return matcher.lookingAt() ? Optional.of(matcher.group(1).toLowerCase(Locale.ROOT)) : Optional.empty();
+    return matcher.lookingAt()
+        ? Optional.of(matcher.group(1).toLowerCase(Locale.ROOT))
+        : Optional.empty();
   }
 
   /// Returns the server of `url` as `https://host/`, without credentials. For an SSH address such

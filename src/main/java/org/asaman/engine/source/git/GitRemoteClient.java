@@ -1,6 +1,5 @@
 package org.asaman.engine.source.git;
 
-import java.util.Set;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -204,12 +204,16 @@ final class GitRemoteClient {
       return git.runAllowingFailure(remote, input, arguments);
     }
     return runWithin(GitResponseTimeout.LIMIT, git, input, arguments)
-        .or(() -> isServerDown() ? Optional.empty() : runWithin(GitResponseTimeout.RETRY_LIMIT, git, input, arguments))
+        .or(() ->
+            isServerDown()
+                ? Optional.empty()
+                : runWithin(GitResponseTimeout.RETRY_LIMIT, git, input, arguments))
         .orElseThrow(() -> markUnreachable(timeoutError()));
   }
 
   /// Runs a command. Returns empty if the server does not start to respond within `limit`.
-  private Optional<ChildProcess.ProcessResult> runWithin(Duration limit, GitRunner git, String input, String... arguments) {
+  private Optional<ChildProcess.ProcessResult> runWithin(
+      Duration limit, GitRunner git, String input, String... arguments) {
     try (ScratchFolder folder = cache.store().createScratchFolder("trace")) {
       GitResponseTimeout timeout = new GitResponseTimeout(folder.resolve("packets"), limit);
       try {
@@ -238,21 +242,30 @@ final class GitRemoteClient {
     GitRunner git =
         prepare(metadataGit, url, /* withToken= */ false, /* withCredentialHelpers= */ false)
             // The user's `insteadOf` rules have produced this URL, and must not rewrite it again.
-            .withConfig("url.%1$s.insteadOf=%1$s".formatted(url), "http." + GitRemote.withoutCredentials(url) + ".followRedirects=false");
+            .withConfig(
+                "url.%1$s.insteadOf=%1$s".formatted(url),
+                "http." + GitRemote.withoutCredentials(url) + ".followRedirects=false");
     Optional<GitServerResponse> response =
-        runWithin(GitResponseTimeout.RETRY_LIMIT, git, "", "ls-remote", REMOTE_NAME).map(GitServerResponse::new);
+        runWithin(GitResponseTimeout.RETRY_LIMIT, git, "", "ls-remote", REMOTE_NAME)
+            .map(GitServerResponse::new);
     // After any other failure, keep asking for each repository. Some servers forbid unknown names.
     if (response.filter(found -> !isHttp() || !found.isUnanswered()).isEmpty()) {
-      sharedState.outages.markDown(serverUrl(), response.map(this::toException).orElseGet(this::timeoutError));
+      sharedState.outages.markDown(
+          serverUrl(), response.map(this::toException).orElseGet(this::timeoutError));
     }
-    return response.map(GitServerResponse::kind).filter(Set.of(Kind.NOT_FOUND, Kind.UNAUTHORIZED, Kind.THROTTLED)::contains).isEmpty();
+    return response
+        .map(GitServerResponse::kind)
+        .filter(Set.of(Kind.NOT_FOUND, Kind.UNAUTHORIZED, Kind.THROTTLED)::contains)
+        .isEmpty();
   }
 
   private AsamanException timeoutError() {
     return AsamanException.badFile(
         serverUrl(),
         Message.of(
-            "the server did not answer within " + GitResponseTimeout.RETRY_LIMIT.toSeconds() + " seconds",
+            "the server did not answer within "
+                + GitResponseTimeout.RETRY_LIMIT.toSeconds()
+                + " seconds",
             Hint.of("check your network, and try again")));
   }
 
@@ -290,10 +303,10 @@ final class GitRemoteClient {
           tokenForbidden = true;
         }
         case BUSY, FAILED -> {
- if (response.kind() == Kind.FAILED && !(isHttp() && response.isUnanswered())) {
- throw toException(response);
- }
- boolean shouldRetry =
+          if (response.kind() == Kind.FAILED && !(isHttp() && response.isUnanswered())) {
+            throw toException(response);
+          }
+          boolean shouldRetry =
               failsFast()
                   ? awaitQuickRetry(errorRetries++, response)
                   : TRANSIENT_ERROR_BACKOFF.awaitRetry(
@@ -303,7 +316,7 @@ final class GitRemoteClient {
           }
         }
         case NOT_FOUND -> throw remote.asNotFoundError(toException(response));
-        
+
         case PAGE -> throw toException(response);
       }
     }
@@ -380,8 +393,7 @@ final class GitRemoteClient {
                   "refuses the token", Hint.of("check " + GitHostTokens.ENVIRONMENT_VARIABLE))));
     }
     boolean shouldRetry =
-        previousPauses < MAX_RETRIES
-                && rateLimiter.tryPause(previousPauses, response.retryAfter());
+        previousPauses < MAX_RETRIES && rateLimiter.tryPause(previousPauses, response.retryAfter());
     if (!shouldRetry) {
       Hint hint =
           sharedState.tokens.hasToken(serverUrl())

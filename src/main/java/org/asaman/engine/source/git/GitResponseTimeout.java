@@ -1,6 +1,5 @@
 package org.asaman.engine.source.git;
 
-import org.asaman.formats.problem.AsamanException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.asaman.formats.problem.AsamanException;
 
 /// Stops a git command if the server sends no packet in time.
 ///
@@ -57,7 +57,7 @@ final class GitResponseTimeout {
     try (InputStream trace = Files.newInputStream(traceFile)) {
       return !new String(trace.readNBytes(MAX_TRACE_BYTES), ISO_8859_1).contains("< ");
     } catch (IOException e) {
- throw GitCloneCache.asCacheError(AsamanException.unreadable(traceFile, e));
+      throw GitCloneCache.asCacheError(AsamanException.unreadable(traceFile, e));
     }
   }
 }

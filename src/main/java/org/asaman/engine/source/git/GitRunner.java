@@ -1,8 +1,5 @@
 package org.asaman.engine.source.git;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import org.asaman.formats.problem.MachineSetupException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -23,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.IOConsumer;
 import org.apache.commons.io.input.ProxyInputStream;
@@ -31,6 +30,7 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
@@ -246,10 +246,11 @@ public record GitRunner(
           boolean _ = completion.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
         };
     try (ShutdownHook _ = new ShutdownHook(interruptAndWait)) {
-      ChildProcess.ProcessResult result = createProcess(input, arguments)
-          .run(
-              output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)),
-              this::exceedsLimits);
+      ChildProcess.ProcessResult result =
+          createProcess(input, arguments)
+              .run(
+                  output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)),
+                  this::exceedsLimits);
       throwIfMachineFailed(result);
       return result;
     } catch (IOException e) {
@@ -290,8 +291,12 @@ public record GitRunner(
               folder,
               Message.of(
                       "git could not finish",
-                      Hint.of("check that the machine has free disk space and memory, and run again"))
-                  .withCause(hasCause ? line.group(1) : "it was killed by signal " + (result.exitCode() - 128))));
+                      Hint.of(
+                          "check that the machine has free disk space and memory, and run again"))
+                  .withCause(
+                      hasCause
+                          ? line.group(1)
+                          : "it was killed by signal " + (result.exitCode() - 128))));
     }
   }
 

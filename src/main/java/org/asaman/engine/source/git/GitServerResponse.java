@@ -93,7 +93,9 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
   /// Returns true if an HTTP server gave no answer, stopped sending, or is busy.
   boolean isUnanswered() {
     return kind() == Kind.BUSY
-        || (kind() == Kind.FAILED && (serverStatus() == 0 || hasErrorMatching("RPC failed; curl 28 |Operation too slow")));
+        || (kind() == Kind.FAILED
+            && (serverStatus() == 0
+                || hasErrorMatching("RPC failed; curl 28 |Operation too slow")));
   }
 
   Optional<String> header(String name) {

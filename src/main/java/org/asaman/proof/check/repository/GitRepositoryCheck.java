@@ -1,6 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.formats.problem.ExceptionTranslator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -32,6 +30,7 @@ import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -134,8 +133,8 @@ public final class GitRepositoryCheck {
     SdistOrWheelWithGitBlobIds files;
     try {
       files = SdistOrWheelWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
- } catch (AsamanException e) {
- e.rethrowIfTransient();
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
       return GitRepositoryCheckResult.ofEarlyFailure(
           ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
@@ -201,8 +200,8 @@ public final class GitRepositoryCheck {
       ReleaseCommitFinder finder =
           ReleaseCommitFinder.of(gitClone, release, files, file.uploadTime());
       return new BranchCommitMatcher(release, finder, files, comparison, baseline).find(original);
- } catch (AsamanException e) {
- e.rethrowIfTransient();
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
       return Optional.empty();
     }
   }
@@ -243,8 +242,8 @@ public final class GitRepositoryCheck {
       return commit.isEmpty()
           ? Optional.empty()
           : Optional.of(reader.read(gitClone.openTree(commit.get(), tag), source.subdirectory()));
- } catch (AsamanException e) {
- e.rethrowIfTransient();
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
       return Optional.empty();
     }
   }
@@ -302,8 +301,8 @@ public final class GitRepositoryCheck {
   /// if they cannot be fetched.
   public Optional<GitRefs> findRefs(GitRemote remote) {
     try (CachedGitClone gitClone = cloneCache.open(remote)) {
- return ExceptionTranslator.tryGet(gitClone::refs);
- }
+      return ExceptionTranslator.tryGet(gitClone::refs);
+    }
   }
 
   /// Whether the whole code host of `remote` is down, or blocked by the user's network.
@@ -478,8 +477,8 @@ public final class GitRepositoryCheck {
             .ifPresent(problems::addFirst);
       }
     } catch (AsamanException e) {
- MachineSetupException.throwIfExhausted(e);
- problems.add(
+      MachineSetupException.throwIfExhausted(e);
+      problems.add(
           new RepositoryProblem(
               classifyProblem(claim.remote(), e.problem()),
               ProblemFormatter.oneLine(e.problem()),

@@ -14,7 +14,6 @@ import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
@@ -76,7 +75,7 @@ record CommitComparison(
                         return comparison;
                       });
     } catch (AsamanException e) {
- e.rethrowIfTransient();
+      e.rethrowIfTransient();
       result =
           GitRepositoryCheckResult.ofEarlyFailure(
               ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
@@ -180,9 +179,7 @@ record CommitComparison(
     return result.problems().stream()
         .filter(RepositoryProblem::isUnanswered)
         .findFirst()
-        .filter(_ ->
-            byCommit.isEmpty()
-                && repositories.get().isHostDown(remote()));
+        .filter(_ -> byCommit.isEmpty() && repositories.get().isHostDown(remote()));
   }
 
   boolean has(ProblemReason reason) {

@@ -1,9 +1,9 @@
 package org.asaman.proof.check.update;
 
-import java.util.Set;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
@@ -21,10 +21,16 @@ import org.asaman.formats.requirements.Release;
 /// @param trustsOldSdist whether the new sdist may differ from its commit in the same ways as the
 ///   old sdist did. False if the project used a wheel of the old release, because its sdist was
 ///   then never checked
-/// @param reachedHosts the code hosts from which the project has a checked release. Present only
-///   if this run may postpone the check while another host is down, as a sync may
-public record PackageHistory(Optional<Replaced> replaced, Optional<String> pendingRepository, boolean writesComment, boolean trustsOldSdist, Optional<Set<String>> reachedHosts) {
-  public PackageHistory(Optional<Replaced> replaced, Optional<String> pendingRepository, boolean writesComment) {
+/// @param reachedHosts the code hosts from which the project has a checked release. Present only if
+///   this run may postpone the check while another host is down, as a sync may
+public record PackageHistory(
+    Optional<Replaced> replaced,
+    Optional<String> pendingRepository,
+    boolean writesComment,
+    boolean trustsOldSdist,
+    Optional<Set<String>> reachedHosts) {
+  public PackageHistory(
+      Optional<Replaced> replaced, Optional<String> pendingRepository, boolean writesComment) {
     this(replaced, pendingRepository, writesComment, /* trustsOldSdist= */ false, Optional.empty());
   }
 

@@ -382,7 +382,8 @@ final class PreviousRelease {
   }
 
   private Optional<FileTree> loadFilesWithoutBuild() {
-    return ExceptionTranslator.tryGetUnlessTransient(this::openWheelWithoutBuild).flatMap(old -> old)
+    return ExceptionTranslator.tryGetUnlessTransient(this::openWheelWithoutBuild)
+        .flatMap(old -> old)
         .map(old -> old.toInstalledLayout(release()));
   }
 

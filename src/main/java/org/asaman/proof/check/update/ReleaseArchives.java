@@ -1,23 +1,23 @@
 package org.asaman.proof.check.update;
 
-import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
-import java.util.stream.Stream;
-import org.asaman.formats.problem.ExceptionTranslator;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
 import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// Opens the wheels and sdists of one package and compares them with their commits, each only once,
 /// so that the wheels of a release share the work on its sdist. This class is not thread-safe.
@@ -44,7 +44,7 @@ final class ReleaseArchives implements AutoCloseable {
   /// judged as if the file did not exist.
   Optional<SdistOrWheelWithGitBlobIds> openIfReadable(DistributionFile file) {
     return ExceptionTranslator.tryGetUnlessTransient(() -> open(file));
- }
+  }
 
   SdistOrWheelWithGitBlobIds open(DistributionFile file) {
     return open(file.filename(), resources.store().verifiedPath(download(file)));
@@ -78,7 +78,9 @@ final class ReleaseArchives implements AutoCloseable {
 
   /// Returns the errors of the code hosts that did not answer in any comparison so far.
   Stream<RepositoryProblem> listUnanswered() {
-    return comparisons.values().stream().flatMap(comparison -> comparison.result().problems().stream()).filter(RepositoryProblem::isUnanswered);
+    return comparisons.values().stream()
+        .flatMap(comparison -> comparison.result().problems().stream())
+        .filter(RepositoryProblem::isUnanswered);
   }
 
   /// Builds a wheel. Returns empty if the build fails, or this run builds nothing.

@@ -120,8 +120,12 @@ record RepositoryChanges(
   private boolean isPostponed() {
     return outage.isPresent()
         && reachedHosts
-            .filter(reached -> selection.candidates().remotes().stream().flatMap(remote -> remote.host().stream()).noneMatch(reached::contains))
-            .filter(reached -> reached.isEmpty() || (selection.basis() != Basis.UPDATE && isConfirmed()))
+            .filter(reached ->
+                selection.candidates().remotes().stream()
+                    .flatMap(remote -> remote.host().stream())
+                    .noneMatch(reached::contains))
+            .filter(reached ->
+                reached.isEmpty() || (selection.basis() != Basis.UPDATE && isConfirmed()))
             .isPresent();
   }
 
@@ -130,8 +134,7 @@ record RepositoryChanges(
     Fact.HOST_DID_NOT_ANSWER.addIf(change.isUnanswered(), facts);
     // The run that repeats the check reports the change, unless the check comment would save a
     // repository from the update's own metadata.
-    Fact.CHECK_IS_POSTPONED.addIf(
-        isPostponed() && selection.basis() != Basis.UPDATE, facts);
+    Fact.CHECK_IS_POSTPONED.addIf(isPostponed() && selection.basis() != Basis.UPDATE, facts);
     return Observation.of(change, facts);
   }
 

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -302,7 +301,6 @@ final class RepositorySelector {
             return resources.repositories().get().relate(old, target);
           } catch (AsamanException e) {
             hostError = Optional.of(e.problem());
-          
           }
           return RepositoryRelation.UNRELATED;
         });

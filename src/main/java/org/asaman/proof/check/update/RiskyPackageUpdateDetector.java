@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.CodedReason;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
@@ -71,7 +72,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
             .ifPresent(change -> addFinding.accept("", change));
       }
     } catch (AsamanException e) {
- e.rethrowIfTransient();
+      MachineSetupException.throwIfExhausted(e);
       addFinding.accept(
           "",
           new Ability(

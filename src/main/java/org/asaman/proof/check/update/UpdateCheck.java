@@ -206,7 +206,10 @@ public final class UpdateCheck {
     release.addAll(new ReleaseEvidence(update, source, previous).collect(facts));
     if (repository.outage().isEmpty()) {
       // A failure to fetch the old release's commit must not pass for a release without a commit.
-      archives.listUnanswered().forEach(problem -> release.add(Observation.of(problem, Set.of(Fact.HOST_DID_NOT_ANSWER))));
+      archives
+          .listUnanswered()
+          .forEach(
+              problem -> release.add(Observation.of(problem, Set.of(Fact.HOST_DID_NOT_ANSWER))));
     }
     FileExcerpts excerpts = new FileExcerpts(update, tracer);
     GitRepositoryCheckResult comparison =

@@ -1,15 +1,15 @@
 package org.asaman.proof.result.policy;
 
-import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.formats.requirements.Release;
-import java.util.TreeMap;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Gate;
@@ -33,7 +33,9 @@ public record VerificationRunResult(
   public Map<Release, UpdateCheckResult> updates() {
     Map<Release, UpdateCheckResult> updates = new TreeMap<>();
     for (WheelVerificationResult wheel : results()) {
-      wheel.update().ifPresent(update -> updates.put(wheel.artifact().release().orElseThrow(), update));
+      wheel
+          .update()
+          .ifPresent(update -> updates.put(wheel.artifact().release().orElseThrow(), update));
     }
     return updates;
   }

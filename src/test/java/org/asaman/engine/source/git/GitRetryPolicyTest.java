@@ -1,9 +1,8 @@
 package org.asaman.engine.source.git;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.asaman.formats.problem.MachineSetupException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
@@ -17,9 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,7 +102,9 @@ class GitRetryPolicyTest {
   void skipsFailingServerForOneRun(int status) throws Exception {
     server.status = status;
     assertServerIsSkipped(createCache());
-    assertThat(server.requests).hasSizeLessThanOrEqualTo(3).noneMatch(path -> path.contains("demo"));
+    assertThat(server.requests)
+        .hasSizeLessThanOrEqualTo(3)
+        .noneMatch(path -> path.contains("demo"));
     server.status = 200;
     fetch(createCache(), "demo");
   }
@@ -149,7 +150,7 @@ class GitRetryPolicyTest {
   }
 
   /// With status 200, the proxy accepts the tunnel and then sends nothing.
- @ParameterizedTest
+  @ParameterizedTest
   @ValueSource(ints = {200, 403, 404, 407})
   void doesNotTakeProxyStatusForAnAnswer(int status) throws Exception {
     try (ServerSocket proxy = listen()) {
@@ -206,7 +207,9 @@ class GitRetryPolicyTest {
     server.throttleStatus = 401;
     server.requestsToThrottle.set(100);
     GitCloneCache cache = createCache();
-    assertThatThrownBy(() -> fetch(cache, "demo")).isInstanceOf(MachineSetupException.class).hasMessageContaining("limiting git requests");
+    assertThatThrownBy(() -> fetch(cache, "demo"))
+        .isInstanceOf(MachineSetupException.class)
+        .hasMessageContaining("limiting git requests");
     server.statusByPathPrefix.put("/o/demo/tags", 503);
     assertUnreachable(createCache(), "demo");
   }

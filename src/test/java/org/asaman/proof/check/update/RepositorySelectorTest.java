@@ -1,8 +1,5 @@
 package org.asaman.proof.check.update;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.asaman.formats.problem.MachineSetupException;
-import java.util.Set;
 import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
 import static org.asaman.proof.check.update.HostedPackageFixture.DISALLOWED;
 import static org.asaman.proof.check.update.HostedPackageFixture.HOST;
@@ -10,6 +7,7 @@ import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.asaman.proof.check.update.HostedPackageFixture.SILENT;
 import static org.asaman.proof.check.update.UpdateCheckFixture.locked;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
@@ -384,23 +384,26 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void postponesCheckOnlyIfTheProjectHasNeverReachedAHostThatTheUploaderDidNotChoose() throws Exception {
+  void postponesCheckOnlyIfTheProjectHasNeverReachedAHostThatTheUploaderDidNotChoose()
+      throws Exception {
     Optional<Set<String>> noHost = Optional.of(Set.of());
     Optional<Set<String>> otherHost = Optional.of(Set.of("github.com"));
     Upload old = demo.release("1.0").naming(SILENT).upload();
     PackageHistory newPackage = new PackageHistory(Optional.empty(), Optional.empty(), true);
     assertThat(check(old, newPackage.withReachedHosts(noHost))).isEqualTo("pending");
-    assertThat(check(old, newPackage.withReachedHosts(otherHost))).isEqualTo("stopped: unreachable");
+    assertThat(check(old, newPackage.withReachedHosts(otherHost)))
+        .isEqualTo("stopped: unreachable");
 
     Upload update = demo.release("1.1").commitTo(COPY).naming(COPY).upload();
     PackageHistory history = commented(old, SILENT, RepositoryEvidence.IN_COMMENT);
     assertThat(check(update, history.withReachedHosts(otherHost))).isEqualTo("pending");
-    assertThat(check(update, history.withReachedHosts(Optional.of(Set.of("gitlab.com"))))).startsWith("stopped: unreachable");
+    assertThat(check(update, history.withReachedHosts(Optional.of(Set.of("gitlab.com")))))
+        .startsWith("stopped: unreachable");
     assertThat(check(update, locked(old))).startsWith("stopped: unreachable");
- }
+  }
 
- @Test
- void failedFetchIsNoOutageWhileTheHostAnswers() throws Exception {
+  @Test
+  void failedFetchIsNoOutageWhileTheHostAnswers() throws Exception {
     Upload old = demo.publish("1.0");
     Upload update = demo.publish("1.1");
     Files.delete(
@@ -551,9 +554,10 @@ final class RepositorySelectorTest {
   void outageLeavesTheWholeReleasePendingAndMissingGitAbortsTheRun() throws Exception {
     Upload old = demo.release("1.0").naming("").upload();
     Upload update = demo.release("1.1").commitTo(REAL).append("backend/own.py", "x = 1\n").upload();
-    PackageHistory history = commented(old, "", RepositoryEvidence.IN_COMMENT).withReachedHosts(Optional.of(Set.of()));
- check(update, history);
- UpdateCheckResult finished = result;
+    PackageHistory history =
+        commented(old, "", RepositoryEvidence.IN_COMMENT).withReachedHosts(Optional.of(Set.of()));
+    check(update, history);
+    UpdateCheckResult finished = result;
     assertThat(UpdateCheckFixture.decide(finished).verdicts())
         .noneMatch(verdict -> verdict.row().strictOutcome().fails());
 
@@ -563,6 +567,8 @@ final class RepositorySelectorTest {
         .allMatch(merged -> merged.isIncomplete() && merged.sourceDiffers());
 
     hasGit = false;
-    assertThatThrownBy(() -> check(update, history)).isInstanceOf(MachineSetupException.class).hasMessageContaining("git");
+    assertThatThrownBy(() -> check(update, history))
+        .isInstanceOf(MachineSetupException.class)
+        .hasMessageContaining("git");
   }
 }
