@@ -141,14 +141,14 @@ class Lab:
         url = f"http://127.0.0.1:{port}/files/demo/{WHEEL}"
         with project.start(f"exec asaman {COMMANDS['serve']} --port {port} > ../server.log 2>&1") as server:
             # A server that finds no wheel, as when its index is down, has nothing to wait for.
-            wait_for(lambda: server.poll() is not None or self.has_tried_wheel() or try_download(url)[0] >= 404)
+            wait_for(lambda: server.poll() is not None or self.has_tried_wheel() or try_download(url)[0] >= 404, seconds=90)
             status, refusal = try_download(url)
             print(self.folder.read("server.log"), refusal)
             return status == 200, refusal
 
     def has_tried_wheel(self):
         with contextlib.suppress(sqlite3.Error), contextlib.closing(sqlite3.connect(f"file:{self.folder}/data/asaman.db?mode=ro", uri=True)) as db:
-            return db.execute("select 1 from wheel where filename = ? and summary != ''", [WHEEL]).fetchone()
+            return db.execute("select 1 from wheel where filename = ? and (state = 'done' or summary != '')", [WHEEL]).fetchone()
 
     def inject(self, command, fault, rng):
         """Runs a command with the fault at a random one of the steps that it takes without a fault, and judges the result."""

@@ -298,21 +298,17 @@ class ReviewCommandTest extends ReviewTestBase {
   }
 
   @Test
-  void verifyFailsIfTheIndexOfTheOldReleaseDoesNotAnswer() throws Exception {
-    project.lock(demo.publish("1.0"));
-    project.replace("requirements.txt", "^", "--index-url http://127.0.0.1:9/simple/\n");
-    project.commit();
+  void verifyFailsIfOnlyTheCheckOfUpdatesNeedsTheIndexThatIsDown() throws Exception {
+    start(demo.publish("1.0"));
     project.lock(demo.publish("1.1"));
+    List<String> verify =
+        List.of("verify", project.app.resolve("requirements.txt").toString(), "--quick");
+    assertExitCode(0, project.run(verify));
+    demo.index.close();
 
+    assertExitCode(0, project.run(verify, "--since", "HEAD"));
     assertExitCode(
-        1,
-        project.run(
-            List.of("verify", project.app.resolve("requirements.txt").toString()),
-            "--quick",
-            "--since",
-            "HEAD",
-            "--check-updates"),
-        "index unreachable");
+        1, project.run(verify, "--since", "HEAD", "--check-updates"), "index unreachable");
   }
 
   @Test

@@ -189,11 +189,11 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void reportsRejectedTokenAsOrdinaryErrorWhenFailingFast() {
+  void abortsRunForRejectedTokenEvenWhenFailingFast() {
     retryPolicy = GitRetryPolicy.FAIL_FAST;
     server.status = 401;
     assertThatThrownBy(() -> fetchTestFile(createCacheWithToken(), fromUser("demo")))
-        .isInstanceOf(AsamanException.class)
+        .isInstanceOf(MachineSetupException.class)
         .hasMessageContaining("refuses the token");
   }
 
