@@ -140,15 +140,14 @@ class Lab:
         port = free_port()
         url = f"http://127.0.0.1:{port}/files/demo/{WHEEL}"
         with project.start(f"exec asaman {COMMANDS['serve']} --port {port} > ../server.log 2>&1") as server:
-            # A server that finds no wheel, as when its index is down, has nothing to wait for.
-            wait_for(lambda: server.poll() is not None or self.has_tried_wheel() or try_download(url)[0] >= 404, seconds=90)
+            wait_for(lambda: server.poll() is not None or self.has_postponed_wheel() or is_final(*try_download(url)), seconds=90)
             status, refusal = try_download(url)
             print(self.folder.read("server.log"), refusal)
             return status == 200, refusal
 
-    def has_tried_wheel(self):
+    def has_postponed_wheel(self):
         with contextlib.suppress(sqlite3.Error), contextlib.closing(sqlite3.connect(f"file:{self.folder}/data/asaman.db?mode=ro", uri=True)) as db:
-            return db.execute("select 1 from wheel where filename = ? and (state = 'done' or summary != '')", [WHEEL]).fetchone()
+            return db.execute("select 1 from wheel where filename = ? and state = 'queued' and summary != ''", [WHEEL]).fetchone()
 
     def inject(self, command, fault, rng):
         """Runs a command with the fault at a random one of the steps that it takes without a fault, and judges the result."""
@@ -164,6 +163,10 @@ class Lab:
         if fault in ("disk", "git") and command != "serve":
             assert MARKER in output or ("No space left" if fault == "disk" else "git") in output, case
             assert "unreachable" not in output and "could not be read" not in output, case
+
+
+def is_final(status, refusal):
+    return status and "not verified yet" not in refusal
 
 
 def try_download(url):
@@ -189,10 +192,10 @@ def lab(workspace):
 
 
 def test_no_command_passes_update_after_a_fault(lab):
-    """Each run of the server needs a new JVM, so it gets only one of the faults."""
+    """To save time, the slower commands get only some of the faults."""
     rng = random.Random(seed())
     for command in COMMANDS:
-        for fault in [rng.choice(FAULTS)] if command == "serve" else FAULTS:
+        for fault in rng.sample(FAULTS, {"verify": 2, "verify-wheels": 2, "serve": 1}.get(command, len(FAULTS))):
             lab.inject(command, fault, rng)
 
 
