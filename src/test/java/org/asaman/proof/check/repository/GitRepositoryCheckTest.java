@@ -446,7 +446,7 @@ class GitRepositoryCheckTest {
     gitServer.status = 200;
     assertThat(assertVerified("1.0").commit()).contains(commit);
     // The cached clone cannot tell whether the commit is still on a branch.
-    gitServer.status = 429;
+    gitServer.status = 503;
     assertThat(check("1.0").isUnreachable()).isTrue();
   }
 
