@@ -155,12 +155,24 @@ final class GitFetcher {
                 command.toArray(String[]::new));
       }
     } catch (AsamanException e) {
+      requireFreeSpace();
       if (!isTooLarge()) {
         throw e;
       }
     }
     if (isTooLarge()) {
       throw remote.limitError("needs more than " + maxBytes + " bytes");
+    }
+  }
+
+  /// Aborts the run if the clone's disk is full. Some of git's write errors do not give their
+  /// cause.
+  private void requireFreeSpace() {
+    try {
+      // `removeLeftovers` deletes a file with this extension.
+      Files.write(folder.resolve("space.lock"), new byte[1 << 20]);
+    } catch (IOException e) {
+      throw GitCloneCache.asCacheError(AsamanException.badFile(folder, "cannot be written", e));
     }
   }
 
