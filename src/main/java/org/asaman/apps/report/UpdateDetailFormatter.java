@@ -81,7 +81,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
 
   /// Explains in at most `lineLimit` lines why the update was stopped, most serious finding first.
   /// The first file's lines may be truncated. Any later file that does not fit completely is only
-  /// included in a final `and 3 more files`.
+  /// included in a final `and 3 more files`. The other files that an acceptance covers follow,
+  /// beyond the limit.
   List<String> formatStops(int lineLimit) {
     List<Block> blocks =
         WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)
@@ -114,7 +115,26 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
         lines.addAll(wrap(context));
       }
     }
+    describeOtherCoveredFiles().ifPresent(sentence -> lines.addAll(wrap(sentence)));
     return lines;
+  }
+
+  /// Names the files that do not stop this run, but differ from the commit. An entry that accepts
+  /// the update covers them too, when a sync builds the sdist or `--strict` stops them.
+  private Optional<String> describeOtherCoveredFiles() {
+    List<String> paths =
+        row.files().stream()
+            .filter(file -> !file.fails() && file.reason().mayStopAnotherRun())
+            .flatMap(file -> file.observation().finding().stream())
+            .sorted(VerificationFinding.WORST_FIRST)
+            .map(VerificationFinding::path)
+            .distinct()
+            .toList();
+    return row.stops().isEmpty() || paths.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "also not from the commit, and accepted with the update: "
+                + ProblemFormatter.abbreviateList(paths, maxLines));
   }
 
   /// Returns the lines that say where the findings are: the affected wheel or sdist, if the release

@@ -37,7 +37,7 @@ final class UpdatedFilesFormatter {
       case UNCONFIRMED_REPOSITORY -> "unconfirmed repository";
       case MACHINE_CODE, MACHINE_CODE_SOURCE, UNREAD_WHEEL -> "machine code";
       case UNREADABLE_MODULE -> ProblemFormatter.pluralize(fileCount, "unreadable module");
-      case NEVER_LOADED -> "stubs or documents";
+
       case GENERATED, NEW_GENERATED -> ProblemFormatter.pluralize(fileCount, "generated file");
       case PATTERN -> ProblemFormatter.pluralize(fileCount, "allowed file");
       default -> "no matching commit";
@@ -101,11 +101,12 @@ final class UpdatedFilesFormatter {
       case GENERATED -> "generated in the old release too, and can do nothing new";
       case NEW_GENERATED -> "new data or assets among generated files of that kind";
       case PATTERN -> "covered by your pattern or `allow` entry";
-      case NEVER_LOADED -> "not from the source, but no code loads it";
+
       case ACCEPTED -> "you have accepted it";
       case PATCH -> "the result of your patch";
       case UNCHANGED -> "the same as in the old release";
       case NOT_BUILT -> "differs in the source distribution, which no installer needs";
+      case IN_WHEEL -> "differs in the source distribution, and is judged as part of the wheel";
       case NO_EFFECT -> "a build without it gives the same machine code";
       case BUILT -> "built from the commit";
       case RULE -> "a rule explains the difference";

@@ -47,6 +47,7 @@ final class BaselineLockFileReader {
   private final PythonInterpreter python;
   private final Set<LoosenedVerificationSetting> loosenedSettings = new LinkedHashSet<>();
   private final Set<IndexUrl> baselineIndexes = new LinkedHashSet<>();
+  private final Set<IndexUrl> addedIndexes = new LinkedHashSet<>();
 
   BaselineLockFileReader(
       LockFileBaseline baseline,
@@ -109,6 +110,10 @@ final class BaselineLockFileReader {
     return List.copyOf(baselineIndexes);
   }
 
+  List<IndexUrl> addedIndexes() {
+    return List.copyOf(addedIndexes);
+  }
+
   /// Saves the baseline's index URLs, so that old releases can be looked up there. Does nothing if
   /// `--since` is a file instead of a git revision, because the URLs in such a file are untrusted.
   void rememberIndexes(
@@ -164,6 +169,9 @@ final class BaselineLockFileReader {
       List<String> baselineIndexes,
       List<String> currentIndexes) {
     if (!baselineIndexes.equals(currentIndexes)) {
+      listIndexUrls(input)
+          .filter(index -> !this.baselineIndexes.contains(index))
+          .forEach(addedIndexes::add);
       loosenedSettings.add(
           new LoosenedVerificationSetting(
               LoosenedVerificationSetting.Kind.INDEX,

@@ -28,12 +28,14 @@ import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 /// @param skippableUrlLines the baseline's Git and URL dependencies that may be skipped if
 ///   unchanged
 /// @param baselineIndexes the indexes that the project's settings configured at the baseline
+/// @param addedIndexes the indexes that the project's settings have gained since
 public record LockFileChangeDetector(
     LoosenedVerificationSettingsReport loosenedSettings,
     List<DependencyToVerify> skippableDependencies,
     List<RequirementLine> baselineLines,
     List<RequirementLine> skippableUrlLines,
-    List<IndexUrl> baselineIndexes) {
+    List<IndexUrl> baselineIndexes,
+    List<IndexUrl> addedIndexes) {
   /// Returns true if a Git or URL dependency is pinned to the same commit or hashes as in the
   /// earlier lock file.
   public boolean isUnchanged(RequirementLine currentLine) {

@@ -133,7 +133,12 @@ final class LockFileUpdateFinder {
   /// Returns a detector that finds the release that each update replaces, but skips no dependency.
   LockFileChangeDetector createDetector() {
     return new LockFileChangeDetector(
-        reader.loosenedSettings(), List.of(), earlierLines, List.of(), reader.baselineIndexes());
+        reader.loosenedSettings(),
+        List.of(),
+        earlierLines,
+        List.of(),
+        reader.baselineIndexes(),
+        reader.addedIndexes());
   }
 
   /// Returns the requirements of `input` at the baseline, for all platforms. Returns an empty list

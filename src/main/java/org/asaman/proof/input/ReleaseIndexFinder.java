@@ -27,7 +27,7 @@ import org.asaman.proof.result.DependencyToVerify;
 /// thread-safe.
 public final class ReleaseIndexFinder {
   private final PackageIndexClient allIndexes;
-  private final List<IndexUrl> earlierIndexes;
+  private final LockFileChangeDetector changes;
   private final Map<String, String> environment;
   private final Map<List<IndexUrl>, PackageIndexClient> clients = new ConcurrentHashMap<>();
   private final Map<IndexUrl, AsamanException> failures = new ConcurrentHashMap<>();
@@ -37,13 +37,12 @@ public final class ReleaseIndexFinder {
   /// @param client a client that queries only those indexes
   public record UpdateIndexes(PackageIndexClient client, Optional<IndexChange> change) {}
 
-  /// @param earlierIndexes the indexes that the project's settings configured before the update
   public ReleaseIndexFinder(
       PackageIndexClient allIndexes,
-      List<IndexUrl> earlierIndexes,
+      LockFileChangeDetector changes,
       Map<String, String> environment) {
     this.allIndexes = allIndexes;
-    this.earlierIndexes = earlierIndexes;
+    this.changes = changes;
     this.environment = environment;
   }
 
@@ -65,7 +64,7 @@ public final class ReleaseIndexFinder {
     if (old == null || indexes.stream().allMatch(index -> hasLockedFile(index, old))) {
       return new UpdateIndexes(clientFor(indexes), Optional.empty());
     }
-    List<IndexUrl> oldIndexes = findIndexes(old, earlierIndexes);
+    List<IndexUrl> oldIndexes = findOldIndexes(old);
     // If no configured index has the old release, fall back to the index URL in the old lock.
     Optional<String> oldIndex =
         oldIndexes.stream()
@@ -75,16 +74,15 @@ public final class ReleaseIndexFinder {
                 old.index()
                     .filter(
                         named -> named.address().isPresent() && !old.index().equals(update.index()))
-                    .map(Object::toString));
+                    .map(Object::toString))
+            .or(() -> Optional.of("an earlier index").filter(_ -> mayHaveMoved(old)));
     return new UpdateIndexes(
         clientFor(Stream.concat(indexes.stream(), oldIndexes.stream()).distinct().toList()),
         oldIndex.flatMap(before ->
             indexes.stream()
                 .filter(index -> !oldIndexes.contains(index) && !hasLockedFile(index, old))
                 .filter(index ->
-                    oldIndexes.stream()
-                        .noneMatch(other ->
-                            shareFile(index, other, update) || shareFile(index, other, old)))
+                    oldIndexes.stream().noneMatch(other -> isMirror(index, other, update, old)))
                 .findFirst()
                 .map(index -> new IndexChange(before, index.toString()))));
   }
@@ -95,10 +93,41 @@ public final class ReleaseIndexFinder {
     return old.release().equals(update.release())
         && old.hashes().isEmpty()
         && !update.hashes().isEmpty()
-        && findIndexes(old, earlierIndexes).stream()
+        && findOldIndexes(old).stream()
             .flatMap(index -> listHashes(index, old))
             .collect(Collectors.toSet())
             .containsAll(update.hashes());
+  }
+
+  /// Returns the indexes that the replaced release came from. Without hashes, a stranger's release
+  /// of the same version on a new index would fit too, so no new index counts.
+  private List<IndexUrl> findOldIndexes(DependencyToVerify old) {
+    List<IndexUrl> found = findIndexes(old, changes.baselineIndexes());
+    if (!mayHaveMoved(old)) {
+      return found;
+    }
+    List<IndexUrl> earlier =
+        found.stream().filter(index -> isAmong(changes.baselineIndexes(), index)).toList();
+    return earlier.isEmpty()
+        ? found.stream().filter(index -> !isAmong(changes.addedIndexes(), index)).toList()
+        : earlier;
+  }
+
+  private boolean mayHaveMoved(DependencyToVerify old) {
+    return old.hashes().isEmpty() && changes.loosenedSettings().hasOtherIndexes();
+  }
+
+  private static boolean isAmong(List<IndexUrl> indexes, IndexUrl index) {
+    return indexes.stream().anyMatch(index::equalsIgnoringCredentials);
+  }
+
+  /// Whether `index` serves the same project as `oldIndex`. If `old` has no hashes, `index` must
+  /// add no file to that release, because the file would count as one that the project has used.
+  private boolean isMirror(
+      IndexUrl index, IndexUrl oldIndex, DependencyToVerify update, DependencyToVerify old) {
+    return (shareFile(index, oldIndex, update) || shareFile(index, oldIndex, old))
+        && (!old.hashes().isEmpty()
+            || listHashes(oldIndex, old).toList().containsAll(listHashes(index, old).toList()));
   }
 
   /// Returns the indexes that a dependency comes from. Uses the index URL in the lock only if it is

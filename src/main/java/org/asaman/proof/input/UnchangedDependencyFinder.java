@@ -89,7 +89,8 @@ final class UnchangedDependencyFinder {
         baselineDependencies,
         baselineLines,
         baselineDirectLines,
-        reader.baselineIndexes());
+        reader.baselineIndexes(),
+        reader.addedIndexes());
   }
 
   private Stream<DependencyToVerify> listDependenciesOnAllPlatforms(

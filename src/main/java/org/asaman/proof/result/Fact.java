@@ -45,8 +45,8 @@ public enum Fact {
   MACHINE_CODE,
   /// The file may come from a submodule that asaman could not fetch.
   IN_UNREAD_SUBMODULE,
-  /// No code of the package loads the file, as with a manual page.
-  NEVER_LOADED,
+  /// The file is in the sdist, and the wheel has a copy of it, which gets a verdict of its own.
+  IS_COPIED_TO_WHEEL,
   /// The file is in the sdist but not in the commit, and looks like a compiler input.
   ADDED_COMPILER_INPUT,
   /// The file is in the sdist, and is neither part of a package nor a build script or compiler
@@ -130,7 +130,7 @@ public enum Fact {
   HAS_HIDDEN_REQUIREMENT,
 
   // What the verdicts on a release's files have in common. The gate adds these facts.
-  EVERY_FILE_PASSES,
+
   /// Every file passes or stops, so that none gets installed unread.
   NO_FILE_IS_UNCHECKED,
   /// No file stops for a difference from its source.

@@ -17,6 +17,8 @@ import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which files `asaman review` covers, which index it asks, and which settings it reports.
 /// `test_scope.py` tests the start from a subfolder, which needs another working directory.
@@ -314,6 +316,19 @@ class ReviewScopeTest extends ReviewTestBase {
     assertExitCode(1, runReview(), "may be another project", main.authority(), company.authority());
     assertExitCode(0, runReview("--accept", "--reason", "published"), "added 1 accepted finding");
     assertExitCode(0, runReview(), "newly accepted for acme");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--index-url ", "--extra-index-url "})
+  void takesNoReleaseOfANewIndexForAnOldOneWithoutHashes(String option) throws Exception {
+    Published _ = publish(main, "acme", "1.0");
+    write("requirements.txt", "acme==1.0\n");
+    project.commit();
+    Published _ = publish(company, "acme", "1.0");
+    Published _ = publish(company, "acme", "1.1");
+    write("requirements.txt", option + url(company) + "\nacme==1.1\n");
+
+    assertExitCode(1, runReview(), "may be another project");
   }
 
   @Test

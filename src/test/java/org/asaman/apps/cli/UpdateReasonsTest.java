@@ -411,9 +411,19 @@ final class UpdateReasonsTest extends ReviewTestBase {
         .contains("sdist:hook.txt not-built", "sdist:tests/a.py not-built");
     assertThat(
             review(
-                commitPackage("1.2").append("pkg/a.txt", "1").append("backend/own.py", PRINT),
+                commitPackage("1.2")
+                    .append("pkg/a.txt", "1")
+                    .append("backend/own.py", PRINT)
+                    .append("tests/a.py", PRINT)
+                    .append("pkg/b.txt", "2")
+                    .withWheelFile("pkg/b.txt", "2"),
                 "stopped"))
-        .contains("sdist:pkg/a.txt unexplained", "sdist:backend/own.py unexplained");
+        .contains(
+            "sdist:pkg/a.txt unexplained",
+            "sdist:backend/own.py unexplained",
+            "sdist:pkg/b.txt in-wheel",
+            "pkg/b.txt unexplained");
+    assertExitCode(1, runReview(), "accepted with the update: tests/a.py");
   }
 
   @ParameterizedTest
@@ -535,6 +545,6 @@ final class UpdateReasonsTest extends ReviewTestBase {
     assertExitCode(1, runReview(), "1.0 names " + REAL);
     old.delete();
     project.useNewCache();
-    assertThat(review("unchecked")).contains("module.py unconfirmed-repository");
+    assertExitCode(1, runReview(), "1.0 may have named another one");
   }
 }

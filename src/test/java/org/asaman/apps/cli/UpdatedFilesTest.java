@@ -403,7 +403,7 @@ final class UpdatedFilesTest {
         "own.css",
         "a.pyi",
         "a.txt");
-    assertPasses(Map.of("src/demo/static/b.css", "b{top:0}", "src/demo/a.pyi", "a: int\n"));
+    assertPasses(Map.of("src/demo/static/b.css", "b{top:0}"));
   }
 
   @Test

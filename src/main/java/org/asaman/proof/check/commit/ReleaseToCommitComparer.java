@@ -3,6 +3,7 @@ package org.asaman.proof.check.commit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -41,6 +42,7 @@ public final class ReleaseToCommitComparer {
   ///   not be fetched
   /// @param uncheckedFindings one finding per file that could not be checked, such as a compiled
   ///   binary
+  /// @param equalPaths the files that were found to have the same content as in the commit
   /// @param ruleNames the name of the rule that explains a file's difference, by path
   /// @param layout where the commit's build settings install each file
   /// @param declaredVersion the version in those settings
@@ -53,6 +55,7 @@ public final class ReleaseToCommitComparer {
       List<String> notes,
       UncommittedFileInWheelDetector uncommittedFileDetector,
       FilesKnownToDifferFromCommit knownDifferences,
+      Set<String> equalPaths,
       Map<String, String> ruleNames,
       PredictedWheelContents layout,
       Optional<String> declaredVersion,
@@ -199,10 +202,13 @@ public final class ReleaseToCommitComparer {
       ReleaseToCommitDifferenceCollector collector) {
     FindingCollector findings = collector.findings;
     QuickVerificationResult quickCheckResult = WheelToSdistComparer.compare(name, wheel, project);
-    quickCheckResult
-        .memberSources()
-        .forEach(origin ->
-            origin.explainedBy().ifPresent(rule -> collector.addRuleName(origin.path(), rule)));
+    for (WheelFileOrigin origin : quickCheckResult.memberSources()) {
+      if (origin.explainedBy().isPresent()) {
+        collector.addRuleName(origin.path(), origin.explainedBy().get());
+      } else if (origin.kind() == WheelFileOrigin.Kind.COPIED) {
+        collector.addEqualFile(origin.path());
+      }
+    }
     for (VerificationFinding finding : quickCheckResult.findings()) {
       FindingType findingType =
           switch (finding.type()) {

@@ -33,6 +33,7 @@ final class ReleaseToCommitDifferenceCollector {
   private final Set<GitRepositoryCheckResult.RepositoryProblem> obstacles = new LinkedHashSet<>();
   private final Set<String> unavailablePaths = new HashSet<>();
   private final Set<String> harmlessPaths = new HashSet<>();
+  private final Set<String> equalPaths = new HashSet<>();
   private final Map<String, String> ruleNames = new HashMap<>();
   private Optional<String> buildFailure = Optional.empty();
 
@@ -41,6 +42,10 @@ final class ReleaseToCommitDifferenceCollector {
   void markHarmless(String path) {
     findings.removeFinding(path);
     harmlessPaths.add(path);
+  }
+
+  void addEqualFile(String path) {
+    equalPaths.add(path);
   }
 
   void addRuleName(String path, String name) {
@@ -114,6 +119,7 @@ final class ReleaseToCommitDifferenceCollector {
                                     commitFiles))))
                 .map(FilesKnownToDifferFromCommit::toFileNameKey)
                 .collect(Collectors.toSet())),
+        Set.copyOf(equalPaths),
         Map.copyOf(ruleNames),
         project.predictedContents(),
         project.metadata().version(),

@@ -45,7 +45,9 @@ record SdistToCommitComparer(
             .flatMap(path -> Stream.of(path, path.replaceFirst("\\.mo$", ".po")))
             .toList());
     for (String path : sdist.paths()) {
-      if (!commit.hasSameFile(sdist, path)) {
+      if (commit.hasSameFile(sdist, path)) {
+        collector.addEqualFile(path);
+      } else {
         commit
             .findUnavailableSubmodule(path)
             .ifPresentOrElse(

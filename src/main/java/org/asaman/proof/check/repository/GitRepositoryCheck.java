@@ -1,7 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +18,6 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.CachedGitClone;
-import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
@@ -40,7 +37,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.Scope;
-import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
@@ -257,40 +253,6 @@ public final class GitRepositoryCheck {
         return RepositoryRelation.ofNames(remote, target);
       }
       throw e;
-    }
-  }
-
-  /// Whether the release's tagged commit has no file, at any path, with the content of `path`.
-  /// Returns false if that is uncertain, as when the commit has a submodule or the tag is
-  /// ambiguous.
-  public boolean isMissingFromTag(GitRemote remote, Release release, FileTree files, String path) {
-    try (CachedGitClone gitClone = cloneCache.open(remote);
-        InputStream content = files.open(path)) {
-      List<GitRefs.Ref> tags =
-          new ReleaseGitTagMatcher(release).findMatchingTags(gitClone.refs().tags());
-      if (tags.size() != 1) {
-        return false;
-      }
-      String commitId = tags.getFirst().commit();
-      if (gitClone.findCommit(commitId).isEmpty()) {
-        gitClone.fetchHistory(tags);
-      }
-      String blobId = GitBlobId.compute(commitId, files.fingerprint(path).size(), content);
-      Optional<GitCommit> commit = gitClone.findCommit(commitId);
-      List<GitCommitTree.Entry> candidates = new ArrayList<>();
-      commit.ifPresent(found ->
-          gitClone
-              .openTree(found, Optional.empty())
-              .walk(
-                  "",
-                  entry -> {
-                    if (!entry.isBlob() || entry.id().equals(blobId)) {
-                      candidates.add(entry);
-                    }
-                  }));
-      return commit.isPresent() && candidates.isEmpty();
-    } catch (AsamanException | IOException _) {
-      return false;
     }
   }
 

@@ -41,6 +41,18 @@ public record ReleaseGitTagMatcher(Release release) {
         .toList();
   }
 
+  /// Whether the tag marks this release, and not the same version of another project in the
+  /// repository.
+  ///
+  /// @param isRootProject true if the project is at the repository root, in which case plain tags
+  ///   such as `v1.2` belong to it
+  public boolean isOwnTag(String tag, boolean isRootProject) {
+    return classifyPrefix(tag)
+        .filter(
+            kind -> kind == TagPrefixKind.PROJECT || (isRootProject && kind == TagPrefixKind.NONE))
+        .isPresent();
+  }
+
   /// Returns the Git tag of the project's previous version.
   ///
   /// @param isRootProject true if the project is at the repository root, in which case plain tags

@@ -37,6 +37,7 @@ final class AllowGeneratedMetadataRules {
     }
     return (path.equals("PKG-INFO") || EGG_INFO_FILE_PATTERN.matcher(path).matches())
             && !trees.isInstalled(path)
+            && !trees.project().predictedContents().isSourcePathInPackage(path)
         ? ArchiveMemberPaths.fileName(path)
         : "";
   }

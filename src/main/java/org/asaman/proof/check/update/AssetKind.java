@@ -111,7 +111,7 @@ enum AssetKind {
         });
   }
 
-  static Optional<byte[]> decompress(byte[] content) {
+  private static Optional<byte[]> decompress(byte[] content) {
     return ExceptionTranslator.tryRead(
             () -> {
               try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(content))) {

@@ -11,7 +11,6 @@ import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.FileTable;
-import org.asaman.proof.result.gate.Reason;
 
 /// Adds source excerpts to the files of an update that a report may quote.
 ///
@@ -34,14 +33,10 @@ record FileExcerpts(PackageUpdate update, FileTracer tracer) {
         .toList();
   }
 
-  /// Returns a minor finding for each unchecked file that reports name, such as a generated one.
+  /// Returns a minor finding for each generated file, so that reports can name it.
   List<VerificationFinding> listNotes(List<Observation> files) {
     return attach(
-            files.stream()
-                .filter(file -> {
-                  Reason reason = FileTable.findRow(file).reason();
-                  return reason.isGenerated() || reason == Reason.NEVER_LOADED;
-                }),
+            files.stream().filter(file -> FileTable.findRow(file).reason().isGenerated()),
             VerificationFinding::asMinor)
         .distinct()
         .toList();

@@ -1,6 +1,7 @@
 package org.asaman.proof.check.update;
 
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.quick.WheelToSdistComparer;
 import org.asaman.proof.check.rules.FindingCollector;
@@ -57,7 +59,7 @@ final class FileTracer {
   final ReleaseSource source;
   final boolean isBuilt;
   private final Map<String, String> installedPaths;
-  private final UnloadedFiles unloadedFiles;
+
   private final Supplier<Differences> differences = Lazy.ofInterruptible(this::compare);
   private final Set<String> reproducedPaths = new HashSet<>();
 
@@ -69,17 +71,20 @@ final class FileTracer {
       this(fact, Optional.empty(), Optional.empty());
     }
 
+    static Trace ofDifference(VerificationFinding finding) {
+      return new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding));
+    }
+
     static Trace ofRule(String name) {
       return new Trace(Fact.MEETS_RULE, Optional.of(name), Optional.empty());
     }
   }
 
-  /// The differences between the archive and its source, found without a build. Both maps are keyed
-  /// by path.
+  /// The comparison of the archive with its source, without a build. Both maps are keyed by path.
   ///
-  /// @param rules for each harmless difference, the name of the rule that explains it
+  /// @param matches the trace of each file that equals the commit, or that a rule explains
   private record Differences(
-      Map<String, VerificationFinding> findings, Map<String, String> rules) {}
+      Map<String, VerificationFinding> findings, Map<String, Trace> matches) {}
 
   /// @param isBuilt whether asaman has built the archive from the sdist
   FileTracer(SdistOrWheelWithGitBlobIds archive, boolean isBuilt, ReleaseSource source) {
@@ -87,7 +92,7 @@ final class FileTracer {
     this.isBuilt = isBuilt;
     this.source = source;
     this.installed = archive.toInstalledLayout(source.release());
-    this.unloadedFiles = new UnloadedFiles(installed);
+
     this.installedPaths =
         installed.paths().stream().collect(Collectors.toMap(installed::originalPath, path -> path));
   }
@@ -120,11 +125,14 @@ final class FileTracer {
     }
     VerificationFinding finding = findDifferences().get(path);
     if (finding == null) {
-      return !source.hasCommit()
-          ? new Trace(Fact.EQUALS_SDIST)
-          : Optional.ofNullable(differences.get().rules().get(path))
-              .map(Trace::ofRule)
-              .orElse(new Trace(Fact.EQUALS_COMMIT));
+      // The lack of a finding proves nothing, so a file that the comparison skipped differs.
+      return source.hasCommit()
+          ? differences
+              .get()
+              .matches()
+              .getOrDefault(
+                  path, Trace.ofDifference(VerificationFinding.of(FindingType.NOT_IN_COMMIT, path)))
+          : new Trace(Fact.EQUALS_SDIST);
     }
     if (finding.isMinor() && WheelPath.isInDistInfo(path)) {
       return Trace.ofRule(METADATA_RULE_NAME);
@@ -132,13 +140,16 @@ final class FileTracer {
     if (source.stamps().explains(archive.files(), finding)) {
       return Trace.ofRule(VersionStamps.RULE_NAME);
     }
-    // If the wheel's file is a copy of an sdist file, use the result for that sdist file.
+    // If the wheel's file is a copy of an sdist file, use the result for that sdist file. The rules
+    // for metadata do not carry over, because they assume that the file is not installed.
     return findOriginal(path)
         .filter(_ -> isAboutContent(finding) && !hidesModule(path))
         .map(original -> source.sdist().orElseThrow().trace(original))
         .filter(trace -> trace.fact() != Fact.DIFFERS)
+        .filter(trace ->
+            trace.fact() != Fact.MEETS_RULE || !GeneratedSourceFileVerifier.isMetadata(path))
         .filter(trace -> trace.fact() != Fact.EQUALS_COMMIT || !isExcludedModule(path))
-        .orElse(new Trace(Fact.DIFFERS, Optional.empty(), Optional.of(finding)));
+        .orElse(Trace.ofDifference(finding));
   }
 
   /// Whether the finding is about the file's content, as opposed to its mode or destination. This
@@ -185,12 +196,15 @@ final class FileTracer {
         .anyMatch(other -> !other.equals(ownPath));
   }
 
-  boolean isNeverLoaded(VerificationFinding finding) {
-    return finding.isMinor()
-        ? !AssetKind.of(archive.files(), finding.path())
-            .equals(Optional.of(AssetKind.STUB_WITH_CODE))
-        : finding.type() != FindingType.SHARED_DESTINATION
-            && findInstalledPath(finding.path()).filter(unloadedFiles::contains).isPresent();
+  /// Whether the finding is about a binary of a wheel that its source lacks. A file in `.dist-info`
+  /// never counts, because `METADATA` can start like a binary and still pass.
+  boolean isUncommittedBinary(VerificationFinding finding) {
+    String path = finding.path();
+    return archive.isWheel()
+        && archive.files().hasFile(path)
+        && archive.files().isMachineCode(path)
+        && !WheelPath.isInDistInfo(path)
+        && !finding.existsInReference();
   }
 
   /// Whether the commit's build settings exclude this module from the wheel. Returns false if
@@ -219,7 +233,10 @@ final class FileTracer {
         source.commit().orElseThrow().file().filename().equals(archive.fileName())
             ? source.differences().orElseThrow()
             : compareWithCommit(List.of());
-    return new Differences(listFindings(result), result.ruleNames());
+    Map<String, Trace> matches = new HashMap<>();
+    result.equalPaths().forEach(path -> matches.put(path, new Trace(Fact.EQUALS_COMMIT)));
+    result.ruleNames().forEach((path, rule) -> matches.put(path, Trace.ofRule(rule)));
+    return new Differences(listFindings(result), matches);
   }
 
   /// Returns the findings by path. For an sdist, this includes the files that seem to be unused.
@@ -233,8 +250,7 @@ final class FileTracer {
 
   private Map<String, VerificationFinding> byPath(Stream<VerificationFinding> findings) {
     return findings
-        // Ordinary build tools change the mode of a file, and add empty directories.
-        .filter(finding -> finding.type() != FindingType.EXECUTABLE_BIT)
+        // Ordinary build tools add empty directories.
         .filter(finding -> !finding.isMinor() || archive.files().hasFile(finding.path()))
         .collect(
             Collectors.toMap(

@@ -8,34 +8,52 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
-import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Compares each file that differs from its source with the same file in the old release. A wheel
 /// is compared with the old wheel, and an sdist with the old sdist.
 final class PreviousFiles {
+  /// A release job that changes no more lines of a committed file has stamped it, and has not
+  /// generated it. A replaced line counts twice.
+  private static final int MAX_STAMPED_LINES = 10;
+
+  /// Matches what varies between two stamps: a version number, a date or a commit ID.
+  private static final Pattern NUMBER_PATTERN = Pattern.compile("[a-f]*+\\d[\\w.+-]*+");
+
   private final FileTracer current;
   private final PreviousRelease previous;
   private final Supplier<Optional<FileTracer>> old;
+  private final Supplier<Optional<FileTracer>> beforeOld;
   private final Supplier<Boolean> hasSameCompilerInputs = new Lazy<>(this::compareCompilerInputs);
   private final Supplier<Set<String>> oldOmissions = new Lazy<>(this::listOldOmissions);
   private Optional<GeneratedData> generatedData = Optional.empty();
 
-  /// @param old supplies the old wheel or sdist; empty if it was deleted from the index, or was
-  ///   never checked
-  PreviousFiles(FileTracer current, PreviousRelease previous, Supplier<Optional<FileTracer>> old) {
+  /// @param tracerOf returns the wheel or sdist of an earlier release; empty if it was deleted from
+  ///   the index, or was never checked
+  PreviousFiles(
+      FileTracer current,
+      PreviousRelease previous,
+      Function<PreviousRelease, Optional<FileTracer>> tracerOf) {
     this.current = current;
     this.previous = previous;
-    this.old = new Lazy<>(old);
+    this.old =
+        new Lazy<>(
+            () -> Optional.of(previous).filter(PreviousRelease::isSettled).flatMap(tracerOf));
+    this.beforeOld = new Lazy<>(() -> previous.findEarlier().flatMap(tracerOf));
   }
 
+  /// Returns the old wheel or sdist. Returns empty if the update can inherit nothing, because that
+  /// file is gone, or the update's uploader may have forged it.
   Optional<FileTracer> old() {
     return old.get();
   }
@@ -51,17 +69,14 @@ final class PreviousFiles {
       facts.add(Fact.SOURCE_CHANGED);
     }
     String path = current.findInstalledPath(finding.path()).orElse(null);
-    // Treat a file as generated only if the old release is trustworthy. An uploader could make an
-    // old file look generated, by adding it to the old release shortly before the update, or by
-    // deleting the old sdist.
+    // By deleting the old sdist, an uploader could make an old file look generated.
     if (path == null
         || old().isEmpty()
         || !FileTracer.isAboutContent(finding)
-        || !previous.isSettled()
         || !previous.hasSource()) {
       return facts;
     }
-    if (wasGenerated(path)) {
+    if (findOldGenerated(path).filter(oldFinding -> allowsEdits(oldFinding, finding)).isPresent()) {
       facts.add(Fact.WAS_GENERATED);
       if (GeneratedData.canDoNothingNew(current.installed, old().orElseThrow().installed, path)) {
         facts.add(Fact.CAN_DO_NOTHING_NEW);
@@ -79,27 +94,29 @@ final class PreviousFiles {
   }
 
   private boolean equalsOld(VerificationFinding finding) {
+    FileTree before = old().map(files -> files.installed).orElse(null);
+    if (before == null) {
+      return false;
+    }
     if (!current.archive.files().hasFile(finding.path())) {
-      // The archive omits a file of its source. Accept that if there is no old release, or the old
-      // release omitted the file too.
+      // The archive omits a file of its source. Accept that if the old release omitted it too.
       String missingPath = toStablePath(current, finding);
-      return previous.version().isEmpty()
-          || oldOmissions.get().contains(missingPath)
+      return oldOmissions.get().contains(missingPath)
           // Also accept it if the old release lacked the file and no code can read it: it is in a
           // directory such as `tests/`, or the package has no `.py` file.
           || ((AuxiliaryFiles.isInAuxiliaryDirectory(missingPath)
                   || current.installed.paths().stream().noneMatch(file -> file.endsWith(".py")))
-              && old().filter(files -> !files.installed.hasFile(missingPath)).isPresent());
+              && !before.hasFile(missingPath));
     }
     String path = current.findInstalledPath(finding.path()).orElse("");
     if (WheelDeclarations.isDeclarationFile(current.archive, path)) {
       return findNewDeclarations(path).isEmpty();
     }
-    FileTree before =
-        old().map(files -> files.installed).filter(files -> files.hasFile(path)).orElse(null);
+    if (finding.type() == FindingType.EXECUTABLE_BIT) {
+      return before.hasFile(path) && before.isExecutable(path);
+    }
     FileTree after = current.installed;
-    return before != null
-        && previous.isSettled()
+    return before.hasFile(path)
         && (before.fingerprint(path).equalsIgnoringLineEndings(after.fingerprint(path))
             || (before.fingerprint(path).isText()
                 && before
@@ -149,15 +166,12 @@ final class PreviousFiles {
     String path = toStablePath(current, finding);
     if (WheelDeclarations.isDeclarationFile(current.archive, path)
         ? finding.type() == FindingType.NOT_CHECKED
-        : !finding.existsInPublished()) {
-      // There is no source file to compare: the file is omitted, or it holds requirements or entry
-      // points that a build script computes.
+        : !finding.existsInPublished() || finding.type() == FindingType.EXECUTABLE_BIT) {
+      // There is no content to compare: the file is omitted, differs only in its mode, or holds
+      // requirements or entry points that a build script computes.
       return false;
     }
-    FileTracer before = old().orElse(null);
-    if (before == null) {
-      return previous.version().isPresent();
-    }
+    FileTracer before = old().orElseThrow();
     if (current.archive.isWheel()
         && current.installed.hasFile(path)
         && current.installed.isMachineCode(path)
@@ -201,24 +215,55 @@ final class PreviousFiles {
         .isPresent();
   }
 
-  /// Whether the old release's file also differed from its commit without explanation. If asaman
-  /// built the old wheel, this applies only to files copied from the sdist, because the build
-  /// produced all the others.
-  private boolean wasGenerated(String path) {
+  /// Returns how the old release's file differed from its commit, if its release process generated
+  /// it.
+  ///
+  /// If only the closest commit was found, the real one may have vanished with its branch, so that
+  /// committed files look generated. The release before must then have generated the file too.
+  private Optional<VerificationFinding> findOldGenerated(String path) {
     FileTracer before = old().orElseThrow();
-    String member = before.installed.originalPaths().get(path);
-    return member != null
-        && before
-            .trace(member)
-            .finding()
-            .filter(FileTracer::isAboutContent)
-            // Ignore a file that no code loads. It passed without review, so an uploader could have
-            // planted it to make a later file look generated.
-            .filter(finding ->
-                !before.isNeverLoaded(finding)
-                    || (!before.archive.isWheel() && FileKind.of(path) != FileKind.MODULE))
-            .isPresent()
-        && (!before.isBuilt || before.findOriginal(member).isPresent());
+    boolean mayLackItsCommit =
+        before
+            .source
+            .commit()
+            .filter(commit ->
+                commit.has(ProblemReason.NO_COMMIT) && !commit.has(ProblemReason.GENERATED))
+            .isPresent();
+    return findGenerated(before, path)
+        .filter(_ ->
+            !mayLackItsCommit
+                || beforeOld.get().flatMap(files -> findGenerated(files, path)).isPresent());
+  }
+
+  /// Returns the unexplained difference of the file at an installed path. If asaman built the
+  /// wheel, only files copied from the sdist have one, because the build produced all the others.
+  private static Optional<VerificationFinding> findGenerated(FileTracer files, String path) {
+    return Optional.ofNullable(files.installed.originalPaths().get(path))
+        .filter(member -> !files.isBuilt || files.findOriginal(member).isPresent())
+        .flatMap(member -> files.trace(member).finding())
+        .filter(FileTracer::isAboutContent);
+  }
+
+  /// Whether the old release's difference excuses the new one. If the old release only stamped a
+  /// few lines of a committed file, the update may make only the same edits, with other numbers.
+  private static boolean allowsEdits(VerificationFinding oldFinding, VerificationFinding finding) {
+    List<String> oldEdits = listEdits(oldFinding);
+    List<String> edits = listEdits(finding);
+    return oldEdits.isEmpty()
+        || oldEdits.size() > MAX_STAMPED_LINES
+        || (!edits.isEmpty() && edits.size() <= oldEdits.size() && oldEdits.containsAll(edits));
+  }
+
+  /// Returns the changed lines of a committed text file, without their numbers.
+  private static List<String> listEdits(VerificationFinding finding) {
+    return VerificationFinding.toDiffLines(
+            finding.differences().stream()
+                .filter(difference -> difference.kind() == ArchiveDifference.Kind.TEXT)
+                .toList())
+        .stream()
+        .filter(line -> !line.startsWith(" ") && !line.startsWith("@@"))
+        .map(line -> NUMBER_PATTERN.matcher(line).replaceAll("0"))
+        .toList();
   }
 
   private GeneratedData generatedData() {
@@ -231,13 +276,13 @@ final class PreviousFiles {
                   before.findDifferences().values().stream()
                       .filter(finding -> !finding.existsInReference())
                       .flatMap(finding -> before.findInstalledPath(finding.path()).stream())
-                      .filter(this::wasGenerated)));
+                      .filter(path -> findOldGenerated(path).isPresent())));
     }
     return generatedData.orElseThrow();
   }
 
   /// Builds the old release's source. An old file that the build reproduces is then explained, so
-  /// [#wasGenerated] returns false for it.
+  /// it does not count as generated.
   void buildOldSource() throws InterruptedException {
     FileTracer before = old().orElseThrow();
     if (before.archive.isWheel()

@@ -33,7 +33,6 @@ import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
-import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -60,18 +59,33 @@ final class PreviousRelease {
   private final ReleaseArchives archives;
 
   PreviousRelease(PackageUpdate update, ReleaseArchives archives) {
+    this(update, archives, update.history().replaced(), update.release());
+  }
+
+  /// @param locked the project's release. Without one, a release before `successor` is picked
+  private PreviousRelease(
+      PackageUpdate update,
+      ReleaseArchives archives,
+      Optional<Replaced> locked,
+      Release successor) {
     this.update = update;
     this.archives = archives;
     this.resources = archives.resources();
-    this.replaced = update.history().replaced().or(this::findOnIndex);
+    this.replaced = locked.or(() -> findOnIndex(successor));
   }
 
-  /// Picks a previous release from the index, for a package that is new to the project. Skips the
-  /// files uploaded in the two weeks before the update, because an attacker may upload several
-  /// releases in a row, or add a file to an old one. If no file remains, picks the package's first
-  /// release.
-  private Optional<Replaced> findOnIndex() {
-    Release release = update.release();
+  /// Returns the latest release before this one that the update's uploader cannot have forged. It
+  /// is a second witness for a release that cannot be judged alone.
+  Optional<PreviousRelease> findEarlier() {
+    return Optional.of(new PreviousRelease(update, archives, Optional.empty(), release()))
+        .filter(PreviousRelease::isSettled);
+  }
+
+  /// Picks a release before `release` from the index, as for a package that is new to the project.
+  /// Skips the files uploaded in the two weeks before the update, because an attacker may upload
+  /// several releases in a row, or add a file to an old one. If no file remains, picks the
+  /// package's first release.
+  private Optional<Replaced> findOnIndex(Release release) {
     Function<DistributionFile, Version> versionOf =
         file -> file.version(release.name()).orElseThrow();
     List<DistributionFile> earlierFiles =
@@ -115,6 +129,12 @@ final class PreviousRelease {
   /// hashes, or it was uploaded at least two weeks before the update.
   boolean isSettled() {
     return replaced.filter(old -> old.hasHashes() || files().anyMatch(this::isSettled)).isPresent();
+  }
+
+  /// Whether the project pinned this release without hashes, and the update's uploader may have
+  /// replaced its files since.
+  boolean mayBeReplaced() {
+    return update.history().replaced().isPresent() && !isSettled();
   }
 
   /// Whether these repositories were declared before an attacker could have taken over the index
@@ -216,6 +236,14 @@ final class PreviousRelease {
   /// because the release was deleted from the index and no such comment says whether it had one.
   Optional<RepositoryClaims> repositories() {
     return repositories.get();
+  }
+
+  /// Whether [#repositories] tells what the release named when the project started to use it.
+  boolean knowsRepositories() {
+    return repositories()
+        .filter(
+            claims -> !mayBeReplaced() || (!claims.repositories().isEmpty() && confirms(claims)))
+        .isPresent();
   }
 
   private Optional<RepositoryClaims> loadRepositories() {
@@ -446,34 +474,23 @@ final class PreviousRelease {
         usesCommit,
         _ ->
             replaced.isEmpty()
-                || (usesCommit && hadBinaryThatTagLacks())
-                || Stream.<Supplier<Optional<SdistOrWheelWithGitBlobIds>>>of(
-                        this::openWheel, this::openPlatformWheel)
-                    .flatMap(wheel -> wheel.get().stream())
-                    .map(wheel ->
-                        source(usesCommit).orElseThrow().trace(wheel, /* isBuilt= */ false))
-                    .anyMatch(wheel ->
-                        wheel.archive.files().paths().stream()
-                            .filter(wheel.archive.files()::isMachineCode)
-                            .anyMatch(path -> wheel.trace(path).fact() == Fact.DIFFERS)));
+                || (hasUncommittedBinary(usesCommit)
+                    && (!mayBeReplaced()
+                        || findEarlier()
+                            .filter(earlier -> earlier.hasUncommittedBinary(usesCommit))
+                            .isPresent())));
   }
 
-  /// A fast path for [#hadMachineCode] that needs no sdist: whether the wheel's first binary is
-  /// absent from the tagged commit, judging by git object IDs.
-  private boolean hadBinaryThatTagLacks() {
-    Optional<SdistOrWheelWithGitBlobIds> archive =
-        openWheel().filter(SdistOrWheelWithGitBlobIds::isWheel);
-    Optional<String> binary =
-        archive.flatMap(wheel ->
-            wheel.files().paths().stream().filter(wheel.files()::isMachineCode).findFirst());
-    List<GitRemote> remotes = repositories().orElse(RepositoryClaims.NONE).remotes();
-    return binary.isPresent()
-        && remotes.size() == 1
-        && resources
-            .repositories()
-            .get()
-            .isMissingFromTag(
-                remotes.getFirst(), release(), archive.orElseThrow().files(), binary.get());
+  private boolean hasUncommittedBinary(boolean usesCommit) {
+    return Stream.<Supplier<Optional<SdistOrWheelWithGitBlobIds>>>of(
+            this::openWheel, this::openPlatformWheel)
+        .flatMap(wheel -> wheel.get().stream())
+        .map(wheel -> source(usesCommit).orElseThrow().trace(wheel, /* isBuilt= */ false))
+        .anyMatch(wheel ->
+            wheel.archive.files().paths().stream()
+                .filter(wheel.archive.files()::isMachineCode)
+                .flatMap(path -> wheel.trace(path).finding().stream())
+                .anyMatch(wheel::isUncommittedBinary));
   }
 
   /// Opens the locked platform-specific wheel that is most similar to the update, even if the

@@ -11,6 +11,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.proof.check.update.RepositorySelector.Basis;
@@ -65,9 +66,9 @@ record RepositoryChanges(
   }
 
   /// Whether the project has really moved to this repository: the commit is on a branch, declares
-  /// the project's name, and is newer than the previous release. It must also be tagged, attested
-  /// or declare this exact version, because the repository could be an outdated copy with one
-  /// recent commit.
+  /// the project's name, and is newer than the previous release. It must also have the project's
+  /// own tag, be attested or declare this exact version, because the repository could hold an
+  /// outdated copy, such as one that another project vendors.
   boolean continuesProject() throws InterruptedException {
     SourceRevision source =
         current.result().source().filter(found -> found.branch().isPresent()).orElse(null);
@@ -75,7 +76,12 @@ record RepositoryChanges(
         current.differences().filter(ComparisonResult::declaresProject).orElse(null);
     if (source == null
         || comparison == null
-        || (source.tag().isEmpty()
+        || (source
+                .tag()
+                .filter(tag ->
+                    new ReleaseGitTagMatcher(current.release())
+                        .isOwnTag(tag, source.subdirectory().isEmpty()))
+                .isEmpty()
             && source.urlSource() != RepositoryUrlSource.ATTESTATION
             && comparison
                 .declaredVersion()
@@ -187,7 +193,11 @@ record RepositoryChanges(
     Fact.HAS_NOTHING_TO_SEARCH.addIf(
         !current.has(ProblemReason.NO_COMMIT) && !current.has(ProblemReason.UNREADABLE), facts);
     Fact.OLD_HAD_SAME_PROBLEM.addIf(
-        previous.version().isPresent() && !problem.isUnanswered() && hadNoCommit(), facts);
+        previous.version().isPresent()
+            && !problem.isUnanswered()
+            && !previous.mayBeReplaced()
+            && hadNoCommit(),
+        facts);
     return Observation.of(problem, facts);
   }
 
@@ -239,7 +249,8 @@ record RepositoryChanges(
   }
 
   private boolean hadProblem(RepositoryProblem problem) {
-    return previous.compareWithCommit().filter(old -> old.has(problem.reason())).isPresent();
+    return !previous.mayBeReplaced()
+        && previous.compareWithCommit().filter(old -> old.has(problem.reason())).isPresent();
   }
 
   private boolean hasOtherVersion() {

@@ -123,18 +123,20 @@ final class RepositorySelector {
   private Selection selectAfterPrevious(
       RepositoryClaims declared, RepositoryClaims declaredByWheel) {
     Version version = previous.version().orElseThrow();
-    if (previous.repositories().isEmpty()) {
+    if (!previous.knowsRepositories()) {
+      String cause =
+          previous.repositories().isEmpty()
+              ? ", but the index no longer has its locked file"
+              : ", but it is recent and was locked without hashes";
       return declared.isEmpty()
           ? stop(
               declared,
               ProblemReason.NO_REPOSITORY,
-              "version "
-                  + version
-                  + " may have named one, but the index no longer has its locked file")
+              "version " + version + " may have named one" + cause)
           : stop(
               declared,
               ProblemReason.NEW_REPOSITORY,
-              version + " may have named another one, but the index no longer has its locked file");
+              version + " may have named another one" + cause);
     }
     RepositoryClaims expected = previous.repositories().orElseThrow();
     if (expected.repositories().isEmpty()) {
@@ -241,11 +243,21 @@ final class RepositorySelector {
         && !update.history().writesComment()
         && namesAny(declared, expected)
         && !namesAny(declaredByWheel, expected)
-        && (update.source().provenance().isPresent() || !previous.wheelClaims().isEmpty())
+        && !reliesOnSdistAsBefore()
         // The wheel's attestation can name the repository too.
         && resources.fetcher().index().listFilesUnfiltered(name).stream()
             .filter(file -> file.filename().equals(update.fileName()))
             .noneMatch(file -> namesAny(resources.claimReader().readClaims(name, file), expected));
+  }
+
+  /// Whether the old release's wheel named no repository either, and the next update can still read
+  /// the repository from this update's locked sdist.
+  private boolean reliesOnSdistAsBefore() {
+    return update.source().provenance().isEmpty()
+        && (update.lockedHashes().isEmpty()
+            || update.source().mayHaveAnyHash(update.lockedHashes()))
+        && previous.openWheel().isPresent()
+        && previous.wheelClaims().isEmpty();
   }
 
   private boolean namesAny(RepositoryClaims claims, RepositoryClaims expected) {

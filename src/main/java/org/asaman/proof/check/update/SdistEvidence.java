@@ -60,7 +60,7 @@ final class SdistEvidence {
             new PreviousFiles(
                 sdist(),
                 previous,
-                () -> previous.source(/* usesCommit= */ true).flatMap(ReleaseSource::sdist)));
+                old -> old.source(/* usesCommit= */ true).flatMap(ReleaseSource::sdist)));
     this.compilerInputs =
         new Lazy<>(() -> new CompilerInputFinder(wheel, previous, previousFiles.get()));
     this.hasMachineCode =
@@ -109,8 +109,7 @@ final class SdistEvidence {
   /// Returns the facts on the differing files in the sdist of a published wheel. asaman cannot know
   /// which files the publisher's build read, so it judges each file by its name.
   ///
-  /// @param wheelFiles the facts on the wheel's files. An sdist file that the wheel has a copy of
-  ///   is not described again
+  /// @param wheelFiles the facts on the wheel's files
   List<Observation> describe(List<Observation> wheelFiles) {
     SdistUse use = update.ignoresSdist() ? SdistUse.NONE : update.otherFiles().sdistUse();
     List<VerificationFinding> findings =
@@ -141,25 +140,26 @@ final class SdistEvidence {
     for (VerificationFinding finding : findings) {
       String path = finding.path();
       boolean isInput = inputs.contains(path);
-      if (isInput
-          || (use != SdistUse.NONE
-              && !(originals.contains(path) && FileTracer.isAboutContent(finding)))) {
-        Set<Fact> facts = EnumSet.of(Fact.DIFFERS);
-        Fact.SDIST_IS_SPARE.addIf(use == SdistUse.SPARE, facts);
-        Fact.BESIDE_MACHINE_CODE.addIf(isBesideMachineCode, facts);
-        Fact.UNUSED_SDIST_FILE.addIf(!isInput && !mayRunOrBeInstalled(path, reportedPaths), facts);
-        Fact.ADDED_COMPILER_INPUT.addIf(
-            isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path),
-            facts);
-        Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
-        // Compare with the old sdist, except for a compiler input if the old release compiled
-        // nothing: that file was then never checked.
-        if (FileTable.TABLE.findRow(facts).outcome() != Outcome.PASSED
-            && (!isInput || compilerInputs.get().wasCompiled())) {
-          facts.addAll(previousFiles.get().describe(finding));
-        }
-        files.add(toFile(finding, facts));
+      if (!isInput && use == SdistUse.NONE) {
+        // The lock does not allow the sdist, or it is checked in full as an archive of its own.
+        continue;
       }
+      Set<Fact> facts = EnumSet.of(Fact.DIFFERS);
+      Fact.IS_COPIED_TO_WHEEL.addIf(
+          !isInput && originals.contains(path) && FileTracer.isAboutContent(finding), facts);
+      Fact.SDIST_IS_SPARE.addIf(use == SdistUse.SPARE, facts);
+      Fact.BESIDE_MACHINE_CODE.addIf(isBesideMachineCode, facts);
+      Fact.UNUSED_SDIST_FILE.addIf(!isInput && !mayRunOrBeInstalled(path, reportedPaths), facts);
+      Fact.ADDED_COMPILER_INPUT.addIf(
+          isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path), facts);
+      Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
+      // Compare with the old sdist, except for a compiler input if the old release compiled
+      // nothing: that file was then never checked.
+      if (FileTable.TABLE.findRow(facts).outcome() != Outcome.PASSED
+          && (!isInput || compilerInputs.get().wasCompiled())) {
+        facts.addAll(previousFiles.get().describe(finding));
+      }
+      files.add(toFile(finding, facts));
     }
     return files;
   }

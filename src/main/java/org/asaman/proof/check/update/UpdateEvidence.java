@@ -46,8 +46,7 @@ final class UpdateEvidence {
     this.previous = previous;
     this.source = tracer.source;
     this.tracer = tracer;
-    this.previousFiles =
-        new PreviousFiles(tracer, previous, () -> previous.trace(source.hasCommit()));
+    this.previousFiles = new PreviousFiles(tracer, previous, old -> old.trace(source.hasCommit()));
 
     this.sdist = new SdistEvidence(update, tracer, previous);
     this.unreadableModules = unreadableModules;
@@ -135,8 +134,7 @@ final class UpdateEvidence {
 
   private void describeDifference(VerificationFinding finding, Set<Fact> facts) {
     String path = finding.path();
-    boolean isBinary =
-        tracer.archive.isWheel() && isMachineCode(path) && !finding.existsInReference();
+    boolean isBinary = tracer.isUncommittedBinary(finding);
     // Skip the slow comparison with the old release's commit for a binary that has changed.
     if (!isBinary
         || !FileTracer.isAboutContent(finding)
@@ -153,7 +151,6 @@ final class UpdateEvidence {
     Fact.HIDES_MODULE.addIf(
         tracer.hidesModule(path) && !(isBinary && isKnownExtension(finding)), facts);
     Fact.IN_UNREAD_SUBMODULE.addIf(sdist.mayBeFromUnreadSubmodule(path), facts);
-    Fact.NEVER_LOADED.addIf(tracer.isNeverLoaded(finding), facts);
   }
 
   private boolean isMachineCode(String path) {

@@ -12,10 +12,10 @@ import static org.asaman.proof.result.Fact.HAD_MACHINE_CODE;
 import static org.asaman.proof.result.Fact.HAS_NO_EFFECT;
 import static org.asaman.proof.result.Fact.HIDES_MODULE;
 import static org.asaman.proof.result.Fact.IN_UNREAD_SUBMODULE;
+import static org.asaman.proof.result.Fact.IS_COPIED_TO_WHEEL;
 import static org.asaman.proof.result.Fact.LIKE_GENERATED_FILES;
 import static org.asaman.proof.result.Fact.MACHINE_CODE;
 import static org.asaman.proof.result.Fact.MEETS_RULE;
-import static org.asaman.proof.result.Fact.NEVER_LOADED;
 import static org.asaman.proof.result.Fact.NEW_STARTUP_FILE;
 import static org.asaman.proof.result.Fact.PATCHED;
 import static org.asaman.proof.result.Fact.SDIST_IS_SPARE;
@@ -38,8 +38,7 @@ public final class FileTable {
   public static final Table TABLE =
       Table.of(
           // These rows apply even to a file that equals the commit, because an attacker with push
-          // access
-          // can commit malicious files.
+          // access can commit malicious files.
           stop(Reason.TRIPWIRE, SETS_OFF_TRIPWIRE),
           pass(Reason.PATCH, PATCHED),
           stop(Reason.STARTUP_FILE, NEW_STARTUP_FILE),
@@ -54,6 +53,7 @@ public final class FileTable {
           pass(Reason.NO_EFFECT, HAS_NO_EFFECT),
 
           // The file differs from its source, but nothing new gets installed.
+          pass(Reason.IN_WHEEL, IS_COPIED_TO_WHEEL),
           pass(Reason.NOT_BUILT, UNUSED_SDIST_FILE, SDIST_IS_SPARE),
           stop(Reason.HIDES_MODULE, HIDES_MODULE),
           pass(Reason.UNCHANGED, EQUALS_OLD).unless(SOURCE_CHANGED),
@@ -64,16 +64,12 @@ public final class FileTable {
           unchecked(Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
           // The commit seems to lack the files of an unread submodule. Match them here, so that the
-          // rows
-          // below do not treat them as generated.
+          // rows below do not treat them as generated.
           stop(Reason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
-          // asaman cannot check the file, but tolerates it because the old release had one like it,
-          // or
-          // because no code loads it.
+          // asaman cannot check the file, but tolerates it because the old release had one like it.
           unchecked(
               Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, ADDED_COMPILER_INPUT, WAS_GENERATED),
-          unchecked(Reason.NEVER_LOADED, NEVER_LOADED),
           unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED),
           unchecked(Reason.NEW_GENERATED, LIKE_GENERATED_FILES).ifStrict(Outcome.STOPPED));
 

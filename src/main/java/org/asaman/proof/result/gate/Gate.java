@@ -57,10 +57,6 @@ public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver>
     files.forEach(file -> verdicts.add(decide(FileTable.TABLE, file, keys)));
 
     Set<Fact> summary = EnumSet.noneOf(Fact.class);
-    Fact.EVERY_FILE_PASSES.addIf(
-        !files.isEmpty()
-            && verdicts.stream().allMatch(file -> file.row().outcome() == Outcome.PASSED),
-        summary);
     Fact.NO_FILE_IS_UNCHECKED.addIf(
         verdicts.stream()
             .noneMatch(file ->

@@ -22,11 +22,12 @@ public enum Reason {
   GENERATED,
   NEW_GENERATED,
   PATTERN,
-  NEVER_LOADED,
+
   ACCEPTED,
   PATCH,
   UNCHANGED,
   NOT_BUILT,
+  IN_WHEEL,
   NO_EFFECT,
   BUILT,
   RULE,
@@ -56,6 +57,11 @@ public enum Reason {
   /// Returns true if the reason is that the publisher's release process generates the file.
   public boolean isGenerated() {
     return this == GENERATED || this == NEW_GENERATED;
+  }
+
+  /// Returns true if a file with this reason can stop a run that builds the sdist, or is strict.
+  public boolean mayStopAnotherRun() {
+    return isGenerated() || this == NOT_BUILT || this == MACHINE_CODE_SOURCE;
   }
 
   @Override

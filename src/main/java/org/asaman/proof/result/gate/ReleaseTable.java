@@ -6,7 +6,6 @@ import static org.asaman.proof.result.Fact.CHECK_FAILED;
 import static org.asaman.proof.result.Fact.CHECK_IS_POSTPONED;
 import static org.asaman.proof.result.Fact.COMMIT_HAS_OTHER_VERSION;
 import static org.asaman.proof.result.Fact.CONFIGURED_REPOSITORY_IS_GONE;
-import static org.asaman.proof.result.Fact.EVERY_FILE_PASSES;
 import static org.asaman.proof.result.Fact.FETCH_FAILED;
 import static org.asaman.proof.result.Fact.HAS_COMMIT;
 import static org.asaman.proof.result.Fact.HAS_DOUBTFUL_COMMIT;
@@ -78,7 +77,6 @@ public final class ReleaseTable {
           stop(Reason.LOST_SDIST, LOST_SDIST),
           pass(Reason.COMMIT, LOST_ATTESTATION, NO_FILE_IS_UNCHECKED),
           stop(Reason.LOST_ATTESTATION, LOST_ATTESTATION),
-          pass(Reason.COMMIT, CHANGES_INDEX, EVERY_FILE_PASSES),
           stop(Reason.OTHER_INDEX, CHANGES_INDEX),
           stop(Reason.HIDDEN_REQUIREMENT, HAS_HIDDEN_REQUIREMENT));
 

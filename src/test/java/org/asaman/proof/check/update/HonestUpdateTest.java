@@ -11,7 +11,6 @@ import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.Reason;
 import org.asaman.proof.result.gate.Verdict;
 import org.junit.jupiter.api.AfterEach;
@@ -149,18 +148,82 @@ final class HonestUpdateTest {
     assertThat(check(demo.release("1.3"), fixed("1.1").upload())).isEqualTo("stopped: module.py");
   }
 
+  private Upload packaged(String version) {
+    return demo.release(version).append("pkg/__init__.py", "").withWheelFile("pkg/__init__.py", "");
+  }
+
+  private static Upload addToBoth(Upload upload, String path, String text) {
+    return upload.replace(path, text).withWheelFile(path, text);
+  }
+
   @Test
-  void notesManualPageButNoOtherData() throws Exception {
-    Upload old = demo.publish("1.0");
+  void excusesNoUncommittedFileByItsName() throws Exception {
+    Upload old = packaged("1.0").commitTo(REAL).upload();
     Upload update =
-        demo.release("1.1")
+        packaged("1.1")
             .commitTo(REAL)
-            .withWheelFile("demo-1.1.data/data/share/man/man1/demo.1", ".TH DEMO 1\n")
-            .withWheelFile("man/man1/demo.1", ".TH DEMO 1\n");
-    assertThat(check(update, old)).isEqualTo("stopped: man/man1/demo.1");
-    assertThat(UpdateCheckFixture.listStops(result).findings())
-        .filteredOn(VerificationFinding::isMinor)
-        .hasSize(1);
+            .withWheelFile("pkg/include/Python.h", "int marker;\n")
+            .withWheelFile("demo-1.1.data/data/share/man/man1/demo.1", ".TH DEMO 1\n");
+    assertThat(check(addToBoth(update, "pkg/x.egg-info/metadata.json", "{}"), old).split(" "))
+        .containsExactlyInAnyOrder(
+            "stopped:",
+            "pkg/include/Python.h",
+            "demo-1.1.data/data/share/man/man1/demo.1",
+            "pkg/x.egg-info/metadata.json");
+    assertThat(result.sourceDiffers()).isTrue();
+  }
+
+  private Upload stamped(String version, String body) throws Exception {
+    return packaged(version)
+        .append("pkg/a.py", "STAMP = 'dev'\nA = 42\n")
+        .commitTo(REAL)
+        .withWheelFile("pkg/a.py", "STAMP = '" + version + "'\n" + body);
+  }
+
+  @Test
+  void oldStampExcusesOnlyANewStamp() throws Exception {
+    Upload old = stamped("1.0", "A = 42\n").upload();
+    assertThat(check(stamped("1.1", "A = 42\n"), old)).isEqualTo(REAL);
+    assertThat(check(stamped("1.2", "A = 43\n"), old)).isEqualTo("stopped: pkg/a.py");
+    assertThat(check(stamped("1.3", "A = 42\nA = 43\n"), old)).isEqualTo("stopped: pkg/a.py");
+  }
+
+  private Upload untaggedWithTable(String version) throws Exception {
+    return addToBoth(commitUntagged(packaged(version)), "pkg/table.py", "A = " + version + "\n");
+  }
+
+  @Test
+  void releaseWithoutAnExactCommitExcusesOnlyWhatTheOneBeforeGeneratedToo() throws Exception {
+    packaged("1.0").commitTo(REAL).upload();
+    // This release looks like one whose branch was deleted.
+    Upload old = untaggedWithTable("1.1").upload();
+    Upload update = untaggedWithTable("1.2");
+    assertThat(check(update, old)).endsWith(" pkg/table.py");
+    assertThat(check(untaggedWithTable("1.3"), update)).isEqualTo(REAL);
+  }
+
+  private Upload withScript(String version) throws Exception {
+    return addToBoth(packaged(version), "pkg/hook", "#!/bin/sh\necho " + version + "\n")
+        .commitTo(REAL);
+  }
+
+  @Test
+  void stopsAProgramOnlyWhenItBecomesExecutable() throws Exception {
+    Upload old = withScript("1.0").upload();
+    Upload update = withScript("1.1").withExecutableInWheel("pkg/hook");
+    assertThat(check(update, old)).isEqualTo("stopped: pkg/hook");
+    assertThat(check(withScript("1.2").withExecutableInWheel("pkg/hook"), update)).isEqualTo(REAL);
+  }
+
+  @Test
+  void oldMetadataThatLooksLikeABinaryExcusesNoMachineCode() throws Exception {
+    Upload old =
+        demo.release("1.0")
+            .commitTo(REAL)
+            .withWheelFile("demo-1.0.dist-info/NOTES", BINARY)
+            .upload();
+    assertThat(check(demo.release("1.1").commitTo(REAL).withWheelFile("_fast.so", BINARY), old))
+        .isEqualTo("stopped: _fast.so");
   }
 
   @Test

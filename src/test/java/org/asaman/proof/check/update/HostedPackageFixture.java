@@ -1,11 +1,15 @@
 package org.asaman.proof.check.update;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,6 +95,7 @@ public final class HostedPackageFixture implements AutoCloseable {
     private final Map<String, String> files = new TreeMap<>();
     private final Map<String, Object> fields = new HashMap<>(Map.of("core-metadata", false));
     private final Map<String, String> wheelFiles = new TreeMap<>();
+    private final List<String> executables = new ArrayList<>();
     private String url = REAL;
     private String wheelUrl = REAL;
     private String requirements = "";
@@ -176,6 +181,11 @@ public final class HostedPackageFixture implements AutoCloseable {
       return this;
     }
 
+    public Upload withExecutableInWheel(String path) {
+      executables.add(path);
+      return this;
+    }
+
     public Upload withMarker() {
       return append("module.py", MARKER);
     }
@@ -211,6 +221,13 @@ public final class HostedPackageFixture implements AutoCloseable {
                           Stream.of(Map.entry("module.py", files.get("module.py"))),
                           wheelFiles.entrySet().stream())
                       .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+      for (String path : executables) {
+        try (FileSystem zip =
+            FileSystems.newFileSystem(wheel, Map.of("enablePosixFileAttributes", true))) {
+          Files.setPosixFilePermissions(
+              zip.getPath(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+      }
       uploads.put(wheel, fields);
       addToIndex(wheel, fields);
       return this;

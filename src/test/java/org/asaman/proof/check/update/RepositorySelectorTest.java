@@ -177,6 +177,68 @@ final class RepositorySelectorTest {
   }
 
   @Test
+  void stopsAMoveToACopyThatHasOnlyAnotherProjectsTag() throws Exception {
+    Upload old = demo.publish("1.0");
+    Upload update =
+        demo.release("2.0")
+            .replace("pyproject.toml", "[project]\nname = 'demo'\ndynamic = ['version']\n")
+            .commitTo(OTHER)
+            .naming(OTHER)
+            .upload();
+    Files.createDirectories(demo.hostDirectory.resolve("team/other/third_party/demo"));
+    demo.host.git(
+        "team/other",
+        "mv",
+        "pyproject.toml",
+        "backend",
+        "demo.py",
+        "module.py",
+        "third_party/demo");
+    demo.host.commit("team/other", Map.of("pyproject.toml", "[project]\nname = 'other'\n"));
+    demo.host.git("team/other", "tag", "-f", "v2.0");
+    assertThat(check(update, locked(old))).startsWith(MOVED);
+
+    demo.host.git("team/other", "tag", "demo-2.0");
+    assertThat(check(update, locked(old))).doesNotStartWith(MOVED);
+  }
+
+  @Test
+  void stopsAWheelThatDropsTheUrlAlthoughTheOldWheelIsGone() throws Exception {
+    Upload old = demo.publish("1.0");
+    demo.delete(old.wheel);
+    assertThat(check(demo.release("1.1").commitTo(REAL).wheelNaming("").upload(), locked(old)))
+        .isEqualTo(MOVED);
+  }
+
+  @Test
+  void recentReleaseWithoutHashesExcusesNothingAlone() throws Exception {
+    String binary = "\u007fELF\2\1\1" + "\0".repeat(99);
+    Upload old = demo.release("1.0").naming("").withWheelFile("a.so", binary).recent().upload();
+    Upload update =
+        demo.release("1.1").naming("").withWheelFile("a.so", binary + 1).recent().upload();
+    PackageHistory unhashed =
+        PackageHistory.withoutComments(Optional.of(Replaced.ofLock(old.release(), List.of())));
+    assertThat(check(update, locked(old))).isEqualTo("unchecked: no-repository");
+    assertThat(check(update, unhashed)).isEqualTo("stopped: no-repository a.so");
+
+    demo.release("0.9").naming("").withWheelFile("a.so", binary).upload();
+    assertThat(check(update, unhashed)).isEqualTo("stopped: no-repository");
+  }
+
+  @Test
+  void firstReleaseMayOmitNoModule() throws Exception {
+    Upload first =
+        demo.release("1.0")
+            .replace(
+                "pyproject.toml",
+                "[build-system]\nrequires = ['hatchling']\nbuild-backend = 'hatchling.build'\n[project]\nname = 'demo'\nversion = '1.0'\n[tool.hatch.build.targets.wheel]\ninclude = ['demo.py', 'module.py', 'fix.py']\n")
+            .append("fix.py", "A = 1\n")
+            .commitTo(REAL)
+            .upload();
+    assertThat(check(first, NEW_PACKAGE)).isEqualTo("stopped: fix.py");
+  }
+
+  @Test
   void stopsAMoveToACommitOnNoBranch() throws Exception {
     Upload old = demo.publish("1.0");
     demo.host.commit("team/other", Map.of("README", ""));

@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.gate.Table.Row;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +35,7 @@ final class TableTest {
       passed rule: MEETS_RULE
       passed built: BUILT_FROM_COMMIT
       passed no-effect: HAS_NO_EFFECT
+      passed in-wheel: DIFFERS IS_COPIED_TO_WHEEL
       passed not-built: DIFFERS UNUSED_SDIST_FILE SDIST_IS_SPARE
       stopped unexplained: DIFFERS UNUSED_SDIST_FILE
       stopped unexplained: DIFFERS SDIST_IS_SPARE
@@ -52,7 +52,6 @@ final class TableTest {
       stopped unexplained: DIFFERS ADDED_COMPILER_INPUT WAS_GENERATED
       stopped unexplained: DIFFERS BESIDE_MACHINE_CODE WAS_GENERATED
       stopped unexplained: DIFFERS BESIDE_MACHINE_CODE ADDED_COMPILER_INPUT
-      unchecked never-loaded: DIFFERS NEVER_LOADED WAS_GENERATED CAN_DO_NOTHING_NEW
       unchecked generated: DIFFERS WAS_GENERATED CAN_DO_NOTHING_NEW
       stopped unexplained: DIFFERS CAN_DO_NOTHING_NEW
       unchecked new-generated: DIFFERS LIKE_GENERATED_FILES
@@ -67,7 +66,7 @@ final class TableTest {
       stopped unreadable: FETCH_FAILED
       stopped unreadable: SOURCE_IS_GONE
       unchecked unreadable: WAS_NOT_READ
-      stopped other-repository: CHANGES_REPOSITORY EVERY_FILE_PASSES
+      stopped other-repository: CHANGES_REPOSITORY NO_FILE_IS_UNCHECKED
       unchecked unconfirmed-repository: UNCONFIRMED_REPOSITORY
       stopped no-commit: HAS_NO_COMMIT CONFIGURED_REPOSITORY_IS_GONE OLD_HAD_SAME_PROBLEM
       unchecked no-commit: HAS_NO_COMMIT IS_FIRST_RELEASE HAS_NOTHING_TO_SEARCH
@@ -80,7 +79,7 @@ final class TableTest {
       passed commit: HAS_INEXACT_COMMIT OLD_HAD_SAME_PROBLEM
       stopped no-commit: HAS_INEXACT_COMMIT
       stopped doubtful-commit: HAS_DOUBTFUL_COMMIT NO_FILE_IS_UNEXPLAINED
-      stopped older-commit: HAS_OLDER_COMMIT EVERY_FILE_PASSES
+      stopped older-commit: HAS_OLDER_COMMIT NO_FILE_IS_UNCHECKED
       passed commit: HAS_COMMIT
       unchecked missing-file: HAS_NO_FILE HAS_PUBLISHED_MACHINE_CODE
       stopped missing-file: HAS_NO_FILE
@@ -89,9 +88,8 @@ final class TableTest {
       stopped lost-sdist: LOST_SDIST HAS_PUBLISHED_MACHINE_CODE
       passed commit: LOST_ATTESTATION NO_FILE_IS_UNCHECKED
       stopped lost-attestation: LOST_ATTESTATION
-      passed commit: CHANGES_INDEX EVERY_FILE_PASSES
       stopped other-index: CHANGES_INDEX NO_FILE_IS_UNCHECKED
-      stopped hidden-requirement: HAS_HIDDEN_REQUIREMENT EVERY_FILE_PASSES
+      stopped hidden-requirement: HAS_HIDDEN_REQUIREMENT NO_FILE_IS_UNCHECKED
       """;
 
   private static final String WHEELS =
@@ -180,11 +178,18 @@ final class TableTest {
     return facts.stream().filter(fact -> fact != removed).collect(Collectors.toSet());
   }
 
-  @Test
-  void hasTheRowsOfTheManualInTheSameOrder() throws IOException {
+  static Stream<Arguments> documentedTables() {
+    return Stream.of(
+        Arguments.argumentSet("files", FileTable.TABLE, "The file"),
+        Arguments.argumentSet("releases", ReleaseTable.TABLE, "The release"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("documentedTables")
+  void hasTheRowsOfTheManualInTheSameOrder(Table table, String heading) throws IOException {
     String section =
         Files.readString(Path.of("docs/concepts/updates.md"))
-            .split("\\| The file \\|", 2)[1]
+            .split("\\| " + heading + " \\|", 2)[1]
             .split("\n\n", 2)[0];
     List<String> documented =
         Pattern.compile("(?m)\\| `(\\w+)`([^|]*) \\| `([\\w-]+)` \\|$")
@@ -195,10 +200,14 @@ final class TableTest {
 
     assertThat(documented)
         .isEqualTo(
-            FileTable.TABLE.rows().stream()
+            table.rows().stream()
                 .map(row ->
                     format(row)
-                        + (row.outcome() == row.strictOutcome() ? "" : ", stops with `--strict`"))
+                        + (row.outcome() == row.strictOutcome()
+                            ? ""
+                            : row.strictOutcome() == Outcome.ERROR
+                                ? ", fails with `--strict`"
+                                : ", stops with `--strict`"))
                 .toList());
   }
 }
