@@ -47,8 +47,7 @@ public enum Fact {
   IN_UNREAD_SUBMODULE,
   /// The file is in the sdist, and the wheel has a copy of it, which gets a verdict of its own.
   IS_COPIED_TO_WHEEL,
-  /// The file is in the sdist but not in the commit, and looks like a compiler input.
-  ADDED_COMPILER_INPUT,
+
   /// The file is in the sdist, and is neither part of a package nor a build script or compiler
   /// input.
   UNUSED_SDIST_FILE,
@@ -74,9 +73,6 @@ public enum Fact {
   /// The file is data of the same kind as in the old release, or a module that uses no import,
   /// builtin or attribute that its old version did not use.
   CAN_DO_NOTHING_NEW,
-  /// The file is new data or a new asset, in a directory where the old release had generated files
-  /// of the same kind.
-  LIKE_GENERATED_FILES,
 
   // The code host of a release.
   /// The code host did not answer, even after retries.
@@ -108,7 +104,7 @@ public enum Fact {
   HAS_DOUBTFUL_COMMIT,
   /// The commit is older than that of the old release, or may be.
   HAS_OLDER_COMMIT,
-  /// The old release had the same problem with its own repository or commit.
+  /// The old release had no commit either.
   OLD_HAD_SAME_PROBLEM,
 
   // The archives and the metadata of a release.
@@ -133,7 +129,7 @@ public enum Fact {
 
   /// Every file passes or stops, so that none gets installed unread.
   NO_FILE_IS_UNCHECKED,
-  /// No file stops for a difference from its source.
+  /// No file stops for a difference from its source that the user has not accepted.
   NO_FILE_IS_UNEXPLAINED,
   HAS_PUBLISHED_MACHINE_CODE,
 

@@ -154,8 +154,7 @@ enum AssetKind {
   }
 
   /// Whether a file of this kind can do everything that one of kind `other` can. For example, an
-  /// update may add an image to a directory of generated scripts, but not a script to a directory
-  /// of images.
+  /// update may turn an SVG image with a script into one without, but not the reverse.
   boolean covers(AssetKind other) {
     return this == other
         || switch (this) {

@@ -11,6 +11,7 @@ import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.FileTable;
+import org.asaman.proof.result.gate.Reason;
 
 /// Adds source excerpts to the files of an update that a report may quote.
 ///
@@ -36,7 +37,7 @@ record FileExcerpts(PackageUpdate update, FileTracer tracer) {
   /// Returns a minor finding for each generated file, so that reports can name it.
   List<VerificationFinding> listNotes(List<Observation> files) {
     return attach(
-            files.stream().filter(file -> FileTable.findRow(file).reason().isGenerated()),
+            files.stream().filter(file -> FileTable.findRow(file).reason() == Reason.GENERATED),
             VerificationFinding::asMinor)
         .distinct()
         .toList();

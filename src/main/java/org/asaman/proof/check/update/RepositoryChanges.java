@@ -145,7 +145,7 @@ record RepositoryChanges(
         return Optional.empty();
       }
     }
-    Fact.OLD_HAD_SAME_PROBLEM.addIf(hadProblem(problem), facts);
+
     return Optional.of(Observation.of(problem, facts));
   }
 
@@ -246,11 +246,6 @@ record RepositoryChanges(
         .change()
         .filter(problem -> problem.reason() == ProblemReason.UNREADABLE)
         .isPresent();
-  }
-
-  private boolean hadProblem(RepositoryProblem problem) {
-    return !previous.mayBeReplaced()
-        && previous.compareWithCommit().filter(old -> old.has(problem.reason())).isPresent();
   }
 
   private boolean hasOtherVersion() {

@@ -150,8 +150,6 @@ final class SdistEvidence {
       Fact.SDIST_IS_SPARE.addIf(use == SdistUse.SPARE, facts);
       Fact.BESIDE_MACHINE_CODE.addIf(isBesideMachineCode, facts);
       Fact.UNUSED_SDIST_FILE.addIf(!isInput && !mayRunOrBeInstalled(path, reportedPaths), facts);
-      Fact.ADDED_COMPILER_INPUT.addIf(
-          isInput && !finding.existsInReference() && !sdist().installed.isMachineCode(path), facts);
       Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
       // Compare with the old sdist, except for a compiler input if the old release compiled
       // nothing: that file was then never checked.

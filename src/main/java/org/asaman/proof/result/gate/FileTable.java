@@ -1,6 +1,5 @@
 package org.asaman.proof.result.gate;
 
-import static org.asaman.proof.result.Fact.ADDED_COMPILER_INPUT;
 import static org.asaman.proof.result.Fact.BESIDE_MACHINE_CODE;
 import static org.asaman.proof.result.Fact.BUILT_FROM_COMMIT;
 import static org.asaman.proof.result.Fact.CAN_DO_NOTHING_NEW;
@@ -13,7 +12,6 @@ import static org.asaman.proof.result.Fact.HAS_NO_EFFECT;
 import static org.asaman.proof.result.Fact.HIDES_MODULE;
 import static org.asaman.proof.result.Fact.IN_UNREAD_SUBMODULE;
 import static org.asaman.proof.result.Fact.IS_COPIED_TO_WHEEL;
-import static org.asaman.proof.result.Fact.LIKE_GENERATED_FILES;
 import static org.asaman.proof.result.Fact.MACHINE_CODE;
 import static org.asaman.proof.result.Fact.MEETS_RULE;
 import static org.asaman.proof.result.Fact.NEW_STARTUP_FILE;
@@ -64,14 +62,12 @@ public final class FileTable {
           unchecked(Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
           // The commit seems to lack the files of an unread submodule. Match them here, so that the
-          // rows below do not treat them as generated.
+          // row below does not treat them as generated.
           stop(Reason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
           // asaman cannot check the file, but tolerates it because the old release had one like it.
-          unchecked(
-              Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, ADDED_COMPILER_INPUT, WAS_GENERATED),
-          unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED),
-          unchecked(Reason.NEW_GENERATED, LIKE_GENERATED_FILES).ifStrict(Outcome.STOPPED));
+
+          unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED));
 
   private FileTable() {}
 

@@ -64,8 +64,10 @@ public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver>
         summary);
     Fact.NO_FILE_IS_UNEXPLAINED.addIf(
         verdicts.stream()
-            .noneMatch(
-                file -> file.row().outcome().fails() && file.observation().has(Fact.DIFFERS)),
+            .noneMatch(file ->
+                file.row().outcome().fails()
+                    && file.fails()
+                    && file.observation().has(Fact.DIFFERS)),
         summary);
     Fact.HAS_PUBLISHED_MACHINE_CODE.addIf(FileTable.hasMachineCode(files), summary);
 

@@ -20,7 +20,6 @@ public enum Reason {
   MACHINE_CODE_SOURCE,
   UNREADABLE_MODULE,
   GENERATED,
-  NEW_GENERATED,
   PATTERN,
 
   ACCEPTED,
@@ -54,14 +53,9 @@ public enum Reason {
   NEW_CAPABILITY,
   NOT_REVIEWED;
 
-  /// Returns true if the reason is that the publisher's release process generates the file.
-  public boolean isGenerated() {
-    return this == GENERATED || this == NEW_GENERATED;
-  }
-
   /// Returns true if a file with this reason can stop a run that builds the sdist, or is strict.
   public boolean mayStopAnotherRun() {
-    return isGenerated() || this == NOT_BUILT || this == MACHINE_CODE_SOURCE;
+    return this == GENERATED || this == NOT_BUILT || this == MACHINE_CODE_SOURCE;
   }
 
   @Override

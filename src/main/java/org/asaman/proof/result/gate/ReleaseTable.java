@@ -61,7 +61,6 @@ public final class ReleaseTable {
           // The commit is not beyond doubt. Its files still get their own verdicts.
           stop(Reason.NO_COMMIT, COMMIT_HAS_OTHER_VERSION),
           pass(Reason.COMMIT, HAS_INEXACT_COMMIT, NO_FILE_IS_UNEXPLAINED),
-          pass(Reason.COMMIT, OLD_HAD_SAME_PROBLEM),
           stop(Reason.NO_COMMIT, HAS_INEXACT_COMMIT),
           stop(Reason.DOUBTFUL_COMMIT, HAS_DOUBTFUL_COMMIT),
           stop(Reason.OLDER_COMMIT, HAS_OLDER_COMMIT),

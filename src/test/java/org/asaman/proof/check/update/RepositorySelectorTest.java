@@ -524,7 +524,7 @@ final class RepositorySelectorTest {
 
     Upload marked = untag(demo.release("1.2").commitTo(REAL).withMarker());
     assertThat(check(marked, locked(old))).isEqualTo("stopped: no-commit module.py");
-    assertThat(check(marked, locked(inexact))).isEqualTo(HAS_MARKER);
+
     assertThat(check(demo.release("1.3").upload(), locked(old))).isEqualTo(REAL);
   }
 
@@ -590,13 +590,13 @@ final class RepositorySelectorTest {
   void oldReleaseExcusesNoAssetWithoutItsCommitAndItsWheel() throws Exception {
     Upload old = demo.release("1.0").commitTo(REAL).withWheelFile("static/a.js", "var a;").upload();
     Upload update =
-        demo.release("1.1").commitTo(REAL).withWheelFile("static/b.js", "var b;").upload();
+        demo.release("1.1").commitTo(REAL).withWheelFile("static/a.js", "var b;").upload();
     assertThat(check(update, compared(old))).isEqualTo(REAL);
     demo.delete(old.wheel);
-    assertThat(check(update, compared(old))).isEqualTo("stopped: static/b.js");
+    assertThat(check(update, compared(old))).isEqualTo("stopped: static/a.js");
     demo.delete(old.sdist);
     assertThat(check(update, commented(old, REAL, RepositoryEvidence.COMPARED, old.wheel)))
-        .isEqualTo("stopped: static/b.js");
+        .isEqualTo("stopped: static/a.js");
   }
 
   @Test

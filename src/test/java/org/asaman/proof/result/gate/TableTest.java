@@ -48,13 +48,9 @@ final class TableTest {
       stopped first-machine-code: DIFFERS MACHINE_CODE
       unchecked machine-code-source: DIFFERS BESIDE_MACHINE_CODE UNUSED_SDIST_FILE
       stopped unread-submodule: DIFFERS IN_UNREAD_SUBMODULE WAS_GENERATED CAN_DO_NOTHING_NEW
-      unchecked machine-code-source: DIFFERS BESIDE_MACHINE_CODE ADDED_COMPILER_INPUT WAS_GENERATED
-      stopped unexplained: DIFFERS ADDED_COMPILER_INPUT WAS_GENERATED
       stopped unexplained: DIFFERS BESIDE_MACHINE_CODE WAS_GENERATED
-      stopped unexplained: DIFFERS BESIDE_MACHINE_CODE ADDED_COMPILER_INPUT
       unchecked generated: DIFFERS WAS_GENERATED CAN_DO_NOTHING_NEW
       stopped unexplained: DIFFERS CAN_DO_NOTHING_NEW
-      unchecked new-generated: DIFFERS LIKE_GENERATED_FILES
       stopped unexplained: DIFFERS
       """;
 
@@ -76,9 +72,8 @@ final class TableTest {
       unchecked no-commit: HAS_NO_COMMIT OLD_HAD_SAME_PROBLEM
       stopped no-commit: HAS_INEXACT_COMMIT COMMIT_HAS_OTHER_VERSION NO_FILE_IS_UNEXPLAINED OLD_HAD_SAME_PROBLEM
       passed commit: HAS_INEXACT_COMMIT NO_FILE_IS_UNEXPLAINED
-      passed commit: HAS_INEXACT_COMMIT OLD_HAD_SAME_PROBLEM
       stopped no-commit: HAS_INEXACT_COMMIT
-      stopped doubtful-commit: HAS_DOUBTFUL_COMMIT NO_FILE_IS_UNEXPLAINED
+      stopped doubtful-commit: HAS_DOUBTFUL_COMMIT NO_FILE_IS_UNEXPLAINED OLD_HAD_SAME_PROBLEM
       stopped older-commit: HAS_OLDER_COMMIT NO_FILE_IS_UNCHECKED
       passed commit: HAS_COMMIT
       unchecked missing-file: HAS_NO_FILE HAS_PUBLISHED_MACHINE_CODE
