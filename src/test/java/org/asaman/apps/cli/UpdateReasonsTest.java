@@ -128,6 +128,18 @@ final class UpdateReasonsTest extends ReviewTestBase {
   }
 
   @Test
+  void patternAlsoCoversAFileOfAReleaseWithoutATag() throws Exception {
+    start(commitPackage("1.0"));
+    project.write(
+        "asaman-accepted.toml",
+        "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.js'\n");
+    Upload update = commitPackage("1.1").append("pkg/a.js", "1").withWheelFile("pkg/a.js", "1");
+    demo.host.git("team/demo", "tag", "-d", "v1.1");
+
+    assertThat(review(update, "unchecked")).contains("pkg/a.js pattern");
+  }
+
+  @Test
   void stopsGeneratedFileThatCanDoMore() throws Exception {
     start(
         generate(commitPackage("1.0"), "", "ing\n")
