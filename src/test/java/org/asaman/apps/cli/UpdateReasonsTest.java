@@ -108,28 +108,35 @@ final class UpdateReasonsTest extends ReviewTestBase {
   void leavesGeneratedFilesUncheckedUnlessStrictOrAccepted() throws Exception {
     start(generate(commitPackage("1.0"), "A = re.compile('a')\n", "ing\n"));
 
-    Upload update =
-        generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n")
-            .withWheelFile("pkg/data/more.txt", "s\n");
+    Upload update = generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n");
     assertThat(review(update, "unchecked"))
-        .contains(
-            "pkg/stem.py generated",
-            "pkg/data/words.txt generated",
-            "pkg/data/more.txt new-generated");
+        .contains("pkg/stem.py generated", "pkg/data/words.txt generated");
     assertThat(row.path("unchecked").asString()).isEqualTo("generated");
     assertExitCode(
-        0, runReview("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
+        0, runReview("-v"), "2 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
     assertExitCode(1, runReview("--strict"), "pkg/stem.py is not in the commit");
 
     String pattern =
         "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/**'\n";
     project.write("asaman-accepted.toml", pattern);
     assertThat(review("unchecked")).contains("pkg/stem.py pattern");
-    assertExitCode(0, runReview("--strict"), "3 allowed files");
+    assertExitCode(0, runReview("--strict"), "2 allowed files");
 
     Files.delete(project.app.resolve("asaman-accepted.toml"));
     assertExitCode(0, runReview("--strict", "--accept", "--reason", "read"));
     assertThat(review("passed")).contains("pkg/stem.py accepted");
+  }
+
+  @Test
+  void patternAlsoCoversAFileOfAReleaseWithoutATag() throws Exception {
+    start(commitPackage("1.0"));
+    project.write(
+        "asaman-accepted.toml",
+        "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.js'\n");
+    Upload update = commitPackage("1.1").append("pkg/a.js", "1").withWheelFile("pkg/a.js", "1");
+    demo.host.git("team/demo", "tag", "-d", "v1.1");
+
+    assertThat(review(update, "unchecked")).contains("pkg/a.js pattern");
   }
 
   @Test
@@ -325,9 +332,8 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void leavesMachineCodeUncheckedEvenIfStrict() throws Exception {
-    start(compiled("1.0", "").append("parser.c", "int a;\n"));
-    project.lock(
-        compiled("1.1", "").append("parser.c", "int b;\n").append("notes.txt", "a\n").upload());
+    start(compiled("1.0", ""));
+    project.lock(compiled("1.1", "").append("notes.txt", "a\n").upload());
     addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel().wheel);
     project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
 
@@ -336,10 +342,9 @@ final class UpdateReasonsTest extends ReviewTestBase {
             "_fast.so machine-code",
             "unread-wheel",
             "missing-file",
-            "sdist:parser.c machine-code-source",
             "sdist:notes.txt machine-code-source");
     assertExitCode(0, runReview(), "a hash without a file, machine code");
-    assertThat(runReview("--strict").out()).doesNotContain("_fast.so", "parser.c", "notes.txt");
+    assertThat(runReview("--strict").out()).doesNotContain("_fast.so", "notes.txt is");
   }
 
   @Test
@@ -411,9 +416,19 @@ final class UpdateReasonsTest extends ReviewTestBase {
         .contains("sdist:hook.txt not-built", "sdist:tests/a.py not-built");
     assertThat(
             review(
-                commitPackage("1.2").append("pkg/a.txt", "1").append("backend/own.py", PRINT),
+                commitPackage("1.2")
+                    .append("pkg/a.txt", "1")
+                    .append("backend/own.py", PRINT)
+                    .append("tests/a.py", PRINT)
+                    .append("pkg/b.txt", "2")
+                    .withWheelFile("pkg/b.txt", "2"),
                 "stopped"))
-        .contains("sdist:pkg/a.txt unexplained", "sdist:backend/own.py unexplained");
+        .contains(
+            "sdist:pkg/a.txt unexplained",
+            "sdist:backend/own.py unexplained",
+            "sdist:pkg/b.txt in-wheel",
+            "pkg/b.txt unexplained");
+    assertExitCode(1, runReview(), "accepted with the update: tests/a.py");
   }
 
   @ParameterizedTest
@@ -535,6 +550,6 @@ final class UpdateReasonsTest extends ReviewTestBase {
     assertExitCode(1, runReview(), "1.0 names " + REAL);
     old.delete();
     project.useNewCache();
-    assertThat(review("unchecked")).contains("module.py unconfirmed-repository");
+    assertExitCode(1, runReview(), "1.0 may have named another one");
   }
 }

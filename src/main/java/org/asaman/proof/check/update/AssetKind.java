@@ -111,7 +111,7 @@ enum AssetKind {
         });
   }
 
-  static Optional<byte[]> decompress(byte[] content) {
+  private static Optional<byte[]> decompress(byte[] content) {
     return ExceptionTranslator.tryRead(
             () -> {
               try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(content))) {
@@ -154,8 +154,7 @@ enum AssetKind {
   }
 
   /// Whether a file of this kind can do everything that one of kind `other` can. For example, an
-  /// update may add an image to a directory of generated scripts, but not a script to a directory
-  /// of images.
+  /// update may turn an SVG image with a script into one without, but not the reverse.
   boolean covers(AssetKind other) {
     return this == other
         || switch (this) {

@@ -34,14 +34,10 @@ record FileExcerpts(PackageUpdate update, FileTracer tracer) {
         .toList();
   }
 
-  /// Returns a minor finding for each unchecked file that reports name, such as a generated one.
+  /// Returns a minor finding for each generated file, so that reports can name it.
   List<VerificationFinding> listNotes(List<Observation> files) {
     return attach(
-            files.stream()
-                .filter(file -> {
-                  Reason reason = FileTable.findRow(file).reason();
-                  return reason.isGenerated() || reason == Reason.NEVER_LOADED;
-                }),
+            files.stream().filter(file -> FileTable.findRow(file).reason() == Reason.GENERATED),
             VerificationFinding::asMinor)
         .distinct()
         .toList();

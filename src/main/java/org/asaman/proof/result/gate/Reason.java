@@ -20,13 +20,13 @@ public enum Reason {
   MACHINE_CODE_SOURCE,
   UNREADABLE_MODULE,
   GENERATED,
-  NEW_GENERATED,
   PATTERN,
-  NEVER_LOADED,
+
   ACCEPTED,
   PATCH,
   UNCHANGED,
   NOT_BUILT,
+  IN_WHEEL,
   NO_EFFECT,
   BUILT,
   RULE,
@@ -53,9 +53,9 @@ public enum Reason {
   NEW_CAPABILITY,
   NOT_REVIEWED;
 
-  /// Returns true if the reason is that the publisher's release process generates the file.
-  public boolean isGenerated() {
-    return this == GENERATED || this == NEW_GENERATED;
+  /// Returns true if a file with this reason can stop a run that builds the sdist, or is strict.
+  public boolean mayStopAnotherRun() {
+    return this == GENERATED || this == NOT_BUILT || this == MACHINE_CODE_SOURCE;
   }
 
   @Override

@@ -6,7 +6,6 @@ import static org.asaman.proof.result.Fact.CHECK_FAILED;
 import static org.asaman.proof.result.Fact.CHECK_IS_POSTPONED;
 import static org.asaman.proof.result.Fact.COMMIT_HAS_OTHER_VERSION;
 import static org.asaman.proof.result.Fact.CONFIGURED_REPOSITORY_IS_GONE;
-import static org.asaman.proof.result.Fact.EVERY_FILE_PASSES;
 import static org.asaman.proof.result.Fact.FETCH_FAILED;
 import static org.asaman.proof.result.Fact.HAS_COMMIT;
 import static org.asaman.proof.result.Fact.HAS_DOUBTFUL_COMMIT;
@@ -62,7 +61,6 @@ public final class ReleaseTable {
           // The commit is not beyond doubt. Its files still get their own verdicts.
           stop(Reason.NO_COMMIT, COMMIT_HAS_OTHER_VERSION),
           pass(Reason.COMMIT, HAS_INEXACT_COMMIT, NO_FILE_IS_UNEXPLAINED),
-          pass(Reason.COMMIT, OLD_HAD_SAME_PROBLEM),
           stop(Reason.NO_COMMIT, HAS_INEXACT_COMMIT),
           stop(Reason.DOUBTFUL_COMMIT, HAS_DOUBTFUL_COMMIT),
           stop(Reason.OLDER_COMMIT, HAS_OLDER_COMMIT),
@@ -78,7 +76,6 @@ public final class ReleaseTable {
           stop(Reason.LOST_SDIST, LOST_SDIST),
           pass(Reason.COMMIT, LOST_ATTESTATION, NO_FILE_IS_UNCHECKED),
           stop(Reason.LOST_ATTESTATION, LOST_ATTESTATION),
-          pass(Reason.COMMIT, CHANGES_INDEX, EVERY_FILE_PASSES),
           stop(Reason.OTHER_INDEX, CHANGES_INDEX),
           stop(Reason.HIDDEN_REQUIREMENT, HAS_HIDDEN_REQUIREMENT));
 
