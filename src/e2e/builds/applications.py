@@ -60,7 +60,7 @@ def make_published_wheel(name, version):
 
     The wheel contains one main module, which sets `ORIGIN = 'published'`. A wheel built from source sets `ORIGIN = 'ours'` instead.
     """
-    files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"web_old.py": ""} if name == "web" else {})
+    files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"test_web.py": ""} if name == "web" else {})
     return make_wheel(name, version, files, "Requires-Dist: member\n" if name == "wrapper" else "")
 
 

@@ -86,7 +86,7 @@ def test_each_mutually_exclusive_extra_installs_its_own_package_version(cpu_gpu_
 def test_sync_distinguishes_versions_that_differ_only_in_local_suffix(cpu_gpu_project, asaman):
     asaman("sync --no-install --extra gpu")
     asaman("sync --locked --extra cpu", "run:\n  asaman sync --no-install --group=dev --extra=cpu --extra=gpu uv.lock\n", code=1)
-    for option, origin in {"": "ours", "--only-binary tensor": "published"}.items():
+    for option, origin in {"": "ours", "--only-binary tensor --accept --reason test": "published"}.items():
         asaman(f"sync --no-install --extra cpu --extra gpu {option}")
         asaman("sync --locked --extra gpu --no-dev")
         assert installed_package_origins(cpu_gpu_project) == {"base-1": "ours", "tensor-2": origin}

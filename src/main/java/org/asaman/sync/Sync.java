@@ -60,7 +60,7 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command) {
-  /// Runs every step of a sync: read, plan, build, render, write, install.
+  /// Runs every step of a sync: read, plan, build, ask the gate, render, write, install.
   private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
     SyncPlan plan = plan(layout, hasher, log);
@@ -76,7 +76,7 @@ public record Sync(
 
     UpdateStep updates = new UpdateStep(engine, log);
     plan =
-        new SyncBuilder(engine, log, command, updates::run)
+        new SyncBuilder(engine, log, command, new GateStep(engine, log, updates)::run)
             .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
     // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);

@@ -6,6 +6,8 @@
 /// prints. The result also lists the sync's inputs, so that the launcher can skip the next sync if
 /// they are unchanged.
 ///
+/// After the builds, [GateStep] asks the gate whether the updates and new wheels may be written.
+///
 /// [ProjectSbom] (`asaman sbom`), [ProjectBundle] (`asaman bundle`), `verify`, `describe` and
 /// `asamangenerate` read the project with the same reader as a sync.
 package org.asaman.sync;

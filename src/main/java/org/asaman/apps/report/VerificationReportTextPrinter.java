@@ -57,6 +57,27 @@ public record VerificationReportTextPrinter(
     if (!quiet && !(report.updates().isEmpty() ? report.failures() : failures).isEmpty()) {
       printProse("");
     }
+    printFailures(report, failures);
+    report.listHintsOfStops().forEach(output.hint());
+    if (!quiet) {
+      printGeneralHints(report);
+    }
+    printEntries(report);
+    if (verbose) {
+      if (report.isReview()) {
+        report.listReadFiles().forEach(this::printProse);
+      }
+      SkippedPackagesFormatter.describeSkippedItems(report.coverage())
+          .forEach((reason, description) -> {
+            printParagraph("skipped: " + description);
+            report.coverage().skippedNames(reason).forEach(name -> printProse("  " + name));
+          });
+      Map<VerificationFinding, String> firstFileByFinding = new HashMap<>();
+      report.describeComparisons().forEach(detail -> printDetail(detail, firstFileByFinding));
+    }
+  }
+
+  private void printFailures(VerificationReport report, List<WheelsWithSameFindings> failures) {
     int subjectWidth =
         failures.stream().mapToInt(group -> group.subject().length()).reduce(1, Math::max);
     List<WheelsWithSameFindings> shownFailures =
@@ -88,29 +109,13 @@ public record VerificationReportTextPrinter(
         .ifPresent(line ->
             printProse(
                 ("%-" + labelWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
-    report.listHintsOfStops().forEach(output.hint());
-    if (!quiet) {
-      printGeneralHints(report);
-    }
-    printEntries(report);
-    if (verbose) {
-      if (report.isReview()) {
-        report.listReadFiles().forEach(this::printProse);
-      }
-      SkippedPackagesFormatter.describeSkippedItems(report.coverage())
-          .forEach((reason, description) -> {
-            printParagraph("skipped: " + description);
-            report.coverage().skippedNames(reason).forEach(name -> printProse("  " + name));
-          });
-      Map<VerificationFinding, String> firstFileByFinding = new HashMap<>();
-      report.describeComparisons().forEach(detail -> printDetail(detail, firstFileByFinding));
-    }
   }
 
-  /// Prints the table of updates for `asaman sync`. Unlike [#print], omits the hints that suggest
-  /// running `asaman verify`.
+  /// Prints the table of updates for `asaman sync`, and its other stops. Unlike [#print], omits the
+  /// hints that suggest running `asaman verify`.
   public void printUpdatesOfSync(VerificationReport report) {
     printUpdates(report);
+    printFailures(report, report.mergeFailuresByRelease());
     report.listHintsOfStops().forEach(output.hint());
     report.diffHint().ifPresent(output.hint());
     VerificationFailureHints.suggestRepositorySettings(report).forEach(output.hint());

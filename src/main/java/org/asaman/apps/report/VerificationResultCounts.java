@@ -15,8 +15,9 @@ import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// The wheel counts of a verification run. A missing sdist, a release without a wheel and the stray
-/// files of a virtual environment do not count as wheels.
+/// The wheel counts of a verification run. A missing sdist, a release without a wheel, a fault that
+/// is reported beside its wheel and the stray files of a virtual environment do not count as
+/// wheels.
 ///
 /// @param screened the number of wheels checked without a rebuild, as with `verify --quick`
 /// @param results the number of wheels with each result, such as `match`
@@ -52,6 +53,7 @@ public record VerificationResultCounts(
   static boolean isWheel(WheelVerificationVerdict entry) {
     return entry.wheelDecision().status() != PolicyDecisionStatus.NOT_COUNTED
         && !DistributionFileId.isSdist(entry.result().artifact().filename())
+        && entry.result().statedFact().isEmpty()
         && !isNonPackageFailure(entry.result());
   }
 

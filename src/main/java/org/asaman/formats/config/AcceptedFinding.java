@@ -15,7 +15,8 @@ public record AcceptedFinding(
     QUICK,
     REBUILD,
     REPOSITORY,
-    /// Compares a package's new release with its previous release (`asaman verify --since`).
+    /// Compares a package's new release with its previous release (`asaman verify --since`), or
+    /// examines a wheel that is new to a synced project.
     UPDATE;
 
     /// Returns true if a problem that the user accepted for this check is also accepted for the

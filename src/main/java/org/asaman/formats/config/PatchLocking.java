@@ -15,7 +15,7 @@ public enum PatchLocking {
   /// are not regenerated when a patch changes their Cython source.
   LENIENT,
 
-  /// The patch is parsed strictly. A sync only warns if one of its changes is not in the wheel.
+  /// The patch is parsed strictly. The user can accept a wheel that lacks one of its changes.
   APPLIED,
 
   /// Like [#REQUIRED], but the build lock entry has no `patch-check 2` line. An older asaman

@@ -159,7 +159,7 @@ public enum Fact {
   GOT_NO_ANSWER,
   /// The result is about no release, as for a version range or a stray file.
   IS_NO_RELEASE,
-  /// The index no longer lists the locked file.
+  /// The index does not list the locked file, or a build dependency that the build lock pins.
   IS_WITHDRAWN,
   /// There is no finding whose hash an entry of `asaman-accepted.toml` could name, as for a file
   /// that could not be read.
@@ -168,6 +168,12 @@ public enum Fact {
   HAS_OTHER_INSTRUCTIONS,
   /// The wheel can do something risky that the old release could not.
   HAS_NEW_CAPABILITY,
+
+  // A self-built wheel that is new to its project.
+  /// The wheel lacks a module or data file of the published wheel.
+  LACKS_PUBLISHED_FILES,
+  /// A change of the user's patch has not reached the wheel, or the patch had no effect.
+  LACKS_PATCH,
 
   // The inputs of a run.
   /// A changed dependency file was left out of the review.

@@ -6,8 +6,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
@@ -24,6 +27,8 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 /// @param quickCheck the result of the preliminary comparison with the sdist, which needs no build
 /// @param requirementLocation the line of the lock or requirements file that lists the wheel
 /// @param update the comparison with the release that this one replaces, if `check-updates` is on
+/// @param statedFact present if the wheel was not compared with its sdist. `wheelComparison` then
+///   only has the message for reports
 public record WheelVerificationResult(
     DistributionFileId artifact,
     WheelToSdistComparisonResult wheelComparison,
@@ -33,7 +38,8 @@ public record WheelVerificationResult(
     WheelPublicationInfo publication,
     Optional<TrustedBuilderResults> builderResults,
     Optional<LineLocation> requirementLocation,
-    Optional<UpdateCheckResult> update) {
+    Optional<UpdateCheckResult> update,
+    Optional<StatedFact> statedFact) {
   public static WheelVerificationResult of(
       DistributionFileId artifact, WheelToSdistComparisonResult wheelComparison) {
     return new WheelVerificationResult(
@@ -47,14 +53,32 @@ public record WheelVerificationResult(
         WheelPublicationInfo.INDEX_NOT_QUERIED,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
   /// Creates the result of a run that checks only the update, and compares no wheel with its sdist.
   public static WheelVerificationResult ofUpdate(
       DistributionFileId artifact, UpdateCheckResult update) {
-    return of(artifact, WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))
-        .withUpdate(update);
+    return unknown(artifact, "")
+        .withUpdate(update)
+        .withStatedFact(new StatedFact(Fact.IS_JUDGED_AS_UPDATE, Optional.empty()));
+  }
+
+  /// Creates the result for one fault of a self-built wheel. The wheel's comparison with its sdist,
+  /// if any, is a result of its own.
+  public static WheelVerificationResult ofFault(
+      DistributionFileId wheel, Fact fact, AcceptedFinding.Cause subject, Message message) {
+    return unknown(wheel, message).withStatedFact(new StatedFact(fact, Optional.of(subject)));
+  }
+
+  /// Creates the result of a check that failed to look at a release, as when the index is down.
+  public static WheelVerificationResult ofNoAnswer(Release release, String summary, Problem cause) {
+    return ofFailure(
+        DistributionFileId.of(release),
+        WheelMatchLevel.UNKNOWN,
+        Message.of(summary).withCause(ProblemFormatter.message(cause)),
+        VerificationResultCause.NO_ANSWER);
   }
 
   public static WheelVerificationResult unknown(DistributionFileId artifact, String reason) {
@@ -241,6 +265,10 @@ public record WheelVerificationResult(
     return copyWith(copy -> copy.update = Optional.of(newUpdate));
   }
 
+  private WheelVerificationResult withStatedFact(StatedFact fact) {
+    return copyWith(copy -> copy.statedFact = Optional.of(fact));
+  }
+
   /// Returns true if the wheel was compared with its sdist without a build, or turned out to have
   /// no sdist. Returns false for a wheel that was tampered with.
   public boolean isScreened() {
@@ -308,7 +336,8 @@ public record WheelVerificationResult(
         copy.publication,
         copy.builderResults,
         copy.requirementLocation,
-        copy.update);
+        copy.update,
+        copy.statedFact);
   }
 
   /// The components that a `with` method may replace, initialized from this record.
@@ -321,5 +350,6 @@ public record WheelVerificationResult(
     Optional<TrustedBuilderResults> builderResults = builderResults();
     Optional<LineLocation> requirementLocation = requirementLocation();
     Optional<UpdateCheckResult> update = update();
+    Optional<StatedFact> statedFact = statedFact();
   }
 }

@@ -13,7 +13,6 @@ import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.input.WheelsFromAsamanSync;
-import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -64,27 +63,12 @@ final class DownloadedWheelRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Returns whether a run with network access rebuilds the wheel, and whether that rebuild must
-  /// succeed. `screened` is the result of comparing the wheel's files with its sdist.
-  PublishedWheelScreening.Rebuild rebuildOf(WheelVerificationResult screened) {
-    PublishedWheelScreening.Rebuild rebuild = rebuildOf(screened.artifact().filename());
-    return rebuild == PublishedWheelScreening.Rebuild.ATTEMPTED
-            && screened.wheelComparison() instanceof QuickVerificationResult quickCheck
-            && quickCheck.ambiguousModule().isPresent()
-        ? PublishedWheelScreening.Rebuild.REQUIRED
-        : rebuild;
-  }
-
-  private PublishedWheelScreening.Rebuild rebuildOf(String fileName) {
+  /// Returns true if a run with network access rebuilds the wheel.
+  boolean isRebuiltOnline(String fileName) {
     return switch (checkModeByFileName.getOrDefault(fileName, CheckMode.SCREEN_ONLY)) {
-      case REBUILD, REBUILD_AGAIN -> PublishedWheelScreening.Rebuild.REQUIRED;
-      case REBUILD_OR_SCREEN -> PublishedWheelScreening.Rebuild.ATTEMPTED;
-      case SCREEN, SCREEN_ONLY, OTHER_SYSTEM -> PublishedWheelScreening.Rebuild.NONE;
+      case REBUILD, REBUILD_AGAIN, REBUILD_OR_SCREEN -> true;
+      case SCREEN, SCREEN_ONLY, OTHER_SYSTEM -> false;
     };
-  }
-
-  private boolean isRebuiltOnline(String fileName) {
-    return rebuildOf(fileName) != PublishedWheelScreening.Rebuild.NONE;
   }
 
   boolean needsAnyRebuild() {

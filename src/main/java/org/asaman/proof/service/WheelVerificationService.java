@@ -265,12 +265,15 @@ public record WheelVerificationService(
     }
   }
 
-  /// Compares the published wheels that `asaman sync` downloaded with their sdists, as `asaman
-  /// verify wheels` does before it builds anything.
-  public List<PublishedWheelScreening> screenPublishedWheels(WheelsFromAsamanSync wheels)
-      throws InterruptedException {
+  /// Compares the published wheels that `asaman sync` downloaded with their sdists.
+  ///
+  /// @param mayBuild whether a wheel that fails gets the full check of `asaman verify wheels`,
+  ///   whose rebuild may explain the difference
+  public List<WheelVerificationResult> checkPublishedWheels(
+      WheelsFromAsamanSync wheels, boolean mayBuild) throws InterruptedException {
     DownloadedWheelRebuildPolicy rebuildPolicy =
         new DownloadedWheelRebuildPolicy(wheels.publishedWheels(), options);
+    List<WheelVerificationResult> results;
     try (WheelBuildService.RebuildSession session =
         buildService.openRebuildSession(
             wheels.buildRequest(),
@@ -279,13 +282,33 @@ public record WheelVerificationService(
             listener)) {
       List<ReleaseVerificationPlan> plans =
           planDownloadedWheels(wheels, session, /* checksRepository= */ false);
-      return createPipeline(session).runQuickChecksOnly(plans).stream()
-          .map(rebuildPolicy::applyMachineCodeExemption)
-          .map(result ->
-              new PublishedWheelScreening(
-                  options.policy().evaluate(result), rebuildPolicy.rebuildOf(result)))
-          .toList();
+      results =
+          createPipeline(session).runQuickChecksOnly(plans).stream()
+              .map(rebuildPolicy::applyMachineCodeExemption)
+              .toList();
     }
+    Set<String> toRebuild =
+        results.stream()
+            .filter(result -> result.isScreened() && options.policy().evaluate(result).fails())
+            .map(result -> result.artifact().filename())
+            .filter(rebuildPolicy::isRebuiltOnline)
+            .collect(Collectors.toSet());
+    if (toRebuild.isEmpty() || !mayBuild || options.isOffline()) {
+      return results;
+    }
+    List<WheelVerificationResult> rebuilt =
+        verifySyncedWheels(
+            new WheelsFromAsamanSync(
+                wheels.buildRequest(),
+                wheels.input(),
+                List.of(),
+                wheels.publishedWheels().stream()
+                    .filter(wheel -> toRebuild.contains(wheel.name().fileName()))
+                    .toList()));
+    return Stream.concat(
+            results.stream().filter(result -> !toRebuild.contains(result.artifact().filename())),
+            rebuilt.stream())
+        .toList();
   }
 
   private List<ReleaseVerificationPlan> planDownloadedWheels(

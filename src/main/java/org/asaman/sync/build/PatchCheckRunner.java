@@ -5,6 +5,7 @@ import org.asaman.engine.build.patch.PatchCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckResult;
 import org.asaman.engine.build.wheel.WheelBuilder;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
@@ -54,13 +55,19 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
         });
   }
 
+  /// Returns the reporter for a wheel. It prints no warning about a wheel that the sync adds, as
+  /// the same findings then stop the sync at the gate.
   public PatchCheckReporter reporter(PlannedWheel planned) {
     return new PatchCheckReporter(
         planned.lockedRelease(),
         planned.config(),
         planned.entry().orElseThrow().buildRequirements(),
         /* isSynced= */ true,
-        planner.listener());
+        event -> {
+          if (!(event instanceof ProgressEvent.Warning && plan.addsWheel(planned))) {
+            planner.listener().onEvent(event);
+          }
+        });
   }
 
   /// Checks the patches without a build. This needs neither the build's Python nor a sandbox, so it

@@ -34,11 +34,6 @@ public final class PlannedWheelChecker {
   public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> FINAL =
       new WheelCheckStage<>();
 
-  /// The checks that run after all wheels have passed and the build lock is written. They should
-  /// only warn.
-  public static final WheelCheckStage<PlannedWheelChecker, PlannedWheel> ACCEPTED =
-      new WheelCheckStage<>();
-
   private final WheelBuildService engine;
   private final BuildPlanner planner;
   private BuildResults results;

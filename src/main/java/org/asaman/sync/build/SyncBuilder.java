@@ -62,13 +62,7 @@ public record SyncBuilder(
           new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
               .run(BuildResults.start(plan));
     }
-    // Warn about yanked `only-binary` wheels, since the builds warn only about yanked sdists. Skip
-    // wheels that the build lock already pins, to avoid an index request.
-    published.warnOfYanked(
-        plan.wheels(PlannedWheel.Action.DOWNLOAD).stream()
-            .filter(planned -> planned.published().isEmpty())
-            .toList(),
-        log);
+
     results = checkWheels(results, planner);
     if (request.fixesBuilds()) {
       results =
@@ -104,9 +98,7 @@ public record SyncBuilder(
           replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
           replanner);
     }
-    if (failures.isEmpty()) {
-      failures = checker.run(PlannedWheelChecker.ACCEPTED);
-    }
+
     if (!failures.isEmpty()) {
       throw new FailureSummary(plan, command, published, engine.store(), results.failedOn())
           .of(failures);

@@ -31,8 +31,9 @@ import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Compares each built wheel with the published wheel of the same release, and reports every
-/// difference that no rule shows to be harmless. It never rejects a wheel, but saves which modules
-/// differ, so that a later check can test that they still import.
+/// difference that no rule shows to be harmless. It never rejects a wheel, which is left to
+/// [BuiltWheelCheck]. It saves which modules differ, so that a later check can test that they still
+/// import.
 final class PublishedWheelCheck implements WheelCheck<NewWheel> {
   private final NewWheelChecker.Context context;
 

@@ -3,7 +3,6 @@ package org.asaman.sync.check;
 import static org.asaman.engine.build.check.NewWheelChecker.BUILT;
 import static org.asaman.engine.build.check.NewWheelChecker.DOWNLOADED;
 import static org.asaman.engine.build.check.NewWheelChecker.INSTALLABLE;
-import static org.asaman.sync.build.PlannedWheelChecker.ACCEPTED;
 import static org.asaman.sync.build.PlannedWheelChecker.FINAL;
 import static org.asaman.sync.build.PlannedWheelChecker.FIXABLE;
 import static org.asaman.sync.build.PlannedWheelChecker.SHARED;
@@ -18,12 +17,12 @@ import org.asaman.engine.build.check.WheelCheckStage;
 import org.asaman.engine.build.check.WheelSizeCheck;
 import org.asaman.engine.build.check.YankedReleaseCheck;
 import org.asaman.sync.build.BuildPythonCheck;
-import org.asaman.sync.build.PostponedComparisonCheck;
 
 /// The checks of a wheel, in the order in which they run.
 ///
 /// `asaman build` and `asaman sync` run the first three stages for each wheel that they build or
 /// download. A sync then runs the other stages for all its wheels, even existing or shared ones.
+/// What the user can accept is not listed here: `GateStep` collects that after these checks.
 ///
 /// `WheelBuilder` has already refused a wheel that is malformed or has the wrong tag. That is part
 /// of the build, so it also applies to build tools and to the rebuilds of `asaman verify`.
@@ -43,9 +42,7 @@ public final class WheelChecks {
           SHARED.runs(SharedWheelCheck::new),
           FINAL.runs(_ -> new BuildPythonCheck()),
           FINAL.runs(ReproducibilityCheck::new),
-          FINAL.runs(LockedDependencyCheck::new),
-          ACCEPTED.runs(PostponedComparisonCheck::new),
-          ACCEPTED.runs(OnlyBinarySdistCheck::new));
+          FINAL.runs(LockedDependencyCheck::new));
 
   private WheelChecks() {}
 }

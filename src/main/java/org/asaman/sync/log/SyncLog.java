@@ -83,6 +83,11 @@ public final class SyncLog implements ProgressListener {
     adapter = newAdapter;
   }
 
+  /// Rewrites a message as [#setMessageAdapter] asks.
+  public Message adapt(Message message) {
+    return adapter.apply(message);
+  }
+
   /// Returns true only at the first call for a package, so that a repeated build is announced once.
   public boolean markAnnounced(ProjectName name) {
     return announced.add(name);

@@ -24,7 +24,9 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
 /// Says how one requirement gets its wheel, for one Python and platform.
@@ -180,6 +182,19 @@ public record PlannedWheel(
   public boolean hasUncheckedFixes() {
     return patches().stream()
         .anyMatch(patch -> !patch.fixes().isEmpty() && !patch.isCheckedByLock());
+  }
+
+  /// Returns true if the wheel is new to a project that had this verified file. A patch without an
+  /// effect leaves the hash as it was, so a patched wheel is also new if its inputs have changed.
+  public boolean isNewTo(VerifiedFileIndex listed, SyncRequest request) {
+    Release release = lockedRelease();
+    return !listed.has(chosenWheel())
+        || (!patches().isEmpty()
+            && listed.wheelCommentsOf(release).stream()
+                .anyMatch(comment -> comment.seal().isPresent())
+            && listed
+                .findSeal(release, target.seal(release, chosenWheel().hash(), request))
+                .isEmpty());
   }
 
   /// Returns the instructions to download the published wheel.

@@ -248,6 +248,14 @@ public final class SyncPlan {
         : List.of();
   }
 
+  /// Whether this sync adds the wheel to the project, so that it must pass the gate. With
+  /// `--locked`, a sync adds nothing. A shared wheel counts only for its first target.
+  public boolean addsWheel(PlannedWheel planned) {
+    return !request().locked()
+        && planned.action() == PlannedWheel.Action.KEEP
+        && planned.isNewTo(project.listed(), request());
+  }
+
   /// Whether no wheel is missing.
   public boolean hasAllWheels() {
     return wheels.stream().noneMatch(PlannedWheel::isMissing);

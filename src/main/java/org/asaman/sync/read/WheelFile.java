@@ -22,6 +22,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.proof.result.DistributionFileId;
 
 /// A wheel in the output folder or in the cache.
 ///
@@ -106,6 +107,10 @@ public record WheelFile(
 
   public Release release() {
     return name().release();
+  }
+
+  public DistributionFileId id() {
+    return DistributionFileId.of(name(), digest.hash());
   }
 
   public Hash hash() {

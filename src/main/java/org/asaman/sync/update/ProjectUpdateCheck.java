@@ -184,7 +184,7 @@ public record ProjectUpdateCheck(
   /// Returns which of the release's files the update check examines besides the planned wheel.
   /// Other wheels never matter, because the verified file lets an installer use only the project's
   /// wheels. For an `only-binary` package that replaces no other version, the sdist is ignored too:
-  /// the sync only warns if it differs from the wheel.
+  /// the sync compares it with the wheel in a check of its own.
   private static PackageUpdate.OtherFiles describeOtherFiles(
       PlannedWheel planned, PackageHistory history) {
     return planned.entry().isPresent()

@@ -41,9 +41,11 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.CheckComment;
 
-/// Runs the update check in `asaman sync`. It stops the sync if an update looks suspicious, before
-/// the new wheel is written to the project or installed.
+/// Runs the update check in `asaman sync`. The sync hands its verdicts to the gate.
 public final class UpdateStep {
+  private static final VerificationRunResult NOTHING_CHECKED =
+      new VerificationRunResult(List.of(), VerificationScope.NONE);
+
   private final WheelBuildService engine;
   private final SyncLog log;
   private final Map<Release, CheckComment> checkComments = new HashMap<>();
@@ -59,17 +61,15 @@ public final class UpdateStep {
     return Map.copyOf(checkComments);
   }
 
-  /// Checks the updates of a plan that has all its wheels.
-  ///
-  /// @throws StoppedUpdateException if the user must review an update
-  public void run(SyncPlan plan) throws InterruptedException {
+  /// Checks the updates of a plan that has all its wheels, and returns their verdicts.
+  public VerificationRunResult run(SyncPlan plan) throws InterruptedException {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     checkComments.clear();
     if (request.locked()) {
       checkComments.putAll(listed.checkComments());
       reportPending(request);
-      return;
+      return NOTHING_CHECKED;
     }
     // Read the settings again, as a first sync has just written `check-updates`.
     Path settingsPath = ProjectDependencyFiles.settingsLookupPath(request.input());
@@ -82,7 +82,7 @@ public final class UpdateStep {
       suggestCheckOnce(request);
     }
     if (!isEnabled && listed.checkComments().isEmpty()) {
-      return;
+      return NOTHING_CHECKED;
     }
     UpdateBaseline baseline = UpdateBaseline.ofWorkingTree(plan, engine.store());
     baseline.saveFirstPins();
@@ -94,7 +94,7 @@ public final class UpdateStep {
     }
     updates.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isKnown));
     if (updates.isEmpty()) {
-      return;
+      return NOTHING_CHECKED;
     }
     ProjectUpdateCheck check =
         new ProjectUpdateCheck(
@@ -105,8 +105,7 @@ public final class UpdateStep {
             request.sources().mayBuild());
     if (isEnabled && request.build().bundle().isEmpty()) {
       VerificationConfig config = UnixFileOwnership.readVerifyConfig(settingsPath).verify();
-      check(updates, baseline, check, VerificationPolicy.of(Optional.empty(), config));
-      return;
+      return check(updates, baseline, check, VerificationPolicy.of(Optional.empty(), config));
     }
     Predicate<PlannedWheel> isTrusted =
         planned ->
@@ -119,6 +118,7 @@ public final class UpdateStep {
     if (isEnabled && !updates.isEmpty()) {
       log.skippedOffline(OnlineCheck.REPOSITORIES);
     }
+    return NOTHING_CHECKED;
   }
 
   private void reportPending(SyncRequest request) {
@@ -140,7 +140,7 @@ public final class UpdateStep {
     checkComments.put(comment.release(), comment);
   }
 
-  private void check(
+  private VerificationRunResult check(
       Map<Release, List<PlannedWheel>> updates,
       UpdateBaseline baseline,
       ProjectUpdateCheck check,
@@ -157,12 +157,12 @@ public final class UpdateStep {
             policy,
             check.plan().project());
     if (!run.passes()) {
-      throw new StoppedUpdateException(policy, run);
+      return run;
     }
     CheckCommentFactory comments = new CheckCommentFactory(check, baseline);
     updates.forEach((release, wheels) ->
         addComment(comments.ofResult(wheels, Objects.requireNonNull(results.get(release)))));
-    report(run);
+    return run;
   }
 
   private VerificationRunResult evaluate(
@@ -220,7 +220,8 @@ public final class UpdateStep {
                     true));
   }
 
-  private void report(VerificationRunResult run) {
+  /// Reports the result of [#run], once the gate has let the sync pass.
+  public void report(VerificationRunResult run) {
     if (!run.evaluatedWheels().isEmpty()) {
       log.report(new SyncChange.Checked(run));
     }

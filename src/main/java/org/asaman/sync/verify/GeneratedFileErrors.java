@@ -14,14 +14,14 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.sync.read.WheelFile;
 
 /// Collects the errors that `asaman verify wheels` finds in the files that a sync generated. The
-/// user cannot waive these errors with `--accept`, except those from [#addUnlisted].
+/// user cannot waive these errors with `--accept`, except those from [#addUnlisted] and the stops
+/// among those from [#addAll].
 final class GeneratedFileErrors {
 
   private final List<WheelVerificationResult> results = new ArrayList<>();
@@ -54,22 +54,15 @@ final class GeneratedFileErrors {
         WheelVerificationResult.ofSyncOutputMismatch(DistributionFileId.of(release), problem));
   }
 
-  /// Adds an error for a locked package or build dependency that the index has quarantined.
-  void addQuarantined(Release release, Problem problem, List<String> details) {
-    WheelVerificationResult result =
-        VerificationErrorClassification.classify(problem).toVerificationResult(release, problem);
-    results.add(
-        result.withWheelComparison(
-            result.wheelComparison().mapExplanation(message -> message.withDetails(details))));
+  void addAll(List<WheelVerificationResult> failures) {
+    results.addAll(failures);
   }
 
   /// Adds an error for a wheel whose sdist or published file is no longer on the index. The user
   /// can accept the error only for this exact wheel hash, because there may be no source left to
   /// verify another wheel against.
   void addUnlisted(WheelFile wheel, DistributionFile lockedFile) {
-    results.add(
-        WheelVerificationResult.ofWithdrawn(
-            DistributionFileId.of(wheel.name(), wheel.digest().hash()), lockedFile.filename()));
+    results.add(WheelVerificationResult.ofWithdrawn(wheel.id(), lockedFile.filename()));
   }
 
   /// Adds an error for an outdated, git-ignored wheel that an earlier sync left behind. Its content

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
@@ -27,10 +27,13 @@ import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.BundleCheck;
+import org.asaman.sync.check.BuiltWheelCheck;
+import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -93,11 +96,18 @@ public final class ProjectVerifier {
     loosenedSettings.addAll(base.loosenedSettings());
     UpdateVerifier updateVerifier = new UpdateVerifier(engine, planner, options, errors);
     TrustedRevision trusted = base.without(updateVerifier.retryUnchanged(committed, base));
-    Set<DistributionFile> unlisted =
-        new WithdrawnReleaseCheck(committed, trusted, options.policy(), errors, listener)
-            .run(project.indexesOfBuilds(planner));
+    PackageIndexClients indexes = project.indexesOfBuilds(planner);
+    WithdrawnReleaseCheck.Result pins =
+        new WithdrawnReleaseCheck(committed, trusted::isNewPin, options.policy(), listener)
+            .run(
+                committed.wheels().stream()
+                    .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
+                    .toList(),
+                indexes);
+    errors.addAll(pins.errors());
     WheelVerifier verifier =
-        new WheelVerifier(committed, storage, trusted, planner, errors, unlisted, engine.store());
+        new WheelVerifier(
+            committed, storage, trusted, planner, errors, pins.unlistedFiles(), engine.store());
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
     if (options.mayBuild()) {
@@ -106,6 +116,7 @@ public final class ProjectVerifier {
     SyncPlan plan = results.plan();
     wheels.add(verifier.results(plan, unchanged::add));
     plans.add(plan);
+    addStopsOfSync(new BuiltWheelCheck(engine, planner, plan, indexes.sdistIndex()), pins, trusted);
     updateVerifier
         .run(plan, trusted)
         .forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
@@ -116,6 +127,21 @@ public final class ProjectVerifier {
             .map(GeneratedFiles::render)
             .map(texts -> trusted.allowsOlderForm() ? texts : texts.withoutOlderForm());
     return new RebuildResult(plan.project(), files, verifier.fileNames(plan), storage);
+  }
+
+  /// Adds what would have stopped the sync of a new wheel, so that skipping the sync gains nothing.
+  private void addStopsOfSync(
+      BuiltWheelCheck check, WithdrawnReleaseCheck.Result pins, TrustedRevision trusted)
+      throws InterruptedException {
+    List<PlannedWheel> finished = check.plan().wheels(PlannedWheel.Action.KEEP);
+    List<WheelVerificationResult> faults =
+        new ArrayList<>(check.run(finished.stream().filter(trusted::isNew).toList()));
+    finished.stream()
+        .filter(planned -> options.policy().rejectsWithdrawnBuildDependency(trusted.isNew(planned)))
+        .forEach(planned -> faults.addAll(pins.findUnlistedTools(planned)));
+    // An accepted fault needs no line, as its wheel has a result of its own.
+    errors.addAll(
+        faults.stream().filter(fault -> options.policy().evaluate(fault).fails()).toList());
   }
 
   /// What was found in the wheel folders.

@@ -32,6 +32,7 @@ import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.ProjectSettingsComparer;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -50,6 +51,8 @@ import org.asaman.sync.verifiedfile.WheelComment;
 /// unverified commit of a pull request.
 ///
 /// @param lock the build lock at that revision; empty if all wheels must be rebuilt
+/// @param verifiedFile the verified file at that revision, even if all wheels must be rebuilt;
+///   empty without `--since`
 /// @param updateBaseline the releases that the project had at that revision; empty unless this run
 ///   checks the updates since then
 /// @param loosenedSettings the settings and accepted findings that have made verification less
@@ -59,6 +62,7 @@ record TrustedRevision(
     SyncProject project,
     Optional<MultiTargetBuildLock> lock,
     VerifiedFileIndex listed,
+    Optional<VerifiedFileIndex> verifiedFile,
     List<RequirementLine> lines,
     Optional<UpdateBaseline> updateBaseline,
     List<LoosenedVerificationSetting> loosenedSettings,
@@ -74,6 +78,7 @@ record TrustedRevision(
           project,
           Optional.empty(),
           VerifiedFileIndex.NONE,
+          Optional.empty(),
           List.of(),
           Optional.empty(),
           List.of(),
@@ -114,6 +119,7 @@ record TrustedRevision(
         project,
         lock,
         lock.isPresent() ? base.listed() : VerifiedFileIndex.NONE,
+        Optional.of(base.listed()),
         base.lines(),
         Optional.of(base)
             .filter(_ -> policy.checksUpdates())
@@ -200,13 +206,31 @@ record TrustedRevision(
                         : hasWheelComment(planned, wheel)));
   }
 
-  /// Whether `tool` is new among the build dependencies of `release`. Returns false if there is no
+  /// Whether the project has added this wheel since the revision. Returns false if there is no
   /// revision to compare with.
-  boolean lacksBuildDependency(PlannedWheel planned, Release release, Release tool) {
+  boolean isNew(PlannedWheel planned) {
+    Release release = planned.lockedRelease();
+    return verifiedFile
+        .filter(before ->
+            planned.isMissing()
+                ? !before.hashesOf(release).containsAll(project.listed().hashesOf(release))
+                : planned.isNewTo(before, project.request()))
+        .isPresent();
+  }
+
+  /// Whether a package's wheel is new, or a build dependency is new among those of its package.
+  boolean isNewPin(WithdrawnReleaseCheck.Pin pin) {
+    PlannedWheel planned = pin.planned();
+    if (pin.builtEntry().isEmpty()) {
+      return isNew(planned);
+    }
     return lock.isPresent()
         && lock.flatMap(targets -> targets.find(planned.target().lock().target()))
-            .map(old -> old.builderOf(planned.lockedRelease()).packages().get(release))
-            .filter(entry -> entry.buildRequirements().contains(tool))
+            .map(old ->
+                old.builderOf(planned.lockedRelease())
+                    .packages()
+                    .get(pin.builtEntry().get().release()))
+            .filter(entry -> entry.buildRequirements().contains(pin.release()))
             .isEmpty();
   }
 
@@ -247,6 +271,7 @@ record TrustedRevision(
         project,
         lock,
         listed,
+        verifiedFile,
         lines.stream().filter(line -> line.project().filter(names::contains).isEmpty()).toList(),
         updateBaseline,
         loosenedSettings,

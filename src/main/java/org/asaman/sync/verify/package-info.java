@@ -8,7 +8,8 @@
 /// `VerificationPolicy` decides which results pass.
 ///
 /// [WheelRebuilds] compares the wheels, and [GeneratedFileComparer] compares all other files.
-/// [WithdrawnReleaseCheck] looks for locked releases that the index has withdrawn.
+/// `WithdrawnReleaseCheck` looks for locked releases that the index has withdrawn, and
+/// `BuiltWheelCheck` judges the wheels that are new since the revision, as a sync does.
 ///
 /// For the wheels of `asaman build`, a file from `asaman-generate` is only compared with the wheels
 /// that it lists. Each of those is verified by its build record.

@@ -144,7 +144,7 @@ final class EarlyFailureTest {
         .doesNotContain("no compatible published wheel");
     assertExitCode(1, sync("--only-binary", "demo"), hash);
     require("demo", sdist, wheel);
-    assertExitCode(0, sync("--only-binary", "demo"));
+    assertExitCode(0, sync("--only-binary", "demo", "--accept", "--reason=test"));
   }
 
   @Test
@@ -159,6 +159,6 @@ final class EarlyFailureTest {
                 0, fixture.runWithCache("empty", "sync", app, "--no-install", "--locked")))
         .containsSubsequence("to use the published wheel instead, run:", " --only-binary demo\n")
         .doesNotContain("--locked");
-    assertExitCode(0, sync("--only-binary", "demo"));
+    assertExitCode(0, sync("--only-binary", "demo", "--accept", "--reason=test"));
   }
 }

@@ -41,10 +41,15 @@ final class FirstSyncTest {
 
   /// Publishes an sdist and a wheel, and returns the requirement line with both hashes.
   ///
-  /// @param backendCode Python code that the sdist's build backend runs before building
+  /// @param backendCode Python code that the sdist's build backend runs before building Publishes a
+  ///   wheel, and an sdist that has the wheel's module.
   private String publishRelease(String name, String backendCode) {
+    SdistBuilder sdist =
+        new SdistBuilder(name, "1.0")
+            .file(name + ".py", "# " + name + "-1.0-py3-none-any.whl\n")
+            .appendToBackend(backendCode);
     return formatPinnedRequirement(
-        name, publishSdist(name, backendCode), fixture.publishWheel(name, "1.0"));
+        name, fixture.publishSdist(sdist, name, "1.0"), fixture.publishWheel(name, "1.0"));
   }
 
   private Path publishSdist(String name, String backendCode) {
@@ -463,7 +468,12 @@ final class FirstSyncTest {
 
     assertExitCode(
         1, sync(), "Cargo.lock:1", "larger than 1 MiB", "--only-binary broken,large,outside");
-    assertExitCode(0, sync("--only-binary", "broken,large,outside"), "3 downloaded");
+    assertExitCode(
+        1,
+        sync("--only-binary", "broken,large,outside"),
+        "stopped the sync because of 3 packages",
+        "--accept",
+        "to let it pass unverified");
   }
 
   @Test
@@ -490,12 +500,7 @@ final class FirstSyncTest {
                 .waitFor())
         .isZero();
 
-    assertExitCode(
-        0,
-        sync("--only-binary", "demo"),
-        "the published wheel of demo 1.0 differs from its sdist\n  cause: demo",
-        "git ignores ",
-        ".gitignore:2");
+    assertExitCode(0, sync("--only-binary", "demo"), "git ignores ", ".gitignore:2");
 
     org.apache.commons.io.file.PathUtils.deleteDirectory(tempDir.resolve("app/wheels"));
     assertThat(assertExitCode(0, sync(), "1 downloaded")).doesNotContain("warning");

@@ -45,7 +45,7 @@ class HintsTest {
               ""),
           mapFilesToCommands("sync/(asamangenerate|verifiedfile)/\\w+|GenerateCommand", "generate"),
           mapFilesToCommands("apps/serve/\\w+|PackageIndexServerRunner|ServeCommand", "serve"),
-          mapFilesToCommands("sync/verify/\\w+|ScreeningMessages", "verify"),
+          mapFilesToCommands("sync/verify/\\w+", "verify"),
           mapFilesToCommands("asaman/sync/.+|PackageInstallFilter", "sync"),
           mapFilesToCommands("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
           mapFilesToCommands(

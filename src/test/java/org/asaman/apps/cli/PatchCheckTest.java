@@ -224,12 +224,14 @@ final class PatchCheckTest {
   }
 
   @Test
-  void checksAgainWhenPatchWithWarningGetsAdvisories() throws Exception {
+  void checksAgainWhenAcceptedPatchGetsAdvisories() throws Exception {
     try (PatchedProjectFixture project =
         new PatchedProjectFixture(directory, Map.of("unused.c", OLD_C))) {
       project.writePatch(Map.of("unused.c", NEW_C));
       project.configure("'fix.patch'");
-      assertExitCode(0, project.sync(), "warning: demo 1.0: " + LACKS, "unused.c");
+      assertThat(assertExitCode(1, project.sync(), LACKS, "unused.c", "--accept"))
+          .doesNotContain("warning");
+      assertExitCode(0, project.sync("--accept", "--reason=test"));
       assertExitCode(0, project.verify(), LACKS);
       project.commit();
 
@@ -248,6 +250,23 @@ final class PatchCheckTest {
   }
 
   @Test
+  void stopsNewPatchThatLeavesTheWheelAsItWas() throws Exception {
+    try (PatchedProjectFixture project =
+        new PatchedProjectFixture(directory, Map.of("unused.c", OLD_C))) {
+      project.writePatch(Map.of("unused.c", NEW_C));
+      project.configure("");
+      assertExitCode(0, project.sync());
+      project.commit();
+
+      project.configure("'fix.patch'");
+      assertExitCode(1, project.sync(), LACKS);
+      assertExitCode(0, project.sync("--accept", "--reason=test"));
+      Files.delete(directory.resolve("asaman-accepted.toml"));
+      assertExitCode(1, project.verify("--since", "HEAD"), LACKS, "--accept");
+    }
+  }
+
+  @Test
   void olderLockKeepsItsWheelButClaimsNoFixUntilItIsRenewed() throws Exception {
     try (PatchedProjectFixture project =
         new PatchedProjectFixture(
@@ -255,8 +274,9 @@ final class PatchCheckTest {
       project.commands.writeFile(
           "fix.patch",
           "\uFEFF" + project.diff(Map.of("src/demo/a.py", "a = 2\n", "src/demo/b.py", "b = 2\n")));
-      assertThat(project.syncFromOlderLock())
+      assertThat(assertExitCode(1, project.syncFromOlderLock()))
           .contains(LACKS, "src/demo/a.py", "asaman sync --upgrade demo");
+      assertExitCode(0, project.sync("--accept", "--reason=test"));
       Files.delete(project.wheel());
       assertExitCode(0, project.syncWithCache("colleague", "--locked"), LACKS);
       assertThat(project.readFromWheel("demo/a.py")).isEqualTo("a = 1\n");
@@ -273,7 +293,7 @@ final class PatchCheckTest {
   void olderLockWithGoodPatchStaysAsItIs() throws Exception {
     try (PatchedProjectFixture project = new PatchedProjectFixture(directory, FILES)) {
       project.writePatch(Map.of("fast.c", NEW_C));
-      assertThat(project.syncFromOlderLock()).doesNotContain(LACKS);
+      assertThat(assertExitCode(0, project.syncFromOlderLock())).doesNotContain(LACKS);
       assertExitCode(
           0,
           project.syncWithCache("production", "--locked"),
@@ -293,7 +313,8 @@ final class PatchCheckTest {
       assertExitCode(1, project.sync(), LACKS, "demo/app.min.js");
       String olderLock = project.commands.readLockFile().replaceAll(" *\"patch-check .*\n", "");
       project.commands.writeFile(SyncedProjectFixture.LOCK_FILE, olderLock);
-      assertExitCode(0, project.sync(), LACKS);
+      assertExitCode(1, project.sync(), LACKS);
+      assertExitCode(0, project.sync("--accept", "--reason=test"));
       assertThat(project.commands.readLockFile()).isEqualTo(olderLock);
       project.commit();
 
@@ -339,7 +360,7 @@ final class PatchCheckTest {
     files.put("build.py", "import os; open('src/demo/id.txt', 'w').write(os.urandom(8).hex())");
     try (PatchedProjectFixture project = new PatchedProjectFixture(directory, files)) {
       project.writePatch(Map.of("fast.c", NEW_C));
-      assertThat(project.syncFromOlderLock()).doesNotContain(LACKS);
+      assertThat(assertExitCode(0, project.syncFromOlderLock())).doesNotContain(LACKS);
       assertThat(project.claimsFix("scanner")).isFalse();
 
       // The repeated build has not replaced the listed wheel in the cache.

@@ -91,12 +91,12 @@ final class PatchedProjectFixture implements AutoCloseable {
   }
 
   /// Writes the build lock as the versions did that checked no patches, and syncs from it.
-  String syncFromOlderLock() {
+  CliTestRunner.Result syncFromOlderLock() {
     assertExitCode(0, commands.lock());
     commands.writeFile(
         SyncedProjectFixture.LOCK_FILE,
         commands.readLockFile().replaceAll(" *\"(patch-rules|patch-check|require-patch) .*\n", ""));
-    return assertExitCode(0, sync());
+    return sync();
   }
 
   CliTestRunner.Result sync(String... options) {

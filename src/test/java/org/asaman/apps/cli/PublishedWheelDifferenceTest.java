@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.asaman.apps.cli.TwoWheelReleaseFixture.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
@@ -43,9 +45,10 @@ final class PublishedWheelDifferenceTest {
               "METADATA", "Requires-Python: >=3.9\n"));
       project.publish("other", files("other.py", "", "other.dat", "1"), files("other.py", ""));
 
-      String output = assertSync(project);
+      String output = assertSync(project, "--accept", "--reason=test");
 
-      assertThat(output)
+      // The sync runs again after `--accept`.
+      assertThat(output.substring(output.indexOf("accepted finding")))
           .containsOnlyOnce("warning:")
           .contains(
               "2 built wheels differ from the published wheels",
@@ -125,8 +128,9 @@ final class PublishedWheelDifferenceTest {
           files("commit.py", version + "__commit_id__ = commit_id = None\n"),
           files("commit.py", version));
 
-      assertThat(assertSync(project))
+      assertThat(assertExitCode(1, project.sync()))
           .contains(
+              "because of 1 package",
               "small 1.0: changes small/tool.py; lacks small/.config/defaults.json, small/test/client.py",
               "warning: 7 built wheels differ",
               "demo 1.0: changes demo/_version.py",
@@ -173,51 +177,66 @@ final class PublishedWheelDifferenceTest {
       project.publish(
           "used", files("u/a.py", usesDocs, "u/docs/b.py", ""), files("u/a.py", usesDocs));
 
-      assertThat(assertSync(project))
+      assertThat(assertExitCode(1, project.sync()))
           .containsSubsequence(
               "warning: 2 built wheels differ",
               "stranger 1.0: lacks zbase/core.py",
               "used 1.0: lacks u/docs/b.py",
               "note: 2 built wheels differ slightly",
-              "copies 1.0: lacks zbase/core.py | idle 1.0: lacks i/sphinx/b.py");
+              "copies 1.0: lacks zbase/core.py | idle 1.0: lacks i/sphinx/b.py",
+              "because of 2 packages");
     }
   }
 
   @Test
-  void comparesInLaterSyncWhatTheIndexDidNotServe() throws IOException {
+  void stopsAtAllWheelsThatLackFilesUntilTheyAreAccepted() throws Exception {
     try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
-      project.publish("demo", files("demo.py", "a = 1\n"), files("demo.py", "a = 2\n"));
-      project.publish("empty", files("empty.py", ""), files());
-      String[] offline = {"--no-index", "--find-links", tempDir.toString()};
-      assertThat(assertSync(project, offline)).contains("cannot compare the built wheels");
-      assertThat(assertSync(project, offline)).doesNotContain("published wheel");
+      project.publish("demo", files("demo.py", "", "demo.json", "1"), files("demo.py", ""));
+      project.publish("other", files("other.py", "", "more.py", ""), files("other.py", ""));
+      GitTestCommands.git(tempDir, "init", "-q");
+      GitTestCommands.git(tempDir, "add", "requirements.txt");
+      GitTestCommands.git(
+          tempDir, "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-qm", "start");
+      String wheels = tempDir.resolve("wheels").toString();
 
-      assertThat(assertSync(project, "--locked", "--verbose"))
-          .contains("demo 1.0: changes demo.py", "its wheel is empty", "cached  demo 1.0");
+      assertExitCode(
+          1,
+          project.sync(),
+          "because of 2 packages",
+          "demo.json",
+          "more.py",
+          "--only-binary other");
+      assertThat(tempDir.resolve(SyncedProjectFixture.VERIFIED_REQUIREMENTS)).doesNotExist();
+      assertExitCode(0, project.sync("--accept", "--reason=test"), "added 2 accepted findings");
+      assertExitCode(
+          0,
+          project.commands.run("verify", wheels, "--accept", "--reason=test"),
+          "no accepted finding was");
+      assertExitCode(0, project.commands.run("verify", wheels, "--since", "HEAD"));
 
-      int requests = project.commands.index.requests().size();
-      assertThat(assertSync(project)).doesNotContain("published wheel");
-      assertThat(project.commands.index.requests()).hasSize(requests);
+      // The wheels are still new to the last commit, but no longer to the project.
+      Files.delete(tempDir.resolve("asaman-accepted.toml"));
+      assertSync(project);
+      assertExitCode(
+          1,
+          project.commands.run("verify", wheels, "--since", "HEAD"),
+          "2 of 2 wheels match",
+          "lacks files");
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void retriesRefusedDownloadOnlyAFewTimes(boolean recovers) throws IOException {
+  @Test
+  void failsIfTheIndexDoesNotServeThePublishedWheel() throws IOException {
     try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
       project.publish("demo", files("demo.py", "a = 1\n"), files("demo.py", "a = 2\n"));
-      String path = "/files/demo-1.0-py3-none-any.whl";
-      FakeIndex.Fault[] refusals = new FakeIndex.Fault[recovers ? 2 : 100];
+      FakeIndex.Fault[] refusals = new FakeIndex.Fault[100];
       Arrays.fill(refusals, new FakeIndex.Fault.Status(404, Map.of()));
-      FakeIndex index = project.commands.index.injectFaults(path, refusals);
+      FakeIndex _ =
+          project.commands.index.injectFaults("/files/demo-1.0-py3-none-any.whl", refusals);
 
-      assertThat(assertSync(project)).doesNotContain("changes demo.py");
-      assertThat(assertSync(project).contains("changes demo.py")).isEqualTo(recovers);
-      assertSync(project);
-      assertSync(project);
-      long requests = index.countRequests(path);
-      assertThat(assertSync(project)).doesNotContain("published wheel");
-      assertThat(index.countRequests(path)).isEqualTo(requests);
+      assertExitCode(
+          1, project.sync("--accept", "--reason=test"), "cannot compare the built wheel with");
+      assertExitCode(0, project.sync("--no-index", "--find-links", tempDir.toString()));
     }
   }
 

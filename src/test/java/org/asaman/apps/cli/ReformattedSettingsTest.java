@@ -107,7 +107,7 @@ final class ReformattedSettingsTest {
       assertNothingChanges(fixture);
 
       String settings = fixture.read("asaman.toml");
-      assertExitCode(0, fixture.sync("--only-binary", "demo"));
+      fixture.switchToPublishedDemo();
       assertThat(fixture.read("asaman.toml"))
           .isEqualTo(settings.replace("\"closed\"", "\"closed\", \"demo\""));
     }

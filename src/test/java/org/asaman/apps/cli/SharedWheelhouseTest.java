@@ -374,7 +374,7 @@ final class SharedWheelhouseTest {
   void switchesToPublishedWheelWhenOnlyBinaryIsSet() throws Exception {
     assertExitCode(0, syncFromWheelhouse());
     fixture.runShell("mv wheels ../fetched; mkdir wheels");
-    assertExitCode(0, fixture.sync("--only-binary", "demo"));
+    fixture.switchToPublishedDemo();
     fixture.runShell("rm -r wheels; mv ../fetched wheels");
     nextCacheNumber--;
 

@@ -117,7 +117,10 @@ final class SyncAnnouncementTest {
               "--no-install -v --fix", " --only-binary bundler,large\n", "build  " + name + " 1.0");
       assertThat(downloadsOf(name)).isOne();
     }
-    assertExitCode(0, sync("--fix", "--only-binary", "bundler,large"), "2 downloaded");
+    assertExitCode(
+        0,
+        sync("--fix", "--only-binary", "bundler,large", "--accept", "--reason=test"),
+        "2 downloaded");
   }
 
   @Test

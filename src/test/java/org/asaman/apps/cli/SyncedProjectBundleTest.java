@@ -208,7 +208,7 @@ final class SyncedProjectBundleTest {
 
   @Test
   void comparesPublishedWheelWithItsSdist() throws Exception {
-    assertExitCode(0, fixture.sync("--only-binary", "demo"));
+    fixture.switchToPublishedDemo();
     fixture.addToBundle();
     fixture.close();
     assertExitCode(

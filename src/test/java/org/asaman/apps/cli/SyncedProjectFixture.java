@@ -143,6 +143,14 @@ final class SyncedProjectFixture implements AutoCloseable {
             .toArray(String[]::new));
   }
 
+  /// Syncs the published wheel of `demo`, which differs from its sdist, and then withdraws the
+  /// acceptance. A pull request could leave the project like this.
+  String switchToPublishedDemo() throws IOException {
+    String output = assertExitCode(0, sync("--only-binary", "demo", "--accept", "--reason=test"));
+    Files.delete(projectDir.resolve("asaman-accepted.toml"));
+    return output;
+  }
+
   CliTestRunner.Result verify(String... options) {
     return buildFixture.run(
         Stream.concat(

@@ -156,7 +156,7 @@ final class UploaderPropertyTest {
     String description = steps + "\n" + result;
     if (result.exitCode() != 0) {
       assertThat(project.hasMarker()).as(description).isEqualTo(hadMarker);
-      assertThat(result.err()).as(description).contains("stopped the update");
+      assertThat(result.err()).as(description).contains("error: stopped the");
       return;
     }
     if (project.hasMarker()) {

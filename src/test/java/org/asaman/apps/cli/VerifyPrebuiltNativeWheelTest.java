@@ -4,6 +4,7 @@ import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +46,8 @@ final class VerifyPrebuiltNativeWheelTest {
   /// Adds a wheel to the fake index, and runs `asaman sync` to download it.
   ///
   /// @param changedFiles the files to add or replace in the wheel, as content by path
-  private void publishAndSync(Map<String, String> changedFiles) throws IOException {
+  private CliTestRunner.Result publishAndSync(Map<String, String> changedFiles, String... options)
+      throws IOException {
     fixture = new LockAndBuildCommandFixture(tempDir);
     // The fake index has no setuptools, so any attempt to build this sdist fails.
     SdistBuilder source =
@@ -83,7 +85,11 @@ final class VerifyPrebuiltNativeWheelTest {
     fixture.writeFile(
         "app/asaman.toml",
         "[sync.\"requirements.txt\"]\nhermetic = false\nonly-binary = ['fast']\n");
-    assertExitCode(0, fixture.run("sync", tempDir.resolve("app").toString(), "--no-install"));
+    return fixture.run(
+        Stream.concat(
+                Stream.of("sync", tempDir.resolve("app").toString(), "--no-install"),
+                Stream.of(options))
+            .toArray(String[]::new));
   }
 
   private CliTestRunner.Result verify(String option) {
@@ -92,18 +98,20 @@ final class VerifyPrebuiltNativeWheelTest {
 
   @Test
   void doesNotRecompileNativeCodeByDefault() throws IOException {
-    publishAndSync(
-        Map.of(
-            "fast.libs/libssl-0123abcd.so.3",
-            FAKE_ELF_CONTENT,
-            "fast_ext.abi3.so",
-            FAKE_ELF_CONTENT,
-            "fast-1.0.data/scripts/fast",
-            FAKE_ELF_CONTENT,
-            "fast_core/api.h",
-            "int newer;\n",
-            "fast_core/table.npz",
-            "data"));
+    assertExitCode(
+        0,
+        publishAndSync(
+            Map.of(
+                "fast.libs/libssl-0123abcd.so.3",
+                FAKE_ELF_CONTENT,
+                "fast_ext.abi3.so",
+                FAKE_ELF_CONTENT,
+                "fast-1.0.data/scripts/fast",
+                FAKE_ELF_CONTENT,
+                "fast_core/api.h",
+                "int newer;\n",
+                "fast_core/table.npz",
+                "data")));
     assertThat(
             assertExitCode(
                 0, verify("-v"), "without a build", "not proven, only checked by hash: fast 1.0"))
@@ -140,7 +148,11 @@ final class VerifyPrebuiltNativeWheelTest {
             "other/__init__.so",
             "fast-1.0.data/scripts/pytest")
         .forEach(path -> changedFiles.put(path, FAKE_ELF_CONTENT));
-    publishAndSync(changedFiles);
+    assertExitCode(
+        0,
+        publishAndSync(changedFiles, "--accept", "--reason=test"),
+        "added " + changedFiles.size() + " accepted findings");
+    Files.delete(tempDir.resolve("app/asaman-accepted.toml"));
     assertExitCode(
         1,
         verify("-v"),

@@ -60,9 +60,8 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void countsPublishedWheelsSeparatelyFromBuiltWheels() {
-    assertExitCode(
-        0, fixture.sync("--only-binary", "demo"), "only-binary = [\"closed\", \"demo\"]");
+  void countsPublishedWheelsSeparatelyFromBuiltWheels() throws Exception {
+    assertThat(fixture.switchToPublishedDemo()).contains("only-binary = [\"closed\", \"demo\"]");
     assertExitCode(
         1, fixture.verify("--tries", "1"), "1 of 1 wheel matches", "published wheels: 0 of 1");
   }

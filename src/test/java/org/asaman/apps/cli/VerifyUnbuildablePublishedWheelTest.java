@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests `asaman verify wheels` on a pure published wheel (`only-binary`) whose sdist does not
-/// build, and what the sync says of it in advance.
+/// build, and that the sync gives the same answer.
 final class VerifyUnbuildablePublishedWheelTest {
   private static final String WHEEL_FILE_NAME = "plain-1.0-py3-none-any.whl";
 
@@ -86,7 +86,7 @@ py-modules = ["plain"]
   @Test
   void passesAsTracedUnlessMoreIsRequired() throws IOException {
     publish(Map.of());
-    assertThat(assertExitCode(0, sync())).doesNotContain("differs from its sdist");
+    assertExitCode(0, sync());
 
     assertExitCode(
         0,
@@ -113,7 +113,7 @@ py-modules = ["plain"]
             .write(tempDir);
     publish(sdist, Map.of("plain/__init__.py", "", "plain/extra.py", "MARKER = 1\n"));
 
-    assertExitCode(0, sync(), "it fails if the build fails");
+    assertExitCode(0, sync());
     assertExitCode(
         1,
         verify(),
@@ -126,38 +126,42 @@ py-modules = ["plain"]
     publish(Map.of());
     fixture.writeFile("app/requirements.txt", "plain==1.0\n");
 
-    assertExitCode(0, sync("--no-hash"), "it fails if the build fails", "--accept");
+    assertExitCode(0, sync("--no-hash"));
     assertExitCode(1, verify(), "failed to install the build dependencies");
   }
 
   @Test
   void failsOnUnreadableSdistUntilItIsAllowed() throws IOException {
     publish(Files.writeString(tempDir.resolve("plain-1.0.tar.gz"), "not an archive"), Map.of());
-    assertExitCode(
-        0,
-        sync(),
-        "will fail for the same reason",
-        "to let it pass unverified",
-        "result = \"unknown\"");
-    assertExitCode(1, verify());
+    assertExitCode(1, sync(), "to let it pass unverified", "result = \"unknown\"");
 
     Files.writeString(
         tempDir.resolve("app/asaman.toml"),
         "[verify]\nallow = [{ package = 'plain==1.0', result = 'unknown', reason = 'damaged' }]\n",
         StandardOpenOption.APPEND);
+    assertExitCode(0, sync());
     assertExitCode(0, verify(), "allowed: plain 1.0");
   }
 
   @Test
   void failsOnAddedCodeUntilItIsAccepted() throws IOException {
     publish(Map.of("extra.py", "import marker\n"));
-    assertExitCode(0, sync(), "differs from its sdist", "will fail until you accept this");
+    assertExitCode(
+        1,
+        sync(),
+        "extra.py is not in the source distribution",
+        "--accept --reason",
+        "remove it from `only-binary`");
+    assertThat(tempDir.resolve("app/wheels/" + WHEEL_FILE_NAME)).doesNotExist();
+    assertExitCode(0, sync("--accept", "--reason=reviewed"));
+    assertExitCode(0, verify());
+
+    Files.delete(tempDir.resolve("app/asaman-accepted.toml"));
 
     assertThat(
             assertExitCode(1, verify(), "extra.py is not in the source distribution", "app/wheels"))
         .contains("--accept")
         .doesNotContain("--quick", "if a rebuild explains it");
     assertExitCode(0, verify("--accept", "--reason=reviewed"));
-    assertExitCode(0, verify());
   }
 }

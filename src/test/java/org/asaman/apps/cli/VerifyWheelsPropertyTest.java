@@ -234,7 +234,7 @@ final class VerifyWheelsPropertyTest {
     fixture.reset();
     fixture.createTamperedCopy();
     fixture.createCopyWithOtherSettings("tool", "rm uv.toml");
-    assertExitCode(0, fixture.sync("--only-binary", "demo"));
+    fixture.switchToPublishedDemo();
     assertExitCode(0, fixture.generate("--format", "pylock"));
     fixture.runShell("cp -r . ../published");
     // The bundle gets every file that one of the copies locks, and the build lock of this copy.

@@ -93,6 +93,26 @@ final class VerifyWithdrawnReleasesTest {
   }
 
   @Test
+  void stopsNewWheelWhoseBuildDependencyTheIndexLacks() throws Exception {
+    FakeIndex.Snapshot honest = fixture.buildFixture.index.snapshot();
+    Path madeUp = fixture.buildFixture.publishWheel("tool", "1.1");
+    assertExitCode(0, fixture.sync("--upgrade", "tool"));
+    fixture.buildFixture.index.remove("tool").restore(honest);
+    FakeIndex _ =
+        fixture.buildFixture.index.add(
+            "elsewhere",
+            madeUp.getFileName().toString(),
+            LockAndBuildCommandFixture.readBytes(madeUp));
+    String stop = "does not list the locked build dependency tool 1.1";
+    assertExitCode(1, fixture.verify("--since", "HEAD"), stop);
+
+    fixture.runShell("git checkout -q wheels " + SyncedProjectFixture.VERIFIED_REQUIREMENTS);
+    assertExitCode(1, fixture.sync(), stop, "asaman sync --upgrade tool");
+    assertExitCode(0, fixture.sync("--accept", "--reason=test"));
+    assertExitCode(0, fixture.verify("--since", "HEAD"));
+  }
+
+  @Test
   void cannotAcceptFixOfAdvisoryWithoutRebuild() throws Exception {
     fixture.write(
         "fix.patch",
@@ -227,11 +247,10 @@ final class VerifyWithdrawnReleasesTest {
   }
 
   @Test
-  void onlyWarnsIfIndexDoesNotAnswer() {
+  void failsIfIndexDoesNotAnswer() {
     FakeIndex.Fault fault = new FakeIndex.Fault.Status(400, Map.of());
     FakeIndex _ = fixture.buildFixture.index.injectFaults("/simple/other/", fault, fault);
-    assertExitCode(
-        0, fixture.verify("--since", "HEAD", "--strict"), "cannot confirm that no locked release");
+    assertExitCode(1, fixture.verify("--since", "HEAD"), "cannot confirm that no locked release");
   }
 
   @Test
@@ -303,7 +322,8 @@ final class VerifyWithdrawnReleasesTest {
                 LockAndBuildCommandFixture.sha256(wheel)));
     fixture.write(
         "asaman.toml", "only-binary = ['demo']\n[sync.'pylock.toml']\nhermetic = false\n");
-    assertExitCode(0, fixture.sync(), "the published wheel of demo 1.0 differs from its sdist");
+    assertExitCode(0, fixture.sync("--accept", "--reason=test"), "added 1 accepted finding");
+    fixture.runShell("rm asaman-accepted.toml");
     assertThat(assertExitCode(1, fixture.verify("--tries", "1")))
         .doesNotContain("checked only by hash");
 

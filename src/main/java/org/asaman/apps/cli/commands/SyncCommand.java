@@ -42,6 +42,7 @@ import org.asaman.sync.DryRun;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncReport;
 import org.asaman.sync.SyncResult;
+import org.asaman.sync.SyncStoppedException;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.HiddenChanges;
 import org.asaman.sync.read.ProjectFinder;
@@ -49,7 +50,6 @@ import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelSources;
-import org.asaman.sync.update.StoppedUpdateException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +68,7 @@ import picocli.CommandLine.Option;
             + " values to change them, or `:none:` to clear one of the first three.",
     exitCodeList = {
       "0:the wheels and the virtual environment match your lock file",
-      "1:a build or the environment check failed, an update was stopped, or `--locked` found an outdated file"
+      "1:a build or the environment check failed, the sync was stopped, or `--locked` found an outdated file"
     },
     footer = {
       "asaman sync                update after your lock file changed",
@@ -211,20 +211,20 @@ public final class SyncCommand extends AbstractCliCommand {
     return lockFile.isPresent();
   }
 
-  /// Runs the sync. If it stops at a suspicious package update and `--accept` is set, saves the
-  /// user's decision and syncs once more.
+  /// Runs the sync. If it stops and `--accept` is set, saves the user's decision and syncs once
+  /// more.
   private int syncAndReview() throws InterruptedException {
     for (boolean mayAccept = acceptOptions.enabled; ; mayAccept = false) {
       try {
         return sync();
-      } catch (StoppedUpdateException e) {
+      } catch (SyncStoppedException e) {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
-          createUpdatePrinter().printStopped(e.updates());
+          createUpdatePrinter().printStopped(e.run());
           return ExitCode.FAILED;
         }
         acceptOptions.updateAcceptedFindings(
-            AcceptedFindingsStore.forUpdates(input, e.policy()), e.updates(), console);
+            AcceptedFindingsStore.forUpdates(input, e.policy()), e.run(), console);
       }
     }
   }

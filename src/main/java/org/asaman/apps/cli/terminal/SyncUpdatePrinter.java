@@ -12,6 +12,7 @@ import org.asaman.apps.report.VerifyCommandLine;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -23,8 +24,8 @@ import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// Prints the package updates that `asaman sync` has checked. If an update stopped the sync, also
-/// prints hints on how to undo or accept it.
+/// Prints the package updates that `asaman sync` has checked. If the sync was stopped, prints every
+/// stop, with hints on how to undo or accept it.
 ///
 /// @param input the application's lock or requirements file
 /// @param command the command line of the sync
@@ -42,44 +43,72 @@ public record SyncUpdatePrinter(
         VerificationReport.of(
             updates,
             List.of(),
-            UnixFileOwnership.readConfigBeside(settings).orDefaultIfFileMissing().settingsFile(),
+            settingsFile(),
             VerifyCommandLine.forProject(AcceptedFindingsFile.pathFor(settings), diffOptions));
     new VerificationReportTextPrinter(output, /* quiet= */ false, verbose, console.isCi())
         .printUpdatesOfSync(report);
   }
 
-  public void printStopped(VerificationRunResult updates) {
-    Map<Release, UpdateCheckResult> results =
-        UpdateSummary.of(
-                updates.evaluatedWheels().stream()
-                    .filter(WheelVerificationVerdict::fails)
-                    .map(WheelVerificationVerdict::result)
-                    .toList())
-            .results();
+  private PackageSettingsFile settingsFile() {
+    return UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input))
+        .orDefaultIfFileMissing()
+        .settingsFile();
+  }
+
+  public void printStopped(VerificationRunResult run) {
+    List<WheelVerificationVerdict> stops =
+        run.evaluatedWheels().stream().filter(WheelVerificationVerdict::fails).toList();
+    Map<Release, UpdateCheckResult> updates =
+        UpdateSummary.of(stops.stream().map(WheelVerificationVerdict::result).toList()).results();
+    boolean hasOnlyUpdates = stops.stream().allMatch(stop -> stop.result().update().isPresent());
+    long packageCount = stops.stream().map(stop -> stop.result().displayName()).distinct().count();
     console.error(
         Message.of(
-            "stopped the update of " + ProblemFormatter.pluralize(results.size(), "package")));
-    printRows(updates, console.messagePrinter().toReportOutput());
+            (hasOnlyUpdates ? "stopped the update of " : "stopped the sync because of ")
+                + ProblemFormatter.pluralize(packageCount, "package")));
+    printRows(run, console.messagePrinter().toReportOutput());
+    for (WheelVerificationVerdict stop : stops) {
+      if (stop.wheelDecision().needsAllowEntry()) {
+        console.hint(
+            stop.suggestAllowEntry(stop.result().wheelComparison().label(), settingsFile()));
+      }
+    }
+    if (stops.stream().anyMatch(stop -> stop.result().quickCheck().isPresent())) {
+      console.hint(
+          Hint.of(
+              "to build a package from source instead, remove it from `only-binary` in "
+                  + settingsFile().path()));
+    }
+    if (!updates.isEmpty()) {
+      console.hint(suggestUndo(updates));
+    }
+    if (!AcceptedFindingsUpdatePlanner.findAcceptable(stops).isEmpty()
+        && !command.contains("--accept")) {
+      console.hint(
+          Hint.command(
+              hasOnlyUpdates
+                  ? "if you have reviewed the change and trust it, run"
+                  : "if you have reviewed all of this and accept it, run",
+              Stream.concat(command.stream(), Stream.of("--accept", "--reason", "WHY")).toList()));
+    }
+    if (!updates.isEmpty()) {
+      console.hint(
+          Hint.of(
+              "most attacks are found within days, so let new releases wait with uv's `exclude-newer = \"3 days\"`"));
+    }
+  }
+
+  private Hint suggestUndo(Map<Release, UpdateCheckResult> updates) {
     List<Release> previousReleases = new ArrayList<>();
-    results.forEach((release, result) ->
+    updates.forEach((release, result) ->
         result
             .previous()
             .filter(version -> !version.equals(release.version()))
             .ifPresent(version -> previousReleases.add(new Release(release.name(), version))));
-    PackageManager manager = PackageManager.of(input);
-    console.hint(
-        previousReleases.size() == results.size()
-            ? manager.lockAdapter().pinHint("to stay on the old release", input, previousReleases)
-            : Hint.of("to stay with what you have, undo the change of " + input));
-    if (!AcceptedFindingsUpdatePlanner.findAcceptable(updates.evaluatedWheels()).isEmpty()
-        && !command.contains("--accept")) {
-      console.hint(
-          Hint.command(
-              "if you have reviewed the change and trust it, run",
-              Stream.concat(command.stream(), Stream.of("--accept", "--reason", "WHY")).toList()));
-    }
-    console.hint(
-        Hint.of(
-            "most attacks are found within days, so let new releases wait with uv's `exclude-newer = \"3 days\"`"));
+    return previousReleases.size() == updates.size()
+        ? PackageManager.of(input)
+            .lockAdapter()
+            .pinHint("to stay on the old release", input, previousReleases)
+        : Hint.of("to stay with what you have, undo the change of " + input);
   }
 }

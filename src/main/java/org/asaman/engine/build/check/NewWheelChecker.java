@@ -78,10 +78,7 @@ public final class NewWheelChecker {
   /// Runs the checks of the [#BUILT] stage, and throws the first problem that they find.
   public NewWheel checkBuilt(BuiltWheel built) throws InterruptedException {
     NewWheel wheel = new NewWheel(built, context);
-    Optional<Problem> problem = findProblem(builtChecks, wheel);
-    new PostponedComparisons(context.store())
-        .update(built.digest(), context.publishedWheels().wasUnavailable(built.source()));
-    AsamanException.throwIfAny(problem.stream().toList());
+    AsamanException.throwIfAny(findProblem(builtChecks, wheel).stream().toList());
     return wheel;
   }
 

@@ -5,8 +5,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,9 +44,6 @@ public final class PublishedWheelLister {
   /// instead of waiting for it to fail again.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
-  /// The sdists whose published wheel was temporarily unavailable in this run.
-  private final Set<Digest> unavailable = ConcurrentHashMap.newKeySet();
-
   private final AtomicBoolean skipReported = new AtomicBoolean();
 
   private final DiskCacheStore store;
@@ -85,24 +80,13 @@ public final class PublishedWheelLister {
   /// unavailable.
   Optional<Path> download(SourcePackage source) {
     Optional<Digest> wheel = store.findDigest(cacheKey(WHEEL_KEY, source)).filter(store::has);
-    if (wheel.isEmpty() && list(source).size() <= MAX_DOWNLOAD_BYTES) {
-      if (!indexUnreachable.get()) {
-        wheel =
-            tryDownload(
-                source,
-                () ->
-                    findPublishedWheel(source).filter(file -> !replacesLockedWheel(source, file)));
-      }
-      if (wheel.isEmpty()) {
-        unavailable.add(source.sdist().digest());
-      }
+    if (wheel.isEmpty() && list(source).size() <= MAX_DOWNLOAD_BYTES && !indexUnreachable.get()) {
+      wheel =
+          tryDownload(
+              source,
+              () -> findPublishedWheel(source).filter(file -> !replacesLockedWheel(source, file)));
     }
     return wheel.map(store::verifiedPath);
-  }
-
-  /// Returns true if this run could not get the published wheel, but a later one may.
-  boolean wasUnavailable(SourcePackage source) {
-    return unavailable.contains(source.sdist().digest());
   }
 
   private Optional<Digest> tryDownload(
@@ -112,14 +96,13 @@ public final class PublishedWheelLister {
           indexFile
               .get()
               .map(file -> sdistIndex.download(file, expectedHashes(source, file), store));
-      wheel.ifPresent(_ -> unavailable.remove(source.sdist().digest()));
+
       wheel
           .filter(_ -> !sdistIndex.isIndexDisabled())
           .ifPresent(digest -> store.putValue(cacheKey(WHEEL_KEY, source), digest));
       return wheel;
     } catch (AsamanException | MachineSetupException _) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      unavailable.add(source.sdist().digest());
       return Optional.empty();
     }
   }
@@ -151,7 +134,7 @@ public final class PublishedWheelLister {
       return WheelContents.UNKNOWN;
     }
     if (indexUnreachable.get()) {
-      return postpone(source, INDEX_FAILED);
+      return skip(INDEX_FAILED);
     }
     try {
       Optional<DistributionFile> wheel = findPublishedWheel(source);
@@ -172,7 +155,7 @@ public final class PublishedWheelLister {
       if (wheel.isPresent() && listing.files().isEmpty()) {
         listener.note(cannotCompare(source).withCause("that wheel is too large or unreadable"));
       } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
-        return postpone(source, "this run uses no index");
+        return skip("this run uses no index");
       } else if (!sdistIndex.isIndexDisabled()) {
         return JsonCache.put(store, wheel.isEmpty() ? noWheelKey : listingKey, listing);
       }
@@ -180,7 +163,7 @@ public final class PublishedWheelLister {
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable.set(true);
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      return postpone(source, INDEX_FAILED);
+      return skip(INDEX_FAILED);
     }
   }
 
@@ -230,8 +213,7 @@ public final class PublishedWheelLister {
     return requirements.stream().filter(line -> line.allows(source.release())).findFirst();
   }
 
-  private WheelContents postpone(SourcePackage source, String reason) {
-    unavailable.add(source.sdist().digest());
+  private WheelContents skip(String reason) {
     if (!skipReported.getAndSet(true)) {
       listener.note(
           Message.of("cannot compare the built wheels with the published wheels")

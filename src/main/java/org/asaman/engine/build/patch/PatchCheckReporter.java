@@ -37,7 +37,7 @@ public record PatchCheckReporter(
     boolean isSynced,
     ProgressListener listener) {
   private static final ProjectName CYTHON = ProjectName.of("cython");
-  private static final String UNCHECKED = "cannot confirm that the wheel has its patches";
+  public static final String UNCHECKED = "cannot confirm that the wheel has its patches";
 
   /// Why the wheel is checked. This decides whether a missing change is an error or a warning.
   public enum Purpose {
@@ -117,7 +117,7 @@ public record PatchCheckReporter(
         }
         continue;
       }
-      if (findings.stream().allMatch(finding -> finding.reason() == Reason.ALLOWED_OLD_COPY)) {
+      if (areAllowed(findings)) {
         listener.note(describe(patch, findings).at(release.displayName()));
         continue;
       }
@@ -126,12 +126,7 @@ public record PatchCheckReporter(
           isRequired(patch, purpose) || (purpose == Purpose.FIX && suggestion.isPresent());
       // Do not suggest `asaman sync --fix` twice: a failed sync already ends with that hint.
       boolean namesCommand = isSynced && (!fails || purpose == Purpose.VERIFY);
-      Message message =
-          describe(patch, findings)
-              .withHints(
-                  suggestion
-                      .map(settings -> List.of(hint(settings, namesCommand)))
-                      .orElseGet(() -> hints(patch, findings)));
+      Message message = explain(patch, findings, namesCommand);
       if (fails) {
         errors.add(new Problem.IncompletePatch(release.displayName(), message, suggestion));
       } else {
@@ -139,6 +134,25 @@ public record PatchCheckReporter(
       }
     }
     return errors.stream().findFirst();
+  }
+
+  /// Returns true if a patch has no findings, or only such that its `allow-unused` setting permits.
+  public static boolean areAllowed(List<Finding> findings) {
+    return findings.stream()
+        .allMatch(finding ->
+            finding.reason() == Reason.ALLOWED_TO_BE_UNUSED
+                || finding.reason() == Reason.ALLOWED_OLD_COPY);
+  }
+
+  /// Describes the changes that the wheel lacks, with hints.
+  ///
+  /// @param namesCommand whether a hint may suggest `asaman sync --fix`
+  public Message explain(Patch patch, List<Finding> findings, boolean namesCommand) {
+    return describe(patch, findings)
+        .withHints(
+            suggestCython(findings)
+                .map(settings -> List.of(hint(settings, namesCommand)))
+                .orElseGet(() -> hints(patch, findings)));
   }
 
   private static Message describe(Patch patch, List<Finding> findings) {

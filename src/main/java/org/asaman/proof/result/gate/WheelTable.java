@@ -14,6 +14,8 @@ import static org.asaman.proof.result.Fact.IS_NOT_REVIEWED;
 import static org.asaman.proof.result.Fact.IS_NO_RELEASE;
 import static org.asaman.proof.result.Fact.IS_QUARANTINED;
 import static org.asaman.proof.result.Fact.IS_WITHDRAWN;
+import static org.asaman.proof.result.Fact.LACKS_PATCH;
+import static org.asaman.proof.result.Fact.LACKS_PUBLISHED_FILES;
 import static org.asaman.proof.result.Fact.LACKS_QUORUM;
 import static org.asaman.proof.result.Fact.LOCK_IS_OUTDATED;
 import static org.asaman.proof.result.gate.Table.error;
@@ -47,6 +49,10 @@ public final class WheelTable {
           error(Reason.UNCONFIRMED, IS_DISPUTED),
           error(Reason.NOT_REVIEWED, LOCK_IS_OUTDATED),
           unchecked(Reason.NOT_REVIEWED, IS_NOT_REVIEWED),
+
+          // The wheel may not work as the user expects.
+          stop(Reason.MISSING_FILE, LACKS_PUBLISHED_FILES),
+          stop(Reason.PATCH, LACKS_PATCH),
 
           // An `allow` entry may be older than the withdrawal, which can mean malware.
           error(Reason.WITHDRAWN, IS_WITHDRAWN, HAS_NOTHING_TO_ACCEPT),

@@ -219,6 +219,7 @@ public record WheelVerificationResultJson(
             List.of()),
         votes,
         listedAt,
+        Optional.empty(),
         Optional.empty());
   }
 

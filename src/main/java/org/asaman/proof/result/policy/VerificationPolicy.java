@@ -54,12 +54,13 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   }
 
   /// Returns true if verification fails when the build lock, the lock file of build dependencies,
-  /// pins a yanked version. By default it does not fail, because the version may have been yanked
-  /// after it was locked. This does not apply to a version that the package or the user explicitly
-  /// requires.
+  /// pins a yanked or deleted version. By default it does not fail, because that may have happened
+  /// after the version was locked. A version that the package or the user explicitly requires may
+  /// be yanked.
   ///
-  /// @param isNewPin true if the pin was added after the Git revision given with `--since`
-  public boolean rejectsYankedBuildDependency(boolean isNewPin) {
+  /// @param isNewPin true if the pin or its wheel was added after the Git revision given with
+  ///   `--since`
+  public boolean rejectsWithdrawnBuildDependency(boolean isNewPin) {
     return isNewPin || strictness() == VerificationStrictness.STRICT;
   }
 

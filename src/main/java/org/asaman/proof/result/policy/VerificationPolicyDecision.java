@@ -17,6 +17,7 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.gate.Gate;
 import org.asaman.proof.result.gate.Reason;
+import org.asaman.proof.result.gate.Table;
 import org.asaman.proof.result.gate.Verdict;
 import org.asaman.proof.result.gate.Waiver;
 import org.asaman.proof.result.gate.WaiverKey;
@@ -126,6 +127,13 @@ public record VerificationPolicyDecision<O extends VerificationCheckResult>(
                 .flatMap(Waiver::accepted)
                 .ifPresent(entry -> entries.put(verdict.key().orElseThrow(), entry)));
     return entries;
+  }
+
+  /// Returns true if a stop remains that only an entry of the `allow` setting can waive.
+  public boolean needsAllowEntry() {
+    return verdicts.stream()
+        .anyMatch(
+            verdict -> verdict.fails() && verdict.row().waivedBy() == Table.WaivedBy.ALLOW_ENTRY);
   }
 
   /// Returns the stops that `--accept` offers. It offers none beside a failure that it cannot

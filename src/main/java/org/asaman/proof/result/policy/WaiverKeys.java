@@ -19,6 +19,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.StatedFact;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
@@ -42,6 +43,19 @@ final class WaiverKeys {
 
   /// Returns the key of an observation on the comparison of a wheel with its sdist.
   static WaiverKey ofWheelComparison(Observation seen, WheelVerificationResult wheel) {
+    Optional<AcceptedFinding.Cause> fault = wheel.statedFact().flatMap(StatedFact::subject);
+    if (fault.isPresent()) {
+      // Only a run in which the wheel is new sees the fault. `--accept` keeps an entry of the
+      // `UPDATE` check as long as its release is locked. No `allow` entry covers the fault.
+      return new WaiverKey(
+          Check.UPDATE,
+          fault.get(),
+          wheel.artifact().filename(),
+          Optional.empty(),
+          Optional.empty(),
+          Set.of(),
+          wheel.artifact().sha256());
+    }
     if (seen.has(Fact.HAS_OTHER_INSTRUCTIONS)) {
       return ofCause(
           wheel,

@@ -41,6 +41,9 @@ final class WheelFacts {
   ///   sdist
   static List<Observation> ofComparison(
       WheelVerificationResult wheel, WheelMatchLevel requiredLevel, boolean matchesCommit) {
+    if (wheel.statedFact().isPresent()) {
+      return List.of(Observation.of(Set.of(wheel.statedFact().get().fact())));
+    }
     Set<Fact> facts = describe(wheel, requiredLevel, matchesCommit);
     List<Observation> observations = new ArrayList<>();
     if (!facts.contains(Fact.HAS_REQUIRED_LEVEL)) {

@@ -110,6 +110,8 @@ final class TableTest {
       error unconfirmed: IS_DISPUTED LACKS_QUORUM
       error not-reviewed: LOCK_IS_OUTDATED
       unchecked not-reviewed: IS_NOT_REVIEWED
+      stopped missing-file: LACKS_PUBLISHED_FILES
+      stopped patch: LACKS_PATCH
       error withdrawn: IS_WITHDRAWN HAS_NOTHING_TO_ACCEPT
       stopped withdrawn: IS_WITHDRAWN
       stopped unreadable: HAS_NOTHING_TO_ACCEPT

@@ -1,4 +1,4 @@
-package org.asaman.sync.verify;
+package org.asaman.sync.check;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -20,37 +22,46 @@ import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.Fact;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Asks the index whether a locked package or build dependency was quarantined, deleted or yanked.
-/// The wheels that `--since` skips are checked too, because this can happen at any time.
+/// A sync asks about its new wheels. `asaman verify wheels` asks about all, even those that
+/// `--since` skips, because this can happen at any time.
 ///
-/// A quarantined project always fails. For a deleted release,
-/// [VerificationPolicy#rejectsUnlistedRelease] decides. A yanked release only causes a warning,
+/// A quarantined project always fails. A release that the index lacks fails if its wheel is new, or
+/// if [VerificationPolicy#rejectsUnlistedRelease] says so. A yanked release only causes a warning,
 /// because pip and uv also install a yanked version that is pinned. A yanked build dependency may
 /// fail, because nobody reviews the build lock: see
-/// [VerificationPolicy#rejectsYankedBuildDependency].
-final class WithdrawnReleaseCheck {
+/// [VerificationPolicy#rejectsWithdrawnBuildDependency].
+public final class WithdrawnReleaseCheck {
   private final SyncPlan plan;
   private final Path lockFile;
-  private final TrustedRevision trusted;
+  private final Predicate<Pin> isNew;
   private final VerificationPolicy policy;
-  private final GeneratedFileErrors errors;
+
   private final ProgressListener listener;
   private final Set<DistributionFile> unlistedFiles = new HashSet<>();
+  private final Set<Release> unlistedTools = new HashSet<>();
+  private final List<WheelVerificationResult> errors = new CopyOnWriteArrayList<>();
 
   /// True once a request has failed. The check then stops, to avoid one timeout for each package.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
@@ -59,40 +70,73 @@ final class WithdrawnReleaseCheck {
   ///
   /// @param builtEntry the package that uses the release as a build dependency; empty if the
   ///   application installs the release
-  private record Pin(
+  public record Pin(
       PlannedWheel planned,
       Release release,
       List<DistributionFile> files,
       Optional<LockedPackage> builtEntry) {}
 
-  WithdrawnReleaseCheck(
-      SyncPlan plan,
-      TrustedRevision trusted,
-      VerificationPolicy policy,
-      GeneratedFileErrors errors,
-      ProgressListener listener) {
+  /// What the index has said.
+  ///
+  /// @param unlistedFiles the locked sdists and published wheels that must fail because the index
+  ///   lacks them
+  /// @param unlistedTools the build dependencies of which the index has no pinned file
+  /// @param errors what nobody can accept, such as a quarantined project or a failed request
+  public record Result(
+      Set<DistributionFile> unlistedFiles,
+      Set<Release> unlistedTools,
+      List<WheelVerificationResult> errors) {
+    /// Returns a stop for each build dependency of the wheel that the index lacks. It may have been
+    /// deleted, or somebody may have made it up and added it to the build lock.
+    public List<WheelVerificationResult> findUnlistedTools(PlannedWheel planned) {
+      return buildDependencyPins(planned)
+          .filter(pin -> unlistedTools.contains(pin.release()))
+          .map(Result::toStop)
+          .distinct()
+          .toList();
+    }
+
+    private static WheelVerificationResult toStop(Pin pin) {
+      Release tool = pin.release();
+      Stream<String> hashes =
+          pin.files().stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
+      return WheelVerificationResult.ofFault(
+          pin.planned().chosenWheel().id(),
+          Fact.IS_WITHDRAWN,
+          new AcceptedFinding.Cause(
+              "unlisted-build-dependency", tool.toString(), BuiltWheelCheck.hash(hashes)),
+          Message.of("the index does not list the locked build dependency " + tool.displayName())
+              .withDetail("it may have been deleted, or made up to alter this wheel")
+              .withHints(
+                  Hint.command(
+                      "to lock a version that the index has, run",
+                      "asaman",
+                      "sync",
+                      "--upgrade",
+                      tool.name())));
+    }
+  }
+
+  /// @param isNew selects the pins that the project has not had before
+  public WithdrawnReleaseCheck(
+      SyncPlan plan, Predicate<Pin> isNew, VerificationPolicy policy, ProgressListener listener) {
     this.plan = plan;
     this.lockFile = plan.request().lockFile();
-    this.trusted = trusted;
+    this.isNew = isNew;
     this.policy = policy;
-    this.errors = errors;
     this.listener = listener;
   }
 
-  /// Runs the check, and returns the locked sdists and published wheels that must fail because they
-  /// are no longer on the index.
-  Set<DistributionFile> run(PackageIndexClients indexes) throws InterruptedException {
-    List<PlannedWheel> wheels =
-        plan.wheels().stream()
-            .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
-            .toList();
+  /// Checks the pins of these wheels.
+  public Result run(List<PlannedWheel> wheels, PackageIndexClients indexes)
+      throws InterruptedException {
     check(
         wheels.stream().flatMap(WithdrawnReleaseCheck::dependencyPin).toList(),
         indexes.sdistIndex());
     check(
         wheels.stream().flatMap(WithdrawnReleaseCheck::buildDependencyPins).toList(),
         indexes.toolIndex());
-    return unlistedFiles;
+    return new Result(unlistedFiles, unlistedTools, errors);
   }
 
   private static Stream<Pin> dependencyPin(PlannedWheel planned) {
@@ -161,18 +205,20 @@ final class WithdrawnReleaseCheck {
       var _ = index.listFilesFromAllIndexes(release.name());
       return true;
     } catch (AsamanException e) {
-      warnOfFailure(e.problem());
+      addFailure(release, e.problem());
     } catch (MachineSetupException e) {
-      warnOfFailure(e.error().problem());
+      addFailure(release, e.error().problem());
     }
     return false;
   }
 
-  private void warnOfFailure(Problem problem) {
+  private void addFailure(Release release, Problem problem) {
     if (!indexUnreachable.getAndSet(true)) {
-      listener.warn(
-          Message.of("cannot confirm that no locked release was yanked or quarantined")
-              .withCause(ProblemFormatter.message(problem)));
+      errors.add(
+          WheelVerificationResult.ofNoAnswer(
+              release,
+              "cannot confirm that no locked release was withdrawn from the index",
+              problem));
     }
   }
 
@@ -181,20 +227,30 @@ final class WithdrawnReleaseCheck {
     try {
       index.requireNotQuarantined(release.name());
     } catch (AsamanException e) {
-      errors.addQuarantined(
-          release,
-          e.problem(),
-          pin.builtEntry().map(_ -> lockFile + " pins it as a build dependency").stream().toList());
+      WheelVerificationResult result =
+          VerificationErrorClassification.classify(e.problem())
+              .toVerificationResult(release, e.problem());
+      List<String> details =
+          pin.builtEntry().map(_ -> lockFile + " pins it as a build dependency").stream().toList();
+      errors.add(
+          result.withWheelComparison(
+              result.wheelComparison().mapExplanation(message -> message.withDetails(details))));
       return;
     }
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
     List<DistributionFile> releaseFiles =
         projectFiles.stream().filter(file -> file.belongsTo(release)).toList();
-    // Report a locked file that the index no longer lists. Skip build dependencies, because the
-    // build itself reports a deleted one.
-    if (pin.builtEntry().isEmpty()
-        && releaseFiles.stream().noneMatch(file -> mayBeLockedFile(pin, file))) {
-      if (policy.rejectsUnlistedRelease() && !comesFromElsewhere(pin, fullIndex, projectFiles)) {
+    List<DistributionFile> pinnedFiles =
+        releaseFiles.stream()
+            .filter(file -> pin.files().stream().anyMatch(locked -> isSameFile(locked, file)))
+            .toList();
+    if (pin.builtEntry().isPresent()) {
+      if (pinnedFiles.isEmpty()) {
+        unlistedTools.add(release);
+      }
+    } else if (releaseFiles.stream().noneMatch(file -> mayBeLockedFile(pin, file))) {
+      if ((isNew.test(pin) || policy.rejectsUnlistedRelease())
+          && !comesFromElsewhere(pin, fullIndex, projectFiles)) {
         unlistedFiles.addAll(pin.files());
       } else if (!projectFiles.isEmpty()) {
         listener.warn(
@@ -205,11 +261,7 @@ final class WithdrawnReleaseCheck {
                 Hint.of("if the release was deleted from the index, find out why")));
       }
     }
-    YankedRelease.find(
-            release,
-            releaseFiles.stream()
-                .filter(file -> pin.files().stream().anyMatch(locked -> isSameFile(locked, file))))
-        .ifPresent(yanked -> report(pin, yanked));
+    YankedRelease.find(release, pinnedFiles.stream()).ifPresent(yanked -> report(pin, yanked));
   }
 
   /// Returns true if the index's file `listed` matches the hash in the build lock, or matches the
@@ -253,30 +305,31 @@ final class WithdrawnReleaseCheck {
       return;
     }
     LockedPackage entry = pin.builtEntry().get();
-    if (isRequiredExactly(pin, entry)
-        || !policy.rejectsYankedBuildDependency(
-            trusted.lacksBuildDependency(pin.planned(), entry.release(), pin.release()))) {
+    if (isRequiredExactly(pin, entry) || !policy.rejectsWithdrawnBuildDependency(isNew.test(pin))) {
       listener.warn(yanked.asPinIn(lockFile));
       return;
     }
     errors.add(
-        lockFile,
-        Message.of(
-                "the index has yanked the locked build dependency " + pin.release().displayName())
-            .withDetails(yanked.details())
-            .withDetail("it builds " + entry.release().displayName() + ", and can alter that wheel")
-            .withHints(
-                yanked.upgradeHint(),
-                pin.planned()
-                    .target()
-                    .input()
-                    .config()
-                    .settingsFile()
-                    .packageHint(
-                        "if you trust this version",
-                        entry.release().name().value(),
-                        "extra-build-requires",
-                        List.of(pin.release().toString()))));
+        WheelVerificationResult.ofSyncOutputMismatch(
+            DistributionFileId.ofName(DisplayTextSanitizer.escape(lockFile.toString())),
+            Message.of(
+                    "the index has yanked the locked build dependency "
+                        + pin.release().displayName())
+                .withDetails(yanked.details())
+                .withDetail(
+                    "it builds " + entry.release().displayName() + ", and can alter that wheel")
+                .withHints(
+                    yanked.upgradeHint(),
+                    pin.planned()
+                        .target()
+                        .input()
+                        .config()
+                        .settingsFile()
+                        .packageHint(
+                            "if you trust this version",
+                            entry.release().name().value(),
+                            "extra-build-requires",
+                            List.of(pin.release().toString())))));
   }
 
   /// Returns true if the sdist's build requirements or the user's own files pin exactly this

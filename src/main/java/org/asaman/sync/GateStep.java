@@ -1,0 +1,104 @@
+package org.asaman.sync;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.asaman.proof.service.VerifyOptions;
+import org.asaman.proof.service.WheelVerificationService;
+import org.asaman.sync.build.OnlyBinaryWheels;
+import org.asaman.sync.check.BuiltWheelCheck;
+import org.asaman.sync.check.WithdrawnReleaseCheck;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.update.UpdateStep;
+
+/// Collects what a sync has seen about its updates and new wheels, and asks the gate once. It runs
+/// after the builds, and before any wheel is written or installed.
+record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
+  /// Checks a plan that has all its wheels.
+  ///
+  /// @throws SyncStoppedException with every stop and error
+  void run(SyncPlan plan) throws InterruptedException {
+    VerificationRunResult checkedUpdates = updates.run(plan);
+    List<PlannedWheel> newWheels = plan.wheels().stream().filter(plan::addsWheel).toList();
+    if (newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
+      return;
+    }
+    ProjectConfig config =
+        UnixFileOwnership.readVerifyConfig(
+            ProjectDependencyFiles.settingsLookupPath(plan.request().input()));
+    VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), config.verify());
+    List<WheelVerificationVerdict> verdicts = new ArrayList<>(checkedUpdates.evaluatedWheels());
+    for (WheelVerificationResult result : check(plan, newWheels, config, policy)) {
+      verdicts.add(
+          policy.evaluate(
+              result.withWheelComparison(result.wheelComparison().mapExplanation(log::adapt))));
+    }
+    VerificationRunResult run = new VerificationRunResult(verdicts, VerificationScope.NONE);
+    if (!run.passes()) {
+      throw new SyncStoppedException(policy, run);
+    }
+    updates.report(checkedUpdates);
+  }
+
+  private List<WheelVerificationResult> check(
+      SyncPlan plan, List<PlannedWheel> wheels, ProjectConfig config, VerificationPolicy policy)
+      throws InterruptedException {
+    if (wheels.isEmpty()) {
+      return List.of();
+    }
+    log.onEvent(new ProgressEvent.Stage("checking the new wheels"));
+    BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
+    PackageIndexClients indexes = plan.project().indexesOfBuilds(planner);
+    // A yanked build dependency is no new pin here: the resolver takes one only if it is required.
+    WithdrawnReleaseCheck.Result pins =
+        new WithdrawnReleaseCheck(plan, pin -> pin.builtEntry().isEmpty(), policy, log)
+            .run(wheels, indexes);
+    if (!pins.errors().isEmpty()) {
+      return pins.errors();
+    }
+    List<WheelVerificationResult> results =
+        new ArrayList<>(
+            new BuiltWheelCheck(engine, planner, plan, indexes.sdistIndex()).run(wheels));
+    List<WheelsFromAsamanSync.OnlyBinaryWheel> published = new ArrayList<>();
+    for (PlannedWheel planned : wheels) {
+      results.addAll(pins.findUnlistedTools(planned));
+      if (pins.unlistedFiles().contains(planned.lockedFile())) {
+        results.add(
+            WheelVerificationResult.ofWithdrawn(
+                planned.chosenWheel().id(), planned.lockedFile().filename()));
+      } else if (planned.published().isPresent()
+          && (planned.isFromIndex() || !planned.line().listsOnlyWheels())) {
+        published.add(OnlyBinaryWheels.toVerify(planned, /* isNamedInSettings= */ true));
+      }
+    }
+    if (!published.isEmpty()) {
+      BuildRequest build = plan.request().build().withPythons(List.of());
+      results.addAll(
+          new WheelVerificationService(
+                  engine,
+                  VerifyOptions.forProject(engine.program(), build, config, policy),
+                  _ -> {})
+              .checkPublishedWheels(
+                  new WheelsFromAsamanSync(
+                      build, plan.project().targets().getFirst().input(), List.of(), published),
+                  plan.request().sources().mayBuild()));
+    }
+    return results;
+  }
+}

@@ -1,0 +1,26 @@
+package org.asaman.sync;
+
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+
+/// Ends a sync before it writes or installs a wheel, because the gate has not let it pass.
+public final class SyncStoppedException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final transient VerificationPolicy policy;
+  private final transient VerificationRunResult run;
+
+  SyncStoppedException(VerificationPolicy policy, VerificationRunResult run) {
+    this.policy = policy;
+    this.run = run;
+  }
+
+  public VerificationPolicy policy() {
+    return policy;
+  }
+
+  /// Returns the verdicts on all updates and new wheels, including those that passed.
+  public VerificationRunResult run() {
+    return run;
+  }
+}
