@@ -433,6 +433,15 @@ public final class PackageIndexClient {
     }
   }
 
+  /// Lists the files of a release's project. It asks the later indexes only if the first one with
+  /// the project has none of the `locked` files, so that they do not learn a private name.
+  public List<DistributionFile> listFilesIncluding(Release release, List<DistributionFile> locked) {
+    List<Hash> hashes = locked.stream().flatMap(file -> file.hashes().stream()).toList();
+    return listFiles(release).stream().anyMatch(file -> file.mayHaveAnyHash(hashes))
+        ? listFiles(release.name())
+        : listFilesFromAllIndexes(release.name());
+  }
+
   /// Returns true if this client queries no index, as with `--no-index`.
   public boolean isIndexDisabled() {
     return noIndex;

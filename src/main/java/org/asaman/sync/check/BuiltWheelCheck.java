@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckResult;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
@@ -90,7 +91,7 @@ public record BuiltWheelCheck(
   private List<String> findMissedFiles(PlannedWheel planned) {
     List<String> paths =
         findPublishedWheel(planned)
-            .flatMap(wheel -> index.summarizeWheel(wheel, engine.store()))
+            .flatMap(this::readListing)
             .flatMap(published ->
                 WheelContents.read(planned.chosenWheel().file())
                     .map(built -> new MissedFiles(built, published).list()))
@@ -111,6 +112,16 @@ public record BuiltWheelCheck(
         .toList();
   }
 
+  /// Returns empty for a wheel that is no ZIP archive. Throws if the index does not serve the
+  /// wheel.
+  private Optional<WheelContents> readListing(DistributionFile wheel) {
+    DiskCacheStore store = engine.store();
+    return index
+        .summarizeWheel(wheel, store)
+        .or(() ->
+            WheelContents.read(store.verifiedPath(index.download(wheel, wheel.hashes(), store))));
+  }
+
   /// Returns a wheel that was published with the locked sdist. It prefers a wheel that the
   /// application's lock allows, and then a pure one, which shows what the package needs at least.
   /// The choice does not depend on this machine, so that every machine gives the same verdict.
@@ -121,7 +132,9 @@ public record BuiltWheelCheck(
     // A `--find-links` directory may hold the user's own builds, so it is only the last resort.
     List<DistributionFile> files =
         (index.isIndexDisabled() ? index : index.withoutFindLinks())
-            .listFiles(planned.lockedRelease());
+            .listFilesIncluding(planned.lockedRelease(), List.of(planned.lockedFile())).stream()
+                .filter(file -> file.belongsTo(planned.lockedRelease()))
+                .toList();
     if (files.stream()
         .noneMatch(file -> !file.isWheel() && file.mayHaveAnyHash(planned.lockedFile().hashes()))) {
       return Optional.empty();

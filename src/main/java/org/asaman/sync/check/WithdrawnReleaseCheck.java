@@ -174,25 +174,17 @@ public final class WithdrawnReleaseCheck {
     }
     List<Release> releases = pins.stream().map(Pin::release).distinct().toList();
     PackageIndexClient index = fullIndex.limitedTo(releases);
-    List<Release> fetchedReleases =
+    List<Optional<Pin>> fetchedPins =
         ParallelTasks.mapIo(
-                releases,
-                release -> Optional.of(release).filter(_ -> fetchPages(release, fullIndex, index)))
-            .stream()
-            .flatMap(Optional::stream)
-            .toList();
-    for (Pin pin : pins) {
-      if (fetchedReleases.contains(pin.release())) {
-        check(pin, fullIndex, index);
-      }
-    }
+            pins, pin -> Optional.of(pin).filter(_ -> fetchPages(pin, fullIndex, index)));
+    fetchedPins.forEach(fetched -> fetched.ifPresent(pin -> check(pin, fullIndex, index)));
   }
 
   /// Loads the index pages of a release into `index`. Returns false if a request fails. It also
   /// returns false if the release comes from `--find-links`, because a project with the same name
   /// on the index may be unrelated.
-  private boolean fetchPages(
-      Release release, PackageIndexClient fullIndex, PackageIndexClient index) {
+  private boolean fetchPages(Pin pin, PackageIndexClient fullIndex, PackageIndexClient index) {
+    Release release = pin.release();
     // `--find-links` may name the project's own wheel directory. Ignore the files there, because
     // they do not replace the release on the index.
     OutputAsInputGuard output = new OutputAsInputGuard(plan.request().output(), List.of());
@@ -202,7 +194,7 @@ public final class WithdrawnReleaseCheck {
               .anyMatch(file -> !output.contains(file.url()))) {
         return false;
       }
-      var _ = index.listFilesFromAllIndexes(release.name());
+      var _ = index.listFilesIncluding(release, pin.files());
       return true;
     } catch (AsamanException e) {
       addFailure(release, e.problem());
@@ -237,7 +229,7 @@ public final class WithdrawnReleaseCheck {
               result.wheelComparison().mapExplanation(message -> message.withDetails(details))));
       return;
     }
-    List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
+    List<DistributionFile> projectFiles = index.listFilesIncluding(release, pin.files());
     List<DistributionFile> releaseFiles =
         projectFiles.stream().filter(file -> file.belongsTo(release)).toList();
     List<DistributionFile> pinnedFiles =

@@ -167,7 +167,7 @@ final class CheckCommentsTest {
     project.useNewCache();
 
     // Without the old commit, nothing shows that the old wheel's file is still the right one.
-    assertExitCode(1, project.sync(), "1.0 -> 1.1  +1 -1");
+    assertExitCode(1, project.sync(), "1.0 -> 1.1  +2 -2");
   }
 
   @Test
@@ -434,7 +434,8 @@ final class CheckCommentsTest {
   void sdistThatTheLockLacksDoesNotSpeakForAPublishedWheel() throws Exception {
     Upload old = project.lock(demo.publish("1.0"));
     demo.release("1.0").naming(COPY).wheelNaming(REAL).upload();
-    assertExitCode(0, project.sync("--only-binary", "demo"));
+    // The index lacks the locked sdist, which stops the sync until the user accepts it.
+    assertExitCode(0, project.sync("--only-binary", "demo", "--accept", "--reason=test"));
     assertThat(project.read(VERIFIED))
         .contains(old.hashes().getLast().hex())
         .doesNotContain("sdist=");
@@ -530,7 +531,7 @@ final class CheckCommentsTest {
     project.commit();
     project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", FOUND).upload());
 
-    assertExitCode(1, project.sync(), "stopped the update", "extra.py");
+    assertExitCode(1, project.sync(), "1 stopped", "extra.py is not in the commit");
   }
 
   @ParameterizedTest

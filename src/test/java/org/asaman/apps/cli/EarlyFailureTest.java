@@ -126,7 +126,8 @@ final class EarlyFailureTest {
     assertExitCode(0, fixture.run("sync", tempDir.resolve("other").toString(), "--no-install"));
     fixture.index.remove("good");
 
-    assertExitCode(0, sync());
+    assertExitCode(1, sync(), "the index no longer lists good-1.0.tar.gz");
+    assertExitCode(0, sync("--accept", "--reason=test"));
   }
 
   @Test
