@@ -467,7 +467,8 @@ final class CheckCommentsTest {
     assertExitCode(0, project.sync());
     assertThat(project.read(VERIFIED)).doesNotContain("checked");
     demo.setHostAnswers(false);
-    assertExitCode(0, project.verify("--since", "HEAD", "--check-updates"), "1 unchecked");
+    assertExitCode(
+        1, project.verify("--since", "HEAD", "--check-updates"), "repository unreachable");
 
     project.write(SETTINGS, project.read(SETTINGS) + "check-updates = true\n");
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);

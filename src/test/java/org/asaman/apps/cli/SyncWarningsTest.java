@@ -42,7 +42,8 @@ final class SyncWarningsTest {
           requirements, Files.readString(requirements).strip() + " --hash=sha256:" + wheel.hash());
       project.commands.writeFile("uv.toml", setting);
 
-      String output = sync(project, option);
+      // The published wheel has no `RECORD`, which stops a sync that takes it.
+      String output = sync(project, option, "--accept", "--reason=test");
       assertThat(output.contains("does not apply")).as(output).isEqualTo(warns);
     }
   }
