@@ -176,7 +176,7 @@ final class CheckCommentsTest {
     project.useNewCache();
 
     // Without the old commit, nothing shows that the old wheel's file is still the right one.
-    assertExitCode(1, project.sync(), "1.0 -> 1.1  +1 -1");
+    assertExitCode(1, project.sync(), "1.0 -> 1.1  +2 -2");
   }
 
   @Test
@@ -443,7 +443,8 @@ final class CheckCommentsTest {
   void sdistThatTheLockLacksDoesNotSpeakForAPublishedWheel() throws Exception {
     Upload old = project.lock(demo.publish("1.0"));
     demo.release("1.0").naming(COPY).wheelNaming(REAL).upload();
-    assertExitCode(0, project.sync("--only-binary", "demo"));
+    // The index lacks the locked sdist, which stops the sync until the user accepts it.
+    assertExitCode(0, project.sync("--only-binary", "demo", "--accept", "--reason=test"));
     assertThat(project.read(VERIFIED))
         .contains(old.hashes().getLast().hex())
         .doesNotContain("sdist=");
@@ -475,7 +476,8 @@ final class CheckCommentsTest {
     assertExitCode(0, project.sync());
     assertThat(project.read(VERIFIED)).doesNotContain("checked");
     demo.setHostAnswers(false);
-    assertExitCode(0, project.verify("--since", "HEAD", "--check-updates"), "1 unchecked");
+    assertExitCode(
+        1, project.verify("--since", "HEAD", "--check-updates"), "repository unreachable");
 
     project.write(SETTINGS, project.read(SETTINGS) + "check-updates = true\n");
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
@@ -539,7 +541,7 @@ final class CheckCommentsTest {
     project.commit();
     project.lock(demo.release("1.1").commitTo(REAL).withWheelFile("extra.py", FOUND).upload());
 
-    assertExitCode(1, project.sync(), "stopped the update", "extra.py");
+    assertExitCode(1, project.sync(), "1 stopped", "extra.py is not in the commit");
   }
 
   @ParameterizedTest

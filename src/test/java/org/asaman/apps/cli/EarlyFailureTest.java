@@ -126,7 +126,8 @@ final class EarlyFailureTest {
     assertExitCode(0, fixture.run("sync", tempDir.resolve("other").toString(), "--no-install"));
     fixture.index.remove("good");
 
-    assertExitCode(0, sync());
+    assertExitCode(1, sync(), "the index no longer lists good-1.0.tar.gz");
+    assertExitCode(0, sync("--accept", "--reason=test"));
   }
 
   @Test
@@ -144,7 +145,7 @@ final class EarlyFailureTest {
         .doesNotContain("no compatible published wheel");
     assertExitCode(1, sync("--only-binary", "demo"), hash);
     require("demo", sdist, wheel);
-    assertExitCode(0, sync("--only-binary", "demo"));
+    assertExitCode(0, sync("--only-binary", "demo", "--accept", "--reason=test"));
   }
 
   @Test
@@ -159,6 +160,6 @@ final class EarlyFailureTest {
                 0, fixture.runWithCache("empty", "sync", app, "--no-install", "--locked")))
         .containsSubsequence("to use the published wheel instead, run:", " --only-binary demo\n")
         .doesNotContain("--locked");
-    assertExitCode(0, sync("--only-binary", "demo"));
+    assertExitCode(0, sync("--only-binary", "demo", "--accept", "--reason=test"));
   }
 }
