@@ -114,7 +114,8 @@ def wrapped_text(text):
 
 def offline_command(arguments):
     """Returns a command line that runs asaman with no network and an empty cache, so that all inputs must come from ../bundle.tar."""
-    return f"unshare --map-current-user --net asaman {arguments} --bundle ../bundle.tar --cache-dir ../empty"
+    bundle_hash = " --bundle-hash sha256:$(sha256sum ../bundle.tar | cut -c-64)" if arguments.startswith("verify") else ""
+    return f"unshare --map-current-user --net asaman {arguments} --bundle ../bundle.tar{bundle_hash} --cache-dir ../empty"
 
 
 def as_user(number=65534):

@@ -85,5 +85,5 @@ def test_verify_rejects_prebuilt_wheel_if_index_has_more_specific_wheel(project,
     better_wheel = make_wheel("closed", "1.0", {"closed.py": "FIXED = 1"}, tag="py312-none-any")
     project.write({"requirements.txt": index.publish({file: content} | better_wheel)})
     asaman("verify wheels", wrapped_text("closed-1.0-py312-none-any.whl is a better match"), "asaman sync --upgrade closed", code=1)
-    project.run(f"{SYNC} --upgrade closed")
+    project.run(SYNC)
     asaman("verify wheels")

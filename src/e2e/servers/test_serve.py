@@ -79,7 +79,7 @@ def server_url(workspace, venv_with_pip):
     with workspace.start(f"exec asaman serve --port {port} --data data --log log.json -r requirements.txt", port):
         wait_for(lambda: "running" in http_get(f"http://127.0.0.1:{port}/api/queue"))
     assert query_sqlite_database(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
-    with run_asaman_server(workspace, "-r requirements.txt", port, ready_text="pip install -i") as base_url:
+    with run_asaman_server(workspace, "--policy warn -r requirements.txt", port, ready_text="pip install -i") as base_url:
         shutil.copytree(workspace / "data", workspace / "copy", ignore=shutil.ignore_patterns("asaman.db*"))
         sqlite3.connect(workspace / "data/asaman.db").backup(sqlite3.connect(workspace / "copy/asaman.db"))
         yield base_url
@@ -198,7 +198,8 @@ def test_strict_server_tells_pip_and_uv_why_it_rejected_a_wheel(project, pip_run
 
 def test_strict_server_allows_mismatched_wheel_after_user_accepts_it(project, pip_runner, copied_server_data):
     accepting_project = project.at("decided").write({"pins.txt": MISMATCHED_PIN, "asaman.toml": ""})
-    accepting_project.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
+    accepting_project.run("asaman verify --quick --accept --reason read pins.txt", "it does not list requests", code=1)
+    accepting_project.run("mv asaman-accepted.toml ..")
     project.write({"pyproject.toml": '[project]\nname = "application"\nversion = "1"\n'})
     with run_asaman_server(project, "--policy strict") as server_url:
         pip_runner(server_url, f"download {MISMATCHED_PIN}")
@@ -207,7 +208,7 @@ def test_strict_server_allows_mismatched_wheel_after_user_accepts_it(project, pi
 def test_server_can_restrict_unverified_wheels_to_pinned_requirements(project, pip_runner, copied_server_data):
     with run_asaman_server(project, "--policy avoid") as server_url:
         pip_runner(server_url, "download 'requests-toolbelt>=1'", "No matching", code=1)
-        pip_runner(server_url, f"download {MISMATCHED_PIN}", "differs: ")
+        pip_runner(server_url, f"download {MISMATCHED_PIN}", "asaman: differs: ", code=1)
         # No version of certifi has passed verification on this server, so pip cannot fall back to an older one and must fail.
         pip_runner(server_url, "download certifi", "No matching", code=1)
 

@@ -78,7 +78,7 @@ def test_sync_accepts_path_or_version_range_in_uv_python_variable(uv_project):
     uv_project.run("UV_PYTHON='<3.10' asaman sync --locked", "UV_PYTHON requests Python <3.10", code=2)
 
 
-def test_sync_with_locked_option_fails_after_change_to_uv_resolver_settings(uv_project, asaman):
+def test_sync_fails_after_change_to_uv_resolver_settings(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"], ["lint==1"], '[tool.uv]\nconstraint-dependencies = ["base<9"]\nworkspace.members = ["parts/*"]')
     asaman("sync --no-install")
     uv_project.commit()
@@ -92,7 +92,7 @@ def test_sync_with_locked_option_fails_after_change_to_uv_resolver_settings(uv_p
     }
     for setting, change in changes.items():
         uv_project.run(f"{change}; ! uv lock --check")
-        uv_project.run("UV_LOCKED=1 asaman sync --no-install", f"was created before pyproject.toml changed {setting}", "run:\n  uv lock\n", code=1)
+        uv_project.run("asaman sync --no-install", f"was created before pyproject.toml changed {setting}", "run:\n  uv lock\n", code=1)
         uv_project.run("git reset -q --hard; git clean -qfd")
     assert "cannot tell" not in asaman("sync --locked --no-install")
 

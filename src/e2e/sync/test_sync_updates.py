@@ -36,7 +36,7 @@ def test_sync_updates_wheels_and_venv_when_uv_lock_file_changes(application, asa
     application.run(f"uv run {PRINT_ORIGIN_COMMAND}; asaman-generate --check", "ours")
 
     write_pyproject(application, ["lint", "closed", "member"], extra_toml + '[tool.asaman.packages.web]\nenvironment = { MODE = "old" }\n')
-    asaman("sync --no-install", "uv.lock: the lock file is out of date", "does not satisfy what pyproject.toml requires of lint, closed")
+    asaman("sync --no-install", "uv.lock: the lock file is out of date", "does not satisfy what pyproject.toml requires of lint, closed", code=1)
     application.run("uv lock")
     original_lock = application.read("uv.lock")
     application.at("wheels").write(make_published_wheel("tool", "1"))

@@ -155,13 +155,7 @@ class UserOfSyncedWheels(User):
         self.merge()
 
     def check(self):
-        verdicts = self.sync_and_verify("asaman sync --no-install")
-        # A sync keeps the published wheel that it has pinned. If a better match appears, `verify wheels` fails, and the user follows its hint.
-        if any("asaman sync --upgrade demo" in verdict.output for verdict in verdicts.values()):
-            return self.sync_and_verify("asaman sync --no-install --upgrade demo")
-        return verdicts
-
-    def sync_and_verify(self, sync):
+        sync = "asaman sync --no-install"
         verdicts = {"sync": Verdict.run(self.folder, sync)}
         if verdicts["sync"].result == "stopped":
             # A pull request can bring the wheels that a sync without the check gives.

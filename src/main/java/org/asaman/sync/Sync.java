@@ -2,6 +2,7 @@ package org.asaman.sync;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -10,9 +11,11 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FolderLock;
+import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.OnlineCheck;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.build.CrateUpgradeStep;
@@ -27,6 +30,7 @@ import org.asaman.sync.install.WheelHasher;
 import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.BetterWheelFinder;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -170,17 +174,20 @@ public record Sync(
         .run();
     SyncPlan plan = SyncPlan.of(project);
     PlanRestrictions.requireAllowed(plan);
+    Set<ProjectName> outmatched = new BetterWheelFinder(plan, planner, engine.store()).find();
+    if (!outmatched.isEmpty()) {
+      plan = SyncPlan.of(project.withRequest(project.request().withUpgrades(outmatched)));
+    }
     new UnsavedOptionCheck(project, listener).run();
     if (!plan.hasAllWheels()) {
-      engine
-          .importBundle(request.build())
-          .ifPresent(bundle -> {
-            BundleCheck.requireInputs(
-                bundle,
-                plan.request(),
-                plan.wheels().stream().filter(PlannedWheel::isMissing).toList());
-            listener.onEvent(new ProgressEvent.SkippedOffline(OnlineCheck.YANKED, List.of()));
-          });
+      Optional<OfflineBundle> bundle = engine.importBundle(request.build());
+      if (bundle.isPresent()) {
+        BundleCheck.requireInputs(
+            bundle.get(),
+            plan.request(),
+            plan.wheels().stream().filter(PlannedWheel::isMissing).toList());
+        listener.onEvent(new ProgressEvent.SkippedOffline(OnlineCheck.YANKED, List.of()));
+      }
     }
     return plan;
   }

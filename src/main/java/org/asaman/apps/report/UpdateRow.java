@@ -34,8 +34,7 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 /// One row in the table of package updates that `asaman review`, `asaman sync` and `asaman verify`
 /// print.
 ///
-/// @param wheels the results for the new release's files; empty if the requirement has no exact
-///   version or is not from an index
+/// @param wheels the results for the new release's files, or for a requirement that pins no release
 /// @param stops the failures that stopped the update, which are printed below the row
 public record UpdateRow(
     WheelVerificationResult firstResult,
@@ -46,20 +45,13 @@ public record UpdateRow(
   private static final int MAX_TAG_CHARS = 20;
 
   /// Returns a row for each package update: first the stopped ones, then unchecked, then passed.
-  ///
-  /// @param uncheckable the new requirements that have no exact version or are not from an index
-  static List<UpdateRow> listAll(
-      VerificationRunResult run,
-      List<WheelsWithSameFindings> failures,
-      List<WheelVerificationResult> uncheckable) {
+  static List<UpdateRow> listAll(VerificationRunResult run, List<WheelsWithSameFindings> failures) {
     List<UpdateRow> rows = new ArrayList<>();
     WheelsWithSameFindings.groupBy(
             run.evaluatedWheels().stream().filter(wheel -> wheel.result().update().isPresent()),
             wheel -> wheel.result().displayName())
         .forEach(wheels -> rows.add(of(wheels, failures)));
-    WheelsWithSameFindings.groupBy(uncheckable.stream(), WheelVerificationResult::displayName)
-        .map(results -> new UpdateRow(results.getFirst(), Outcome.UNCHECKED, List.of(), List.of()))
-        .forEach(rows::add);
+
     rows.sort(
         Comparator.comparing(UpdateRow::outcome)
             .thenComparing(row -> row.listRemarks().isEmpty())
@@ -166,15 +158,16 @@ public record UpdateRow(
   }
 
   private String formatCommit() {
-    if (firstResult.update().isEmpty()) {
-      return firstResult.hasCause(VerificationResultCause.DIRECT_REFERENCE)
-          ? "not from an index"
-          : "not pinned";
+    if (firstResult.hasCause(VerificationResultCause.DIRECT_REFERENCE)) {
+      return "not from an index";
+    }
+    if (firstResult.artifact().release().isEmpty()) {
+      return "not pinned";
     }
     if (firstResult.hasCause(VerificationResultCause.NO_ANSWER)) {
       return "index unreachable";
     }
-    Optional<RepositoryProblem> obstacle = firstResult.update().get().obstacle();
+    Optional<RepositoryProblem> obstacle = firstResult.update().orElseThrow().obstacle();
     List<String> reasons =
         Stream.concat(
                 obstacle.map(UpdateRow::formatObstacle).stream(),
@@ -193,7 +186,7 @@ public record UpdateRow(
 
   /// Returns the result for each file inside the new release's archives, most serious first.
   List<Verdict> files() {
-    return wheels.isEmpty() ? List.of() : wheels.getFirst().updatedFiles();
+    return wheels.getFirst().updatedFiles();
   }
 
   /// Returns why the update could not be fully checked, as an ID for the JSON report. A problem
@@ -316,7 +309,7 @@ public record UpdateRow(
 
   /// Returns the entries to add to `asaman-accepted.toml` so that this update passes.
   List<AcceptedFinding> suggestEntries(String reason) {
-    if (stops.isEmpty()) {
+    if (stops.stream().noneMatch(WheelsWithSameFindings::canBeAccepted)) {
       // Return before parsing `name()`, which may be a whole requirement such as `demo>=1`.
       return List.of();
     }

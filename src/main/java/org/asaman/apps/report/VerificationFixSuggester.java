@@ -13,6 +13,7 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Reason;
 
 /// Suggests fixes for verification failures that the user cannot accept with `--accept`, such as a
 /// package that PyPI has quarantined.
@@ -91,7 +92,6 @@ public final class VerificationFixSuggester {
       return fix("the index has quarantined it", "remove it from your dependencies");
     }
     if (wheel.hasCause(VerificationResultCause.NO_ANSWER)
-        || wheel.hasCause(VerificationResultCause.OFFLINE)
         || group
             .repositoryResult()
             .filter(GitRepositoryCheckResult::isTransientFailure)
@@ -99,6 +99,12 @@ public final class VerificationFixSuggester {
       return fix(
           "a server or a tool did not respond",
           "check that the server is reachable, and run again");
+    }
+    if (group.decision().verdicts().stream()
+        .anyMatch(verdict -> verdict.reason() == Reason.UNPINNED_DEPENDENCY)) {
+      return fix(
+          "the installer would choose a version that nobody has checked",
+          "pin every dependency, as `uv pip compile` and `pip-compile` do");
     }
     if (group.isUnconfirmed()
         || wheel

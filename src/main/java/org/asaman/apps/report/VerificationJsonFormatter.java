@@ -74,7 +74,10 @@ public final class VerificationJsonFormatter {
     }
     if (report.isReview()) {
       document.put(
-          "not-reviewed", coverage.unreviewedFiles().stream().map(UnreviewedFileJson::of).toList());
+          "not-reviewed",
+          coverage.unreviewedFiles().stream()
+              .map(file -> UnreviewedFileJson.of(file, run.isStrict()))
+              .toList());
     }
     document.put("counts", report.counts());
     document.put(
@@ -320,12 +323,12 @@ public final class VerificationJsonFormatter {
 
   record UnreviewedFileJson(
       String file, UnreviewedFile.Reason reason, String detail, boolean fails) {
-    static UnreviewedFileJson of(UnreviewedFile file) {
+    static UnreviewedFileJson of(UnreviewedFile file, boolean isStrict) {
       return new UnreviewedFileJson(
           file.file(),
           file.reason(),
           file.detail(),
-          Gate.decideInput(file.toObservation()).fails());
+          Gate.decideInput(file.toObservation(), isStrict).fails());
     }
   }
 

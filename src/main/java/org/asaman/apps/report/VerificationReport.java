@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageSettingsFile;
-import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.DiffPreviewSelector;
@@ -77,35 +76,33 @@ public record VerificationReport(
         repositoryComparisons,
         obsoleteAllowEntries,
         command,
-        UpdateRow.listAll(run, failures, List.of()));
+        UpdateRow.listAll(run, failures));
   }
 
   /// Creates the report of `asaman review`.
-  ///
-  /// @param uncheckable the new requirements that cannot be checked, because they name a
-  ///   repository, URL or path, or no exact version
   public static VerificationReport ofReview(
-      VerificationRunResult run,
-      List<WheelVerificationResult> uncheckable,
-      PackageSettingsFile settingsFile,
-      VerifyCommandLine command) {
+      VerificationRunResult run, PackageSettingsFile settingsFile, VerifyCommandLine command) {
     VerificationReport report = of(run, List.of(), settingsFile, command);
-    List<UpdateRow> updates = UpdateRow.listAll(run, report.failures, uncheckable);
+    List<UpdateRow> updates = report.updates;
     List<String> summaryLines = new ArrayList<>();
     if (updates.isEmpty() && run.passes() && run.coverage().unreviewedFiles().isEmpty()) {
       summaryLines.add(
           "no updates since " + run.coverage().loosenedSettings().orElseThrow().reference());
     }
-    for (UnreviewedFile file : run.coverage().unreviewedFiles()) {
-      summaryLines.add(
-          DisplayTextSanitizer.escape("not reviewed: " + file.file() + ": " + file.detail()));
-    }
+    summaryLines.addAll(
+        VerificationSummaryFormatter.formatUnreviewedFiles("not reviewed", run.coverage()));
     summaryLines.addAll(VerificationSummaryFormatter.formatLoosenedSettings(run.coverage()));
+    List<Hint> hints =
+        run.coverage().unreviewedFiles().stream()
+                .anyMatch(file -> file.reason() == UnreviewedFile.Reason.UNREADABLE)
+            ? List.of(
+                Hint.of("if nothing installs an unreadable file, pass only the files to review"))
+            : List.of();
     return new VerificationReport(
         run,
         report.counts,
         List.copyOf(summaryLines),
-        List.of(),
+        hints,
         settingsFile,
         report.failures,
         report.repositoryComparisons,

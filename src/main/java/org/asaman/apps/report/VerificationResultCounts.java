@@ -60,8 +60,7 @@ public record VerificationResultCounts(
   static boolean isNonPackageFailure(WheelVerificationResult entry) {
     return (entry.matchLevel() == WheelMatchLevel.DIFFERS
             || entry.isAltered()
-            || entry.hasCause(VerificationResultCause.NOT_IN_PLAN)
-            || entry.hasCause(VerificationResultCause.OFFLINE))
+            || entry.hasCause(VerificationResultCause.NOT_IN_PLAN))
         && entry.artifact().version().isEmpty();
   }
 }

@@ -22,6 +22,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ShellQuoter;
@@ -38,6 +39,7 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelPublisherIdentity;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Reason;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
@@ -91,7 +93,12 @@ record VerificationSummaryFormatter(
   private void addSourceComparisonSummary(List<WheelsWithSameFindings> repositoryComparisons) {
     List<WheelVerificationResult> unprovenWheels =
         passingResults().filter(VerificationSummaryFormatter::hasUnprovenMachineCode).toList();
-    addTotals();
+    if (run.coverage().offline().filter(SkippedOnlineChecks::hasUntrustedInputs).isPresent()) {
+      outputLines.add("no wheel is verified, as the hash of the bundle is not known");
+    } else {
+      addTotals();
+    }
+    outputLines.addAll(formatUnreviewedFiles("not verified", run.coverage()));
     run.coverage().offline().ifPresent(this::addSkippedOnlineChecks);
     outputLines.addAll(BuildInputOriginFormatter.formatLines(run.results()));
     addWheelCountLine(
@@ -172,7 +179,15 @@ record VerificationSummaryFormatter(
     if (skippedChecks.hasUntrustedInputs()) {
       outputLines.add(
           "whoever wrote both the build lock and the bundle could have put other code into the wheels");
-      outputHints.add(Hint.of("rely on this result only if this commit has also passed online"));
+      outputHints.add(
+          Hint.of(
+              "pass the hash that `asaman bundle` printed on a machine that you trust to `--bundle-hash`"));
+    } else if (run.inputVerdicts()
+        .anyMatch(verdict -> verdict.fails() && verdict.reason() == Reason.OFFLINE)) {
+      outputLines.add("a strict verification needs checks that cannot run offline");
+      outputHints.add(
+          Hint.of(
+              "verify online, or run `asaman verify` without `--strict` and the `strict` setting"));
     }
   }
 
@@ -306,6 +321,10 @@ record VerificationSummaryFormatter(
     if (outputLines.isEmpty()) {
       outputLines.add(formatNothingVerified());
     }
+    if (run.coverage().hasVerifiedNothing()) {
+      outputHints.add(
+          Hint.of("to verify other wheels, pass `--python`, `--all-platforms` or `--all-groups`"));
+    }
   }
 
   private String formatNothingVerified() {
@@ -387,11 +406,9 @@ record VerificationSummaryFormatter(
         .map(failure ->
             failure.hasCause(VerificationResultCause.NOT_IN_PLAN)
                 ? "; some generated files do not match the project"
-                : failure.hasCause(VerificationResultCause.OFFLINE)
-                    ? "; an offline run is not strict enough"
-                    : failure.matchLevel() == WheelMatchLevel.DIFFERS
-                        ? "; some files belong to no package"
-                        : "; pyvenv.cfg lets Python load code that was not checked")
+                : failure.matchLevel() == WheelMatchLevel.DIFFERS
+                    ? "; some files belong to no package"
+                    : "; pyvenv.cfg lets Python load code that was not checked")
         .distinct()
         .collect(Collectors.joining());
   }
@@ -552,6 +569,14 @@ record VerificationSummaryFormatter(
         .pythonVersion()
         .ifPresent(python -> outputLines.add("for Python " + python + suffix));
     outputLines.addAll(formatLoosenedSettings(run.coverage()));
+  }
+
+  /// Returns a line such as `not reviewed: uv.lock: it is out of date` for each file that the run
+  /// does not cover.
+  static List<String> formatUnreviewedFiles(String label, VerificationScope coverage) {
+    return coverage.unreviewedFiles().stream()
+        .map(file -> DisplayTextSanitizer.escape(label + ": " + file.file() + ": " + file.detail()))
+        .toList();
   }
 
   static List<String> formatLoosenedSettings(VerificationScope coverage) {

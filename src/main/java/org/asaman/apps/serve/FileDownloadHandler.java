@@ -15,8 +15,8 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Serves downloads of wheels, sdists and wheel metadata. If `policy` is `STRICT`, unverified
-/// wheels are refused with HTTP 403.
+/// Serves downloads of wheels, sdists and wheel metadata. A file that `policy` refuses gets HTTP
+/// 403.
 record FileDownloadHandler(
     ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
@@ -73,17 +73,16 @@ record FileDownloadHandler(
       throws IOException {
     catalog.prioritizeDownloadedFile(listing, file, DOWNLOAD_QUEUE_PRIORITY);
     ProjectName project = listing.project().name();
-    String unverifiedReason = listing.unverifiedReasons().getOrDefault(file, "");
-    if (file.isWheel() && !unverifiedReason.isEmpty()) {
-      if (policy == UnverifiedWheelServingPolicy.STRICT) {
-        String reason =
-            unverifiedReason + ServerBaseUrl.of(request).formatProjectLinkSuffix(project);
-        response.status(
-            Status.create(Status.FORBIDDEN_403.code(), toReasonPhrase("asaman: " + reason)));
-        HttpResponseSender.sendText(response, "text/plain", reason + "\n");
-        return;
-      }
-      eventLogger.logUnverifiedDownload(file.filename(), unverifiedReason);
+    UnverifiedWheelAndSdistFinder.Failure failure = listing.failures().get(file);
+    if (failure != null && policy.refuses(file, failure)) {
+      String reason = failure.reason() + ServerBaseUrl.of(request).formatProjectLinkSuffix(project);
+      response.status(
+          Status.create(Status.FORBIDDEN_403.code(), toReasonPhrase("asaman: " + reason)));
+      HttpResponseSender.sendText(response, "text/plain", reason + "\n");
+      return;
+    }
+    if (failure != null && file.isWheel()) {
+      eventLogger.logUnverifiedDownload(file.filename(), failure.reason());
     }
     String sha256 = file.sha256().orElse("");
     if (!sha256.isEmpty()

@@ -52,12 +52,12 @@ final class ServerPackageCatalog {
 
   /// A project's downloadable files, with their verification status.
   ///
-  /// @param unverifiedReasons an explanation for each unverified file, such as "not verified yet"
+  /// @param failures why each unverified file has not passed, such as "not verified yet"
   /// @param responseCache the HTML and JSON responses already rendered for this project
   record ProjectListing(
       IndexProjectPage project,
       Map<String, StoredWheelVerification> wheelsBySha256,
-      Map<DistributionFile, String> unverifiedReasons,
+      Map<DistributionFile, UnverifiedWheelAndSdistFinder.Failure> failures,
       Map<String, SimpleIndexResponseBody> responseCache) {}
 
   private record CachedListing(
@@ -157,14 +157,13 @@ final class ServerPackageCatalog {
 
   /// Returns a copy of an upstream project page that is safe to pass on to installers.
   private IndexProjectPage sanitizePage(IndexProjectPage upstreamPage) {
-    // Drop files with `%` in their name, because clients decode such names differently. Unless the
-    // policy is WARN, also drop the PEP 658 metadata hashes, so that installers read the metadata
-    // from the verified wheel itself.
+    // Drop files with `%` in their name, because clients decode such names differently. If the
+    // policy avoids unverified wheels, also drop the PEP 658 metadata hashes, so that installers
+    // read the metadata from the verified wheel itself.
     return upstreamPage.withFiles(
         upstreamPage.files().stream()
             .filter(file -> !file.filename().contains("%"))
-            .map(file ->
-                policy == UnverifiedWheelServingPolicy.WARN ? file : file.withoutMetadataHash())
+            .map(file -> policy.avoidsUnverified() ? file.withoutMetadataHash() : file)
             .toList());
   }
 
@@ -186,7 +185,7 @@ final class ServerPackageCatalog {
     return new ProjectListing(
         project,
         wheelsBySha256,
-        unverifiedFinder.findUnverifiedReasons(project, wheelsBySha256),
+        unverifiedFinder.findFailures(project, wheelsBySha256),
         new ConcurrentHashMap<>());
   }
 

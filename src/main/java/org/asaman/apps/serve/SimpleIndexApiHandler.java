@@ -77,8 +77,8 @@ record SimpleIndexApiHandler(
     Map<DistributionFile, String> yankReasons = new HashMap<>();
     String projectLinkSuffix = baseUrl.formatProjectLinkSuffix(listing.project().name());
     listing
-        .unverifiedReasons()
-        .forEach((file, reason) -> yankReasons.put(file, reason + projectLinkSuffix));
+        .failures()
+        .forEach((file, failure) -> yankReasons.put(file, failure.reason() + projectLinkSuffix));
     return SimpleIndexResponseBody.renderProjectPage(listing.project(), yankReasons, contentType);
   }
 

@@ -134,7 +134,7 @@ record StatusPageHandler(
 
   /// Returns true if the home page should highlight the wheel as having failed verification.
   private boolean shouldFlag(StoredWheelVerification wheel) {
-    // Under the WARN policy, a wheel is not flagged merely because it could not be rebuilt.
+    // A wheel that merely could not be rebuilt is flagged only if installers are kept from it.
     return wheel
         .toVerificationResult()
         .filter(result -> unverifiedFinder.policy().evaluate(result).fails())
@@ -142,7 +142,7 @@ record StatusPageHandler(
             result.matchLevel() != WheelMatchLevel.UNKNOWN
                 || wheel.quickCheckFailed()
                 || wheel.failedRepositoryCheck().isPresent()
-                || policy != UnverifiedWheelServingPolicy.WARN)
+                || policy.avoidsUnverified())
         .isPresent();
   }
 

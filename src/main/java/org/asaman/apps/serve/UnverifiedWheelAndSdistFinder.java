@@ -1,8 +1,8 @@
 package org.asaman.apps.serve;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,6 +13,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Finds the wheels and sdists of a project that failed verification or have not been checked yet.
@@ -21,52 +22,63 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 record UnverifiedWheelAndSdistFinder(
     VerificationPolicy policy,
     Function<String, Optional<WheelVerificationResult>> fullResultLoader) {
-  private static final String NOT_VERIFIED_YET_MESSAGE =
-      "not verified yet; try again in a few minutes";
+  /// Why a file has not passed the gate.
+  ///
+  /// @param reason the explanation for the user
+  /// @param differs whether the gate stops the file for a difference from its source
+  record Failure(String reason, boolean differs) {
+    static final Failure PENDING =
+        new Failure("not verified yet; try again in a few minutes", false);
+    static final Failure NO_WHEEL = new Failure("this version has no verified wheel", false);
 
-  /// Maps each unverified file of the project to an explanation for the user, such as "not verified
-  /// yet".
-  Map<DistributionFile, String> findUnverifiedReasons(
+    Failure worse(Failure other) {
+      return other.differs && !differs ? other : this;
+    }
+  }
+
+  /// Finds the failure of each unverified file of the project.
+  Map<DistributionFile, Failure> findFailures(
       IndexProjectPage project, Map<String, StoredWheelVerification> wheelsBySha256) {
     ProjectName name = project.name();
-    Map<DistributionFile, String> reasonsByFile = new HashMap<>();
-    Map<Version, String> reasonsByVersion = new HashMap<>();
+    Map<DistributionFile, Failure> failures = new HashMap<>();
+    Map<Version, Optional<Failure>> failuresByVersion = new HashMap<>();
     for (DistributionFile file : project.files()) {
       if (file.isWheel()) {
-        String reason =
+        Optional<Failure> failure =
             file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)
-                ? describeSdistFailure(file.version(name), wheelsBySha256.values())
-                : describeWheelFailure(file.sha256().map(wheelsBySha256::get));
+                ? findSdistFailure(file.version(name), wheelsBySha256.values())
+                : findWheelFailure(file.sha256().map(wheelsBySha256::get));
+        failure.ifPresent(found -> failures.put(file, found));
         file.version(name)
             .ifPresent(version ->
-                reasonsByVersion.merge(
-                    version, reason, (first, next) -> next.isEmpty() ? "" : first));
-        if (!reason.isEmpty()) {
-          reasonsByFile.put(file, reason);
-        }
+                failuresByVersion.merge(
+                    version,
+                    failure,
+                    (first, next) -> first.flatMap(found -> next.map(found::worse))));
       }
     }
-    // Also flag the sdist of a version with no passing wheel. Otherwise an installer would fall
-    // back to building that sdist.
+    // The sdist of a version with no passing wheel fails as its wheels do. Otherwise an installer
+    // would fall back to building that sdist.
     project.files().stream()
         .filter(file -> !file.isWheel())
         .forEach(file ->
             file.version(name)
-                .map(version ->
-                    reasonsByVersion.getOrDefault(version, "this version has no verified wheel"))
-                .filter(reason -> !reason.isEmpty())
-                .ifPresent(reason -> reasonsByFile.put(file, reason)));
-    return reasonsByFile;
+                .flatMap(version ->
+                    failuresByVersion.getOrDefault(version, Optional.of(Failure.NO_WHEEL)))
+                .ifPresent(failure -> failures.put(file, failure)));
+    return failures;
   }
 
   /// Returns a wheel's verification result, or empty if there is none yet.
   Optional<WheelVerificationResult> loadResult(StoredWheelVerification wheel) {
-    // The full report is needed only if the configuration accepts individual findings for this
-    // project.
+    // The full report is needed only for its findings: those of a failed quick check, and those
+    // that
+    // the configuration accepts.
     Optional<WheelVerificationResult> briefResult = wheel.toVerificationResult();
     if (briefResult.isEmpty()
-        || policy.config().acceptedFindings().stream()
-            .noneMatch(finding -> finding.name().value().equals(wheel.project()))) {
+        || (!wheel.quickCheckFailed()
+            && policy.config().acceptedFindings().stream()
+                .noneMatch(finding -> finding.name().value().equals(wheel.project())))) {
       return briefResult;
     }
     return fullResultLoader
@@ -75,46 +87,48 @@ record UnverifiedWheelAndSdistFinder(
         .or(() -> briefResult);
   }
 
-  /// Returns the reason why a wheel does not pass verification, or an empty string if the wheel
-  /// passes.
-  private String describeWheelFailure(Optional<StoredWheelVerification> row) {
+  private Optional<Failure> findWheelFailure(Optional<StoredWheelVerification> row) {
     return row.flatMap(this::loadResult)
         .map(policy::evaluate)
         .map(wheel ->
             wheel.wheelDecision().fails()
-                ? (wheel.result().matchLevel() + ": " + wheel.result().summary()).strip()
-                : describeRepositoryFailure(wheel))
-        .orElse(NOT_VERIFIED_YET_MESSAGE);
+                ? Optional.of(
+                    new Failure(
+                        (wheel.result().matchLevel() + ": " + row.orElseThrow().summary()).strip(),
+                        wheel.differs()))
+                : findRepositoryFailure(wheel))
+        .orElse(Optional.of(Failure.PENDING));
   }
 
-  /// Returns the reason why a version's sdist has not passed the Git repository check. Returns an
-  /// empty string if the sdist passed or the check is disabled. A wheel that this server built is
-  /// only as trustworthy as the sdists of its version.
-  private String describeSdistFailure(
+  /// Finds why a version's sdist has not passed the Git repository check, if that check is enabled.
+  /// A wheel that this server built is only as trustworthy as the sdists of its version.
+  private Optional<Failure> findSdistFailure(
       Optional<Version> version, Collection<StoredWheelVerification> projectFiles) {
     if (!policy.requiresRepository()) {
-      return "";
+      return Optional.empty();
     }
-    return projectFiles.stream()
-        .filter(
-            file -> file.isSdist() && file.fileId().release().map(Release::version).equals(version))
-        .map(file ->
-            file.repositoryResult()
-                .map(WheelVerificationResult.unknown(file.fileId(), "")::withCommitComparison)
-                .map(policy::evaluate)
-                .map(this::describeRepositoryFailure)
-                .orElse(NOT_VERIFIED_YET_MESSAGE))
-        .max(Comparator.naturalOrder())
-        .orElse(NOT_VERIFIED_YET_MESSAGE);
+    List<StoredWheelVerification> sdists =
+        projectFiles.stream()
+            .filter(file ->
+                file.isSdist() && file.fileId().release().map(Release::version).equals(version))
+            .toList();
+    return sdists.isEmpty()
+        ? Optional.of(Failure.PENDING)
+        : sdists.stream()
+            .map(file ->
+                file.addRepositoryResult(WheelVerificationResult.unknown(file.fileId(), "")))
+            .flatMap(result -> findRepositoryFailure(policy.evaluate(result)).stream())
+            .reduce(Failure::worse);
   }
 
-  private String describeRepositoryFailure(WheelVerificationVerdict wheel) {
+  private Optional<Failure> findRepositoryFailure(WheelVerificationVerdict wheel) {
+    if (wheel.repositoryDecision().isEmpty()) {
+      return Optional.of(Failure.PENDING).filter(_ -> policy.requiresRepository());
+    }
     return wheel
         .repositoryDecision()
-        .map(decision ->
-            decision.fails()
-                ? decision.remainingResult().label() + ": " + decision.remainingResult().summary()
-                : "")
-        .orElse(policy.requiresRepository() ? NOT_VERIFIED_YET_MESSAGE : "");
+        .filter(VerificationPolicyDecision::fails)
+        .map(VerificationPolicyDecision::remainingResult)
+        .map(result -> new Failure(result.label() + ": " + result.summary(), wheel.differs()));
   }
 }

@@ -38,6 +38,6 @@ public final class SkippedCheckCollector implements ProgressListener {
     SortedMap<OnlineCheck, List<String>> sorted =
         new TreeMap<>(Map.of(OnlineCheck.YANKED, List.of()));
     subjects.forEach((check, names) -> sorted.put(check, names.stream().sorted().toList()));
-    return new SkippedOnlineChecks(bundle, sorted);
+    return new SkippedOnlineChecks(bundle, sorted, /* hasKnownHash= */ false);
   }
 }

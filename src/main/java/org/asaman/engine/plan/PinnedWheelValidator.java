@@ -2,7 +2,7 @@ package org.asaman.engine.plan;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
@@ -52,10 +52,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
       Supplier<List<PythonInterpreter>> pythons,
       Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
-    List<BestWheelSelector> selectors =
-        candidateTagSets(pythons)
-            .map(tags -> BestWheelSelector.forPlatform(tags, lock.publishedPlatform()))
-            .toList();
+    List<BestWheelSelector> selectors = createSelectors(pythons);
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.invalidPin(
           "the locked wheel " + wheel.filename() + " is incompatible with Python " + lock.target(),
@@ -66,35 +63,67 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
       requireFilenameMatchesIndex(file, release, index.get());
     }
-    if (!hasAlternatives()) {
-      return;
-    }
-    List<DistributionFile> candidates =
-        Stream.concat(
-                Stream.of(wheel),
-                listFiles(release, index.get()).stream().filter(this::isAlternative))
-            .toList();
-    Function<BestWheelSelector, Stream<String>> bestFilename =
-        selector -> selector.select(release, candidates).map(DistributionFile::filename).stream();
-    if (selectors.stream().flatMap(bestFilename).noneMatch(wheel.filename()::equals)) {
+    Optional<String> better =
+        hasAlternatives()
+            ? findBetter(selectors, listFiles(release, index.get()))
+            : Optional.empty();
+    if (better.isPresent()) {
       throw AsamanException.staleLock(
           file,
-          "it locks %s, but %s is a better match"
-              .formatted(
-                  wheel.filename(),
-                  selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
+          "it locks %s, but %s is a better match".formatted(wheel.filename(), better.get()),
           release.name().value());
     }
+  }
+
+  /// Returns true if the requirement allows a published wheel that matches better than the pinned
+  /// one. If the application's lock names its files, asks the index only if one of those is better.
+  public boolean hasBetterMatch(
+      Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
+    if (!hasAlternatives()) {
+      return false;
+    }
+    List<BestWheelSelector> selectors = createSelectors(pythons);
+    return (line.files().isEmpty() || findBetter(selectors, listLockedFiles()).isPresent())
+        && findBetter(
+                selectors, listFiles(WheelName.parse(wheel.filename()).release(), index.get()))
+            .isPresent();
+  }
+
+  private List<BestWheelSelector> createSelectors(Supplier<List<PythonInterpreter>> pythons) {
+    return candidateTagSets(pythons)
+        .map(tags -> BestWheelSelector.forPlatform(tags, lock.publishedPlatform()))
+        .toList();
+  }
+
+  /// Returns the name of the best allowed wheel among `files`, unless a selector picks the pinned
+  /// wheel.
+  private Optional<String> findBetter(
+      List<BestWheelSelector> selectors, List<DistributionFile> files) {
+    Release release = WheelName.parse(wheel.filename()).release();
+    List<DistributionFile> candidates =
+        Stream.concat(Stream.of(wheel), files.stream().filter(this::isAlternative)).toList();
+    Supplier<Stream<String>> best =
+        () ->
+            selectors.stream()
+                .flatMap(selector -> selector.select(release, candidates).stream())
+                .map(DistributionFile::filename);
+    return best.get().anyMatch(wheel.filename()::equals)
+        ? Optional.empty()
+        : best.get().findFirst();
   }
 
   /// Returns the files of a release. Offline, these are the ones that the application's lock names.
   private List<DistributionFile> listFiles(Release release, PackageIndexClient index) {
     return index.isOffline()
-        ? line.files().stream()
-            .filter(file -> DistributionFile.isValidFileName(file.name()))
-            .map(file -> new DistributionFile(file.name(), wheel.url(), List.of(file.hash())))
-            .toList()
+        ? listLockedFiles()
         : index.listFiles(release.name(), line.hashes(), this::isAlternative);
+  }
+
+  private List<DistributionFile> listLockedFiles() {
+    return line.files().stream()
+        .filter(file -> DistributionFile.isValidFileName(file.name()))
+        .map(file -> new DistributionFile(file.name(), wheel.url(), List.of(file.hash())))
+        .toList();
   }
 
   /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name.

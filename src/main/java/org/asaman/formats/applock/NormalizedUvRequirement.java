@@ -24,7 +24,9 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param name the package name with its extras, such as `httpx[http2]`
 /// @param versionClauses the version constraints, such as `>=1` and `<2`. `uv.lock` omits them for
 ///   git, URL and path dependencies
-record NormalizedUvRequirement(String section, String name, Optional<Set<String>> versionClauses) {
+/// @param url the URL of a declared requirement of the form `NAME @ URL`
+record NormalizedUvRequirement(
+    String section, String name, Optional<Set<String>> versionClauses, Optional<String> url) {
   private static final Pattern EXTRA_MARKER_PATTERN = Pattern.compile("extra == \"([^\"]*)\"");
 
   /// Returns true if this requirement from `uv.lock` matches the given one from `pyproject.toml`.
@@ -151,13 +153,15 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
                     .collect(Collectors.toSet()))
             : Optional.empty();
     return requirement.appliesTo(markers, Set.of())
-        ? List.of(new NormalizedUvRequirement(section, name, versionClauses))
+        ? List.of(new NormalizedUvRequirement(section, name, versionClauses, requirement.url()))
         : EXTRA_MARKER_PATTERN
             .matcher(requirement.marker().map(Marker::toString).orElse(""))
             .results()
             .map(match -> match.group(1))
             .filter(extra -> requirement.appliesTo(markers, Set.of(extra)))
-            .map(extra -> new NormalizedUvRequirement("extra " + extra, name, versionClauses))
+            .map(extra ->
+                new NormalizedUvRequirement(
+                    "extra " + extra, name, versionClauses, requirement.url()))
             .toList();
   }
 }

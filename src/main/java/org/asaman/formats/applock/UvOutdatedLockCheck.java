@@ -31,12 +31,19 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     InlineScriptMetadata script =
         InlineScriptMetadata.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
     lockCheck.setManifestName(String.valueOf(script.file().getFileName()));
-    compare(
-        NormalizedUvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers()),
+    Set<NormalizedUvRequirement> declared =
         NormalizedUvRequirement.fromDeclared(
             "",
             script.metadata().parseEach("dependencies", Requirement::parse),
-            lockCheck.markers()));
+            lockCheck.markers());
+    Set<NormalizedUvRequirement> recorded =
+        NormalizedUvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers());
+    compare(recorded, declared);
+    TomlTableReader uvSettings = script.metadata().tableAt("tool.uv");
+    if (!new UvSourceComparer(lock, lockCheck.markers(), uvSettings)
+        .matches(declared, recorded, uvSettings)) {
+      lockCheck.addChangedSetting("sources");
+    }
   }
 
   /// Compares each workspace member's current requirements with the copy stored in `uv.lock`.

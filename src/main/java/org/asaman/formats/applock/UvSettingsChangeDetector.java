@@ -1,8 +1,5 @@
 package org.asaman.formats.applock;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,8 +39,7 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
     upToDateBySetting.put("conflicts", matchesConflicts(uvSettings.tableLists("conflicts")));
     upToDateBySetting.put(
         "sources",
-        uvSettings.has("no-sources")
-            || uvSettings.has("no-sources-package")
+        UvSourceComparer.ignoresSources(uvSettings)
             || (matchesSources(uvSettings) && matchesIndexes(uvSettings)));
     upToDateBySetting.put(
         "environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
@@ -139,38 +135,19 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
     return names;
   }
 
-  /// Returns true if `uv.lock` uses the git references and indexes that `[tool.uv.sources]`
-  /// declares. Always returns true for a workspace with several members, because each member can
-  /// override that table.
+  /// Returns true if each member's dependencies are locked from where its `pyproject.toml` says.
   private boolean matchesSources(TomlTableReader uvSettings) {
-    TomlTableReader sources = uvSettings.tableOrEmpty("sources");
-    Map<ProjectName, List<TomlTableReader>> entries =
-        TomlLockEntryParser.groupByName(lock.entries());
-    return lock.memberEntries().size() > 1
-        || sources.keys().stream()
-            .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))
-            .allMatch(name ->
-                entries.getOrDefault(ProjectName.of(name), List.of()).stream()
-                    .anyMatch(entry ->
-                        matchesSource(entry.tableAt("source"), sources.table(name), uvSettings)));
-  }
-
-  private static boolean matchesSource(
-      TomlTableReader lockedSource, TomlTableReader declaredSource, TomlTableReader uvSettings) {
-    if (declaredSource.has("git")) {
-      String gitUrl =
-          URLDecoder.decode(
-              lockedSource.optionalString("git").orElse("").replace("+", "%2B"), UTF_8);
-      return lockedSource.has("git")
-          && Stream.of("tag", "branch", "rev")
-              .flatMap(key -> declaredSource.optionalString(key).stream())
-              .allMatch(reference -> gitUrl.contains("=" + reference + "#"));
-    }
-    return declaredSource.has("marker")
-        || findIndexUrl(declaredSource, uvSettings)
-            .map(
-                url -> url.equals(normalizeUrl(lockedSource.optionalString("registry").orElse(""))))
-            .orElse(true);
+    UvSourceComparer comparer = new UvSourceComparer(lock, markers, uvSettings);
+    return lock.memberEntries().stream()
+        .allMatch(member ->
+            PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(lock.memberFolder(member)))
+                .filter(project -> !project.hasDynamicDependencies())
+                .map(project ->
+                    comparer.matches(
+                        NormalizedUvRequirement.fromDeclared(project.root(), markers),
+                        NormalizedUvRequirement.fromLocked(member, markers),
+                        project.root().tableAt("tool.uv")))
+                .orElse(true));
   }
 
   /// Returns true if each dependency that `uv.lock` pins to an index still has that index in
@@ -200,7 +177,7 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
   ///
   /// The caller compares this URL with the one in `uv.lock`. uv writes local paths and URLs with
   /// credentials differently there, so this method returns empty for them.
-  private static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
+  static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
     return uvSettings.tables("index").stream()
         .filter(index ->
             source.has("index")
@@ -210,16 +187,8 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
         .findFirst();
   }
 
-  private static String normalizeUrl(String url) {
+  static String normalizeUrl(String url) {
     return url.toLowerCase(Locale.ROOT).replaceFirst(":(80|443)/", "/").replaceFirst("/$", "");
-  }
-
-  /// Returns true if a workspace member requires the package directly. uv applies
-  /// `[tool.uv.sources]` only to such dependencies.
-  private boolean isDirectDependency(ProjectName name) {
-    return lock.memberEntries().stream()
-        .flatMap(member -> NormalizedUvRequirement.fromLocked(member, markers).stream())
-        .anyMatch(requirement -> requirement.projectName().equals(name));
   }
 
   private boolean matchesRequirements(

@@ -118,7 +118,10 @@ public enum ReasonCode {
   UNREAD_FILE(""),
 
   // An update comes from a different index than the previous release
-  OTHER_INDEX("");
+  OTHER_INDEX(""),
+
+  // An update needs a version of a dependency that no requirements file pins
+  UNPINNED_DEPENDENCY("");
 
   /// How older versions of asaman transformed a formatted sentence before hashing it.
   private enum LegacyForm {

@@ -8,14 +8,22 @@ import java.util.SortedMap;
 ///
 /// @param subjects the packages that each check would have covered, such as `six 1.16.0`. The list
 ///   is empty for a check that concerns all packages
-public record SkippedOnlineChecks(Path bundle, SortedMap<OnlineCheck, List<String>> subjects) {
+/// @param hasKnownHash whether the bundle has the hash that the user passed, which vouches for its
+///   files
+public record SkippedOnlineChecks(
+    Path bundle, SortedMap<OnlineCheck, List<String>> subjects, boolean hasKnownHash) {
   private static final int MAX_NAMED_SUBJECTS = 3;
   private static final int MAX_LINE_LENGTH = 98;
 
+  public SkippedOnlineChecks withKnownHash() {
+    return new SkippedOnlineChecks(bundle, subjects, true);
+  }
+
   /// Whether an edited build lock and a matching bundle could have changed what a wheel contains.
   public boolean hasUntrustedInputs() {
-    return subjects.keySet().stream()
-        .anyMatch(check -> check.gap == OnlineCheck.Gap.UNTRUSTED_INPUT);
+    return !hasKnownHash
+        && subjects.keySet().stream()
+            .anyMatch(check -> check.gap == OnlineCheck.Gap.UNTRUSTED_INPUT);
   }
 
   /// Whether an online run proves more about the content of the wheels.

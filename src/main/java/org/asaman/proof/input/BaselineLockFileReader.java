@@ -23,13 +23,11 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
-import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 
@@ -122,16 +120,8 @@ final class BaselineLockFileReader {
 
   /// Returns the index URLs configured in a dependency file or in its package manager's settings.
   Stream<IndexUrl> listIndexUrls(InterpreterFilteredRequirements input) {
-    RequirementsFileOptions options = input.file().options();
-    IndexUrl placeholder = IndexUrl.of(input.path().toString());
-    return Stream.concat(
-        Stream.concat(options.indexUrl().stream(), options.extraIndexUrls().stream())
-            .flatMap(url -> ExceptionTranslator.tryParse(() -> IndexUrl.of(url)).stream()),
-        PackageManagerSettings.readIndexes(
-                input.path(), baseline.environment(), python.markers(), () -> placeholder)
-            .stream()
-            .flatMap(source -> source.index().stream())
-            .filter(index -> !index.equals(placeholder)));
+    return ReleaseIndexFinder.listConfiguredIndexes(
+        input.path(), input.file().options(), baseline.environment(), python.markers());
   }
 
   /// Warns and returns true if `earlier` and `current` include the same file on disk, as with `-r

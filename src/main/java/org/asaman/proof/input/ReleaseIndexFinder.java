@@ -1,5 +1,6 @@
 package org.asaman.proof.input;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -16,10 +17,13 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.proof.result.DependencyToVerify;
 
 /// Finds the index that a locked release comes from, so that only that index is queried. Other
@@ -45,6 +49,22 @@ public final class ReleaseIndexFinder {
     this.allIndexes = allIndexes;
     this.earlierIndexes = earlierIndexes;
     this.environment = environment;
+  }
+
+  /// Returns the index URLs in the `options` of a dependency file, and in the settings of its
+  /// package manager.
+  public static Stream<IndexUrl> listConfiguredIndexes(
+      Path file,
+      RequirementsFileOptions options,
+      Map<String, String> environment,
+      Map<String, String> markers) {
+    IndexUrl placeholder = IndexUrl.of(file.toString());
+    return Stream.concat(
+        Stream.concat(options.indexUrl().stream(), options.extraIndexUrls().stream())
+            .flatMap(url -> ExceptionTranslator.tryParse(() -> IndexUrl.of(url)).stream()),
+        PackageManagerSettings.readIndexes(file, environment, markers, () -> placeholder).stream()
+            .flatMap(source -> source.index().stream())
+            .filter(index -> !index.equals(placeholder)));
   }
 
   /// Finds the indexes of `update` and of the release that it replaces. Searches for the replaced

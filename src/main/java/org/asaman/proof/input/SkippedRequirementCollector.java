@@ -17,11 +17,13 @@ import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -90,10 +92,8 @@ public record SkippedRequirementCollector(
         warnOfSkippedGroups(input.path(), omissions);
       }
     }
-    addAll(
-        skippedEntries,
-        VerificationScope.SkipReason.UNLISTED,
-        reportUnlistedDependencies(artifacts));
+    List<String> unlisted = reportUnlistedDependencies(artifacts);
+    addAll(skippedEntries, VerificationScope.SkipReason.UNLISTED, unlisted);
     Set<String> verifiedNames =
         artifacts.stream().map(DistributionFileId::displayName).collect(Collectors.toSet());
     skippedEntries.removeIf(entry -> verifiedNames.contains(entry.name()));
@@ -120,10 +120,27 @@ public record SkippedRequirementCollector(
     }
     addAll(skippedEntries, VerificationScope.SkipReason.OWN_PROJECT, workspaceProjects);
     return new VerificationScope(
-        Optional.of(python.version()),
-        List.copyOf(skippedEntries),
-        List.copyOf(skippedGroups),
-        hasNoDependencies && isFullyResolved && !areUnexpectedlyEmpty(inputs));
+            Optional.of(python.version()),
+            List.copyOf(skippedEntries),
+            List.copyOf(skippedGroups),
+            hasNoDependencies && isFullyResolved && !areUnexpectedlyEmpty(inputs))
+        .withUnreviewedFiles(findIncompleteFile(unlisted));
+  }
+
+  /// Returns the requirements file for which an installer would add the `unlisted` packages. If the
+  /// requirements have hashes, pip refuses to do that.
+  private List<UnreviewedFile> findIncompleteFile(List<String> unlisted) {
+    if (unlisted.isEmpty()
+        || requirementsFiles()
+            .flatMap(input -> input.lines().stream())
+            .anyMatch(line -> !line.hashes().isEmpty())) {
+      return List.of();
+    }
+    return List.of(
+        new UnreviewedFile(
+            requirementsFiles().findFirst().orElseThrow().path().toString(),
+            UnreviewedFile.Reason.INCOMPLETE,
+            "it does not list " + ProblemFormatter.abbreviateList(unlisted, 3)));
   }
 
   private static void addAll(

@@ -18,7 +18,8 @@ public enum Fact {
   HAS_NO_EFFECT,
   /// No commit was found, and the file matches the sdist, or the release has no sdist.
   EQUALS_SDIST,
-  /// The file was added, changed or omitted compared with the source, and nothing explains why.
+  /// The file was added, changed or omitted compared with the source, and nothing explains why. For
+  /// a whole wheel: its rebuild is not as close as the `require` setting asks.
   DIFFERS,
 
   // Facts that may apply to any file.
@@ -128,6 +129,8 @@ public enum Fact {
   CHANGES_INDEX,
   /// The release brings a package into the lock that no installed wheel requires.
   HAS_HIDDEN_REQUIREMENT,
+  /// The installer would choose the version of a dependency, because no requirements file pins it.
+  NEEDS_UNPINNED_DEPENDENCY,
 
   // What the verdicts on a release's files have in common. The gate adds these facts.
   EVERY_FILE_PASSES,
@@ -159,6 +162,10 @@ public enum Fact {
   GOT_NO_ANSWER,
   /// The result is about no release, as for a version range or a stray file.
   IS_NO_RELEASE,
+  /// The requirement names a repository, a URL or a path.
+  IS_DIRECT_REFERENCE,
+  /// A change has added the requirement, and the check of updates covers it.
+  IS_UPDATE,
   /// The index no longer lists the locked file.
   IS_WITHDRAWN,
   /// There is no finding whose hash an entry of `asaman-accepted.toml` could name, as for a file
@@ -170,10 +177,20 @@ public enum Fact {
   HAS_NEW_CAPABILITY,
 
   // The inputs of a run.
-  /// A changed dependency file was left out of the review.
-  IS_NOT_REVIEWED,
+  /// A changed dependency file belongs to another project.
+  IS_OTHER_PROJECT,
+  /// A change lets an installer take releases that no lock names.
+  IS_NOT_LOCKED,
+  /// A changed dependency file could not be read.
+  FILE_WAS_NOT_READ,
   /// The lock file is out of date with its manifest.
-  LOCK_IS_OUTDATED;
+  LOCK_IS_OUTDATED,
+  /// The run was asked to verify dependencies, and compared none of them with its source.
+  VERIFIED_NOTHING,
+  /// Only the build lock and an offline bundle of unknown hash vouch for an input of a build.
+  HAS_UNTRUSTED_INPUTS,
+  /// An online run would prove more than this offline run.
+  SKIPPED_ONLINE_CHECKS;
 
   public void addIf(boolean isTrue, Set<Fact> facts) {
     if (isTrue) {

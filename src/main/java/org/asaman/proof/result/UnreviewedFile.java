@@ -4,17 +4,24 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Set;
 
-/// A changed dependency file, such as `uv.lock`, that `asaman review` skipped completely or in
-/// part.
+/// A dependency file, such as `uv.lock`, from which an installer may take more than a run has
+/// checked.
 ///
 /// @param detail the explanation to show to the user
 public record UnreviewedFile(String file, Reason reason, String detail) {
   public Observation toObservation() {
     return Observation.of(
-        Set.of(reason == Reason.OUTDATED ? Fact.LOCK_IS_OUTDATED : Fact.IS_NOT_REVIEWED));
+        Set.of(
+            switch (reason) {
+              case UNREADABLE -> Fact.FILE_WAS_NOT_READ;
+              case OUTDATED -> Fact.LOCK_IS_OUTDATED;
+              case INCOMPLETE -> Fact.NEEDS_UNPINNED_DEPENDENCY;
+              case NOT_LOCKED -> Fact.IS_NOT_LOCKED;
+              case OUTSIDE -> Fact.IS_OTHER_PROJECT;
+            }));
   }
 
-  /// The reason why `asaman review` skipped a file.
+  /// The reason why the run does not cover a file.
   public enum Reason {
     UNREADABLE,
 
@@ -22,6 +29,8 @@ public record UnreviewedFile(String file, Reason reason, String detail) {
     /// may resolve different versions.
     OUTDATED,
 
+    /// The requirements have no hashes, and lack a package that one of their wheels requires.
+    INCOMPLETE,
     /// The changed dependencies may not be pinned in any lock file, so their versions are unknown.
     NOT_LOCKED,
 

@@ -33,17 +33,31 @@ public record UpdateCheckResult(
     Optional<AcceptedFinding.LockedRelease> lockedRelease) {
   /// Creates the result for an update whose files could not be downloaded or read.
   public static UpdateCheckResult ofUnread(Optional<Version> previous) {
+    return ofUnread(
+        previous,
+        Optional.of(new RepositoryProblem(GitRepositoryCheckResult.ProblemReason.UNREADABLE, "")),
+        previous.isEmpty());
+  }
+
+  private static UpdateCheckResult ofUnread(
+      Optional<Version> previous, Optional<RepositoryProblem> obstacle, boolean isNewPackage) {
     return new UpdateCheckResult(
         previous,
         new GitRepositoryCheckResult(
             Optional.empty(), List.of(), List.of(), List.of(), Optional.empty()),
-        Optional.of(new RepositoryProblem(GitRepositoryCheckResult.ProblemReason.UNREADABLE, "")),
+        obstacle,
         List.of(),
         List.of(Observation.of(Set.of(Fact.WAS_NOT_READ))),
         /* sourceDiffers= */ false,
         /* coversQuickCheck= */ false,
-        UpdateDescription.ofUnread(previous.isEmpty()),
+        UpdateDescription.ofUnread(isNewPackage),
         Optional.empty());
+  }
+
+  /// Creates the result for a new requirement that pins no release of an index, such as a URL or a
+  /// version range.
+  public static UpdateCheckResult ofUnpinned() {
+    return ofUnread(Optional.empty(), Optional.empty(), /* isNewPackage= */ false);
   }
 
   /// Returns a copy with one more observation on the release as a whole.

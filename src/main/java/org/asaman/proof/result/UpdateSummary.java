@@ -15,8 +15,9 @@ public record UpdateSummary(Map<Release, UpdateCheckResult> results) {
     Map<Release, UpdateCheckResult> results = new TreeMap<>();
     for (WheelVerificationResult wheel : wheels) {
       wheel
-          .update()
-          .ifPresent(update -> results.put(wheel.artifact().release().orElseThrow(), update));
+          .artifact()
+          .release()
+          .ifPresent(release -> wheel.update().ifPresent(update -> results.put(release, update)));
     }
     return new UpdateSummary(results);
   }

@@ -38,7 +38,7 @@ public enum VerificationResultCause {
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),
   UNREADABLE("the wheel or the source distribution is damaged, or has the wrong hash"),
   NO_ANSWER("an index or a tool did not answer"),
-  OFFLINE("a run with `--bundle` skipped checks that `--strict` requires"),
+
   // Causes that concern only the zip format are listed after the others.
   CLOCK("file timestamps differ: the build had no SOURCE_DATE_EPOCH"),
   MODES("permission bits of files differ"),

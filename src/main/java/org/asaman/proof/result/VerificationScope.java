@@ -1,9 +1,11 @@
 package org.asaman.proof.result;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.ProjectName;
@@ -20,7 +22,8 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param isQuickCheck true if the run compared files without building
 /// @param offline the checks that were skipped because they need the network; present only with
 ///   `--bundle`
-/// @param unreviewedFiles the changed dependency files that `asaman review` skipped
+/// @param unreviewedFiles the dependency files that the run does not fully cover
+/// @param hasVerifiedNothing true if the run was asked to verify dependencies, and compared none
 public record VerificationScope(
     Optional<String> pythonVersion,
     List<SkippedItem> skippedItems,
@@ -30,7 +33,8 @@ public record VerificationScope(
     Optional<Path> wheelDirectory,
     boolean isQuickCheck,
     Optional<SkippedOnlineChecks> offline,
-    List<UnreviewedFile> unreviewedFiles) {
+    List<UnreviewedFile> unreviewedFiles,
+    boolean hasVerifiedNothing) {
   public static final VerificationScope NONE =
       new VerificationScope(Optional.empty(), List.of(), List.of(), false);
 
@@ -48,27 +52,44 @@ public record VerificationScope(
         Optional.empty(),
         false,
         Optional.empty(),
-        List.of());
+        List.of(),
+        false);
   }
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
       Optional<LoosenedVerificationSettingsReport> newLoosenedSettings, boolean isQuickMode) {
-    return copyWith(newLoosenedSettings, isQuickMode, offline, unreviewedFiles);
+    return copyWith(newLoosenedSettings, isQuickMode, offline, unreviewedFiles, hasVerifiedNothing);
   }
 
   public VerificationScope withOffline(SkippedOnlineChecks skippedChecks) {
-    return copyWith(loosenedSettings, isQuickCheck, Optional.of(skippedChecks), unreviewedFiles);
+    return copyWith(
+        loosenedSettings,
+        isQuickCheck,
+        Optional.of(skippedChecks),
+        unreviewedFiles,
+        hasVerifiedNothing);
   }
 
+  /// Returns a copy with these files added to the unreviewed ones.
   public VerificationScope withUnreviewedFiles(List<UnreviewedFile> files) {
-    return copyWith(loosenedSettings, isQuickCheck, offline, files);
+    return copyWith(
+        loosenedSettings,
+        isQuickCheck,
+        offline,
+        Stream.concat(unreviewedFiles.stream(), files.stream()).toList(),
+        hasVerifiedNothing);
+  }
+
+  public VerificationScope withNothingVerified() {
+    return copyWith(loosenedSettings, isQuickCheck, offline, unreviewedFiles, true);
   }
 
   private VerificationScope copyWith(
       Optional<LoosenedVerificationSettingsReport> loosenedSettings,
       boolean isQuickCheck,
       Optional<SkippedOnlineChecks> offline,
-      List<UnreviewedFile> unreviewedFiles) {
+      List<UnreviewedFile> unreviewedFiles,
+      boolean hasVerifiedNothing) {
     return new VerificationScope(
         pythonVersion,
         skippedItems,
@@ -78,12 +99,21 @@ public record VerificationScope(
         wheelDirectory,
         isQuickCheck,
         offline,
-        unreviewedFiles);
+        unreviewedFiles,
+        hasVerifiedNothing);
   }
 
   /// Returns the facts on the run's inputs that need a verdict.
   public Stream<Observation> observations() {
-    return unreviewedFiles.stream().map(UnreviewedFile::toObservation);
+    Set<Fact> facts = EnumSet.noneOf(Fact.class);
+    Fact.VERIFIED_NOTHING.addIf(hasVerifiedNothing, facts);
+    Fact.HAS_UNTRUSTED_INPUTS.addIf(
+        offline.filter(SkippedOnlineChecks::hasUntrustedInputs).isPresent(), facts);
+    Fact.SKIPPED_ONLINE_CHECKS.addIf(
+        offline.filter(SkippedOnlineChecks::weakensProof).isPresent(), facts);
+    return Stream.concat(
+        facts.stream().map(fact -> Observation.of(Set.of(fact))),
+        unreviewedFiles.stream().map(UnreviewedFile::toObservation));
   }
 
   public List<String> skippedNames(SkipReason reason) {

@@ -16,6 +16,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -56,6 +57,7 @@ final class PublishedWheelVerificationRunner {
   private final InstallableWheelListCache wheelListCache;
   private final WheelVerificationPipeline pipeline;
   private final UpdateCheckRunner updateCheck;
+  private final DependencyFileReader reader;
   private final List<VerificationScope.SkippedItem> skippedItems = new ArrayList<>();
 
   PublishedWheelVerificationRunner(
@@ -63,6 +65,7 @@ final class PublishedWheelVerificationRunner {
       WheelBuildService.RebuildSession session,
       WheelVerificationPipeline pipeline,
       UpdateCheckRunner updateCheck,
+      DependencyFileReader reader,
       VerifyOptions options,
       ProgressListener listener) {
     this.targets = targets;
@@ -70,6 +73,7 @@ final class PublishedWheelVerificationRunner {
     this.listener = listener;
     this.pipeline = pipeline;
     this.updateCheck = updateCheck;
+    this.reader = reader;
     this.python = selectTargetInterpreter(session, targets.environments());
     this.fetcher = pipeline.fetcher();
     this.wheelFinder =
@@ -204,7 +208,10 @@ final class PublishedWheelVerificationRunner {
     LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
     LockedUpdatesCheck check = new LockedUpdatesCheck(targets, python, updateCheck, options);
     for (PublishedUpdateCheck.CheckedRelease release :
-        check.run(targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList())) {
+        new UpdateRequirementsCheck(targets, reader, python, fetcher)
+            .run(
+                check.run(
+                    targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList()))) {
       if (release.updates().isEmpty()) {
         continue;
       }

@@ -14,24 +14,22 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.OutdatedLockCheck;
-import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.PythonVersionName;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.OutdatedLockFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.UnreviewedFile;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Outcome;
@@ -49,22 +47,7 @@ public final class UpdateReviewService {
   private final Map<List<?>, PublishedUpdateCheck.CheckedRelease> checkedReleases = new HashMap<>();
 
   /// The result of one [#review] call.
-  ///
-  /// @param uncheckable the new requirements that were skipped without failing the review, such as
-  ///   URLs and version ranges
-  public record Review(
-      VerificationRunResult verification,
-      VerifyTargets targets,
-      List<WheelVerificationResult> uncheckable) {}
-
-  /// How a review handles a dependency file with an entry that cannot be parsed.
-  public enum InvalidEntries {
-    FAIL,
-
-    /// Reports the file as not reviewed, without failing. The file may be a test fixture that is
-    /// invalid on purpose.
-    LEAVE_OUT
-  }
+  public record Review(VerificationRunResult verification, VerifyTargets targets) {}
 
   public UpdateReviewService(WheelBuildService buildService, ProgressListener listener) {
     this.buildService = buildService;
@@ -78,10 +61,7 @@ public final class UpdateReviewService {
   /// @param locksOfChangedManifests the absolute paths of the lock files whose manifest, such as
   ///   `pyproject.toml`, declares new dependencies
   public Review review(
-      VerifyTargets lockFiles,
-      VerifyOptions options,
-      Set<Path> locksOfChangedManifests,
-      InvalidEntries invalidEntries)
+      VerifyTargets lockFiles, VerifyOptions options, Set<Path> locksOfChangedManifests)
       throws InterruptedException {
     try (ExecutorService _ = JvmHeapTrimmer.startTrimming();
         WheelBuildService.RebuildSession session =
@@ -93,73 +73,38 @@ public final class UpdateReviewService {
       VerifyTargetsResolver resolver = new VerifyTargetsResolver(lockFiles);
       resolver.resolveUpdates(session, options.groupsAndExtras(), buildService.store(), listener);
       VerifyTargets targets = resolver.build();
+      DependencyFileReader reader =
+          new DependencyFileReader(
+              buildService.environment(), session.python()::markers, options.groupsAndExtras());
+      OutdatedLockFinder locks = new OutdatedLockFinder(reader, session.python(), listener);
       List<UnreviewedFile> unreviewed = new ArrayList<>();
       for (Path file : targets.dependencyFiles()) {
         boolean hasNewDeclarations =
             locksOfChangedManifests.contains(PathCanonicalizer.resolveParent(file));
-        checkUpToDate(file, session.python(), options, hasNewDeclarations)
-            .ifPresent(unreviewed::add);
+        locks.find(file, hasNewDeclarations).ifPresent(unreviewed::add);
       }
-      List<PublishedUpdateCheck.CheckedRelease> releases = check(targets, session, options);
+      List<PublishedUpdateCheck.CheckedRelease> releases =
+          new UpdateRequirementsCheck(
+                  targets,
+                  reader,
+                  session.python(),
+                  new PublishedDistributionFetcher(buildService.store(), session.index()))
+              .run(check(targets, session, options));
       List<WheelVerificationResult> results = new ArrayList<>();
       releases.stream()
           .flatMap(release -> release.results().stream())
           .forEach(result ->
               results.add(result.withUpdate(result.update().orElseThrow().coveringQuickCheck())));
-      List<WheelVerificationResult> uncheckable = new ArrayList<>();
       for (WheelVerificationResult result : targets.unverifiableResults()) {
-        if (!resolver.isInvalid(result)) {
-          (options.policy().mayStayUnchecked(result) ? uncheckable : results).add(result);
-        } else if (invalidEntries == InvalidEntries.FAIL) {
-          results.add(result);
-        } else {
-          unreviewed.add(
-              new UnreviewedFile(
-                  targets.dependencyFiles().getFirst().toString(),
-                  UnreviewedFile.Reason.UNREADABLE,
-                  "some of its entries cannot be read"));
-        }
+        results.add(
+            resolver.isInvalid(result)
+                ? result
+                : result.withUpdate(UpdateCheckResult.ofUnpinned()));
       }
       VerificationScope scope =
           describeScope(targets, session.python(), releases).withUnreviewedFiles(unreviewed);
-      return new Review(options.policy().evaluate(results, scope), targets, uncheckable);
+      return new Review(options.policy().evaluate(results, scope), targets);
     }
-  }
-
-  /// Returns an [UnreviewedFile] if the lock file is, or may be, out of date with its manifest.
-  /// Tools such as `uv run` would then resolve again, and could install versions that were not
-  /// reviewed.
-  private Optional<UnreviewedFile> checkUpToDate(
-      Path file, PythonInterpreter python, VerifyOptions options, boolean hasNewDeclarations) {
-    OutdatedLockCheck check =
-        new OutdatedLockCheck(
-            new DependencyFileReader(
-                    buildService.environment(), python::markers, options.groupsAndExtras())
-                .parse(file),
-            python.markers(),
-            () -> UvConfigFiles.listWorkspaceOfLock(file));
-    Optional<String> problem = check.describeProblem();
-    if (problem.isEmpty()) {
-      return Optional.of(
-              new UnreviewedFile(
-                  file.toString(),
-                  UnreviewedFile.Reason.NOT_LOCKED,
-                  "the declared dependencies changed, and asaman cannot tell if it has them"))
-          .filter(_ -> hasNewDeclarations && !check.detectsAdditions());
-    }
-    listener.warn(
-        Message.of("the lock file is out of date")
-            .withCause(problem.get())
-            .withHints(
-                PackageManager.ownerOf(file)
-                    .lockAdapter()
-                    .updateLockHints(file, PythonVersionName.of(python.version()).minor()))
-            .at(file));
-    return Optional.of(
-        new UnreviewedFile(
-            file.toString(),
-            UnreviewedFile.Reason.OUTDATED,
-            "it is out of date with " + check.manifestName()));
   }
 
   private List<PublishedUpdateCheck.CheckedRelease> check(
@@ -238,7 +183,8 @@ public final class UpdateReviewService {
       List<VerificationRunResult> runs,
       List<UnreviewedFile> leftOut,
       List<LoosenedVerificationSetting> changedSettings,
-      LockFileBaseline baseline) {
+      LockFileBaseline baseline,
+      boolean isStrict) {
     List<VerificationScope> scopes = runs.stream().map(VerificationRunResult::coverage).toList();
     return new VerificationRunResult(
         runs.stream()
@@ -272,6 +218,7 @@ public final class UpdateReviewService {
                         scopes.stream().flatMap(scope -> scope.unreviewedFiles().stream()),
                         leftOut.stream())
                     .distinct()
-                    .toList()));
+                    .toList()),
+        isStrict);
   }
 }

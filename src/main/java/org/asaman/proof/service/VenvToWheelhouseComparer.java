@@ -101,7 +101,8 @@ final class VenvToWheelhouseComparer {
             Optional.of(wheelhouse.location()),
             false,
             Optional.empty(),
-            List.of()));
+            List.of(),
+            /* hasVerifiedNothing= */ false));
   }
 
   /// Determines which wheel a package was installed from, and stores either that wheel or a

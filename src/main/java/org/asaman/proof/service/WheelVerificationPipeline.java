@@ -16,7 +16,6 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
@@ -43,8 +42,7 @@ record WheelVerificationPipeline(
     WheelRebuildResultProvider rebuildProvider,
     LocallyBuiltWheelVerifier buildRecordVerifier,
     Optional<GitRepositoryCheckRunner> repositoryCheckRunner,
-    VerifyOptions options,
-    ProgressListener warningListener) {
+    VerifyOptions options) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
   /// The failure causes which show that an sdist cannot be built on this machine. An unreachable
@@ -343,31 +341,21 @@ record WheelVerificationPipeline(
     if (quickResult.isAltered()) {
       return quickResult;
     }
-    WheelVerificationResult resultWithoutLocalCache =
+    WheelVerificationResult result =
         rebuildProvider
             .findTrustedBuilderResult(wheel)
             .filter(builderResult ->
                 builderResult.matchLevel() == WheelMatchLevel.DIFFERS
                     || turnsFailureIntoPass(builderResult, quickResult))
             .orElse(quickResult);
-    // Unlike a difference that a trusted builder reports, a difference in the local cache only
-    // causes a warning, because other machines would not see it.
-    Optional<WheelVerificationResult> cachedResult = rebuildProvider.findCachedLocalResult(wheel);
-    if (cachedResult.isEmpty()) {
-      return resultWithoutLocalCache;
-    }
-    WheelVerificationResult cached = cachedResult.get();
-    if (cached.matchLevel() == WheelMatchLevel.DIFFERS
-        && failsPolicy(cached)
-        && !failsPolicy(resultWithoutLocalCache)) {
-      warningListener.warn(
-          Message.of(cached.displayName() + " differs from a rebuild in this machine's cache")
-              .withCause(cached.summary())
-              .withHints(
-                  Hint.command(
-                      "for details, run", "asaman", "verify", "--rebuild", wheel.release())));
-    }
-    return turnsFailureIntoPass(cached, resultWithoutLocalCache) ? cached : resultWithoutLocalCache;
+    return rebuildProvider
+        .findCachedLocalResult(wheel)
+        .filter(cached ->
+            turnsFailureIntoPass(cached, result)
+                || (cached.matchLevel() == WheelMatchLevel.DIFFERS
+                    && failsPolicy(cached)
+                    && !failsPolicy(result)))
+        .orElse(result);
   }
 
   private boolean turnsFailureIntoPass(

@@ -27,6 +27,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
@@ -42,6 +43,7 @@ import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.OutdatedLockFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SyncOutputValidationResult;
 import org.asaman.proof.input.VerifyTargets;
@@ -114,6 +116,7 @@ public record WheelVerificationService(
                 session,
                 createPipeline(session),
                 createUpdateCheck(session),
+                createReader(session),
                 options,
                 listener);
         results.addAll(runner.run(environment -> findBaseInterpreter(environment, session)));
@@ -127,6 +130,13 @@ public record WheelVerificationService(
                 .withLoosenedSettingsAndQuickMode(
                     targets.changeDetector().map(LockFileChangeDetector::loosenedSettings),
                     options.isQuickCheck());
+        OutdatedLockFinder locks =
+            new OutdatedLockFinder(createReader(session), session.python(), listener);
+        coverage =
+            coverage.withUnreviewedFiles(
+                targets.dependencyFiles().stream()
+                    .flatMap(file -> locks.find(file, /* hasNewDeclarations= */ false).stream())
+                    .toList());
       }
     }
     wheelsWithoutRecord.forEach(
@@ -153,8 +163,25 @@ public record WheelVerificationService(
                 || options.policy().evaluate(result).fails())
         .forEach(results::add);
     List<WheelVerificationResult> comparisons = deduplicateResults(results);
+    // Nothing is left to verify if the project has no dependencies, or if `--since` skips them. The
+    // files of a virtual environment are verified even if it has no package.
+    if (targets.needsIndex()
+        && !coverage.hasNoDependencies()
+        && targets.baseline().isEmpty()
+        && targets.environments().isEmpty()
+        && comparisons.stream()
+            .allMatch(result ->
+                result.hasCause(VerificationResultCause.NO_WHEEL)
+                    && result.repositoryCheck().isEmpty())) {
+      coverage = coverage.withNothingVerified();
+    }
     return new ResultWithTargets(
         options.policy().evaluate(comparisons, coverage), targets, comparisons);
+  }
+
+  private DependencyFileReader createReader(WheelBuildService.RebuildSession session) {
+    return new DependencyFileReader(
+        buildService.environment(), session.python()::markers, resolveGroupsAndExtras());
   }
 
   private UpdateCheckRunner createUpdateCheck(WheelBuildService.RebuildSession session) {
@@ -493,8 +520,7 @@ public record WheelVerificationService(
         options.checksRepository()
             ? Optional.of(new GitRepositoryCheckRunner(buildService, session, options, listener))
             : Optional.empty(),
-        options,
-        WheelBuildService.deduplicateMessages(listener));
+        options);
   }
 
   private Optional<TrustedAttestationFetcher> createAttestationFetcher(PackageIndexClient index) {

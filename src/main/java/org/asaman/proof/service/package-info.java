@@ -23,4 +23,5 @@
 /// that an update adds.
 ///
 /// `asaman review` starts at [UpdateReviewService]. Of the steps above, it runs only the first.
+/// [UpdateRequirementsCheck] then compares what the updates require with what the project lists.
 package org.asaman.proof.service;

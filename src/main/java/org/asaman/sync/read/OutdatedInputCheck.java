@@ -19,7 +19,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
-/// anything. With `--locked` a mismatch is an error, and otherwise a warning.
+/// anything.
 public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressListener listener) {
   public void run() {
     SyncRequest request = project.request();
@@ -48,43 +48,45 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     }
   }
 
-  /// Checks that the application's lock satisfies the file that it was made from.
   private void checkInput(SyncRequest request) {
+    OutdatedLockCheck drift = requireCurrentLock(project);
+    if (request.locked() && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
+      listener.note(
+          "asaman cannot tell whether "
+              + request.input()
+              + (drift.detectableChanges() == OutdatedLockCheck.DetectableChanges.NOTHING
+                  ? " is up to date"
+                  : " has packages that " + drift.manifestName() + " no longer requires"),
+          Hint.of("check that with the tool that wrote it"));
+    }
+  }
+
+  /// Throws unless the application's lock satisfies the file that it was made from.
+  public static OutdatedLockCheck requireCurrentLock(SyncProject project) {
+    SyncRequest request = project.request();
     OutdatedLockCheck drift =
         new OutdatedLockCheck(
             project.input(),
             project.targets().getFirst().markers(),
             () -> UvConfigFiles.listWorkspaceOfLock(request.input()));
-    String manifest = drift.manifestName();
     Optional<String> problem = drift.describeProblem();
     if (problem.isEmpty()) {
-      if (request.locked()
-          && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
-        listener.note(
-            "asaman cannot tell whether "
-                + request.input()
-                + (drift.detectableChanges() == OutdatedLockCheck.DetectableChanges.NOTHING
-                    ? " is up to date"
-                    : " has packages that " + manifest + " no longer requires"),
-            Hint.of("check that with the tool that wrote it"));
-      }
-      return;
+      return drift;
     }
     Message message =
         Message.of("the lock file is out of date")
             .withCause(problem.get())
             .withHints(
-                request.installer().lockAdapter().updateLockHints(request.input(), oldestPython()))
+                request
+                    .installer()
+                    .lockAdapter()
+                    .updateLockHints(request.input(), oldestPython(project)))
             .withHints(request.syncHint("then run", List.of()));
-    if (request.locked() || uv.requiresCurrentLock()) {
-      throw new AsamanException(
-          new Problem.Outdated(request.input().toString(), message, List.of()));
-    }
-    listener.warn(message.at(request.input()));
+    throw new AsamanException(new Problem.Outdated(request.input().toString(), message, List.of()));
   }
 
   /// The oldest Python usually needs the most packages, such as backports.
-  private String oldestPython() {
+  private static String oldestPython(SyncProject project) {
     return project.targets().stream()
         .map(SyncTarget::languageVersion)
         .min(PythonVersionName.OLDEST_FIRST)

@@ -72,6 +72,11 @@ public record SyncProject(
     return wheels.values().stream().flatMap(List::stream).toList();
   }
 
+  public SyncProject withRequest(SyncRequest newRequest) {
+    return new SyncProject(
+        newRequest, files, targets, committedLock, newLock, outdated, listed, wheels);
+  }
+
   /// Returns a copy that sees only these wheels of the output folder.
   public SyncProject withWheels(Predicate<WheelFile> filter) {
     Map<Release, List<WheelFile>> visible = new TreeMap<>(wheels);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
@@ -24,6 +25,7 @@ import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The options of one sync, combined with the project's settings.
@@ -116,6 +118,26 @@ public record SyncRequest(
         || (mode == Mode.DEFAULT
             && build.bundle().isEmpty()
             && !FileAccessTracker.exists(verifiedFile()));
+  }
+
+  /// Returns a copy that also pins these packages again, as `--upgrade NAME` does.
+  public SyncRequest withUpgrades(Set<ProjectName> names) {
+    Set<ProjectName> all = new TreeSet<>(upgrade.upgrades());
+    all.addAll(names);
+    return new SyncRequest(
+        layout,
+        build,
+        new LockUpdateOptions(
+            upgrade.buildDeps(),
+            upgrade.seeds(),
+            upgrade.allowBinary(),
+            upgrade.upgradeAll(),
+            all,
+            upgrade.bundledLibraries()),
+        kind,
+        mode,
+        install,
+        sources);
   }
 
   /// Returns a copy whose oldest Python builds first, and whose settings say so.

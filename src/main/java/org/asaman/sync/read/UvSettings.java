@@ -101,11 +101,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     return text("UV_PYTHON");
   }
 
-  /// Whether a lock that is out of date is an error.
-  boolean requiresCurrentLock() {
-    return isOn("UV_LOCKED");
-  }
-
   public boolean installsEditable() {
     return !isOn("UV_NO_EDITABLE");
   }

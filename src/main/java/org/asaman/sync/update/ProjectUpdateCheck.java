@@ -2,11 +2,13 @@ package org.asaman.sync.update;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,6 +28,8 @@ import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
+import org.asaman.proof.check.update.UpdateCheck;
+import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.SdistUse;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.service.UpdateCheckRunner;
@@ -109,12 +113,19 @@ public record ProjectUpdateCheck(
         createHiddenRequirementFinder(baseline.findUsedPackages(plan), releases.keySet());
     Set<Digest> seenWheels = new HashSet<>();
     List<PackageUpdate> updates = new ArrayList<>();
+    IndexChangeFinder indexChanges =
+        new IndexChangeFinder(baseline.history(), index, engine.environment());
+    Map<Release, IndexChange> moves = new HashMap<>();
     for (PlannedWheel planned : wheels) {
       WheelFile wheel = planned.chosenWheel();
       if (seenWheels.add(wheel.digest())) {
         Release release = planned.publicRelease();
         DistributionFile source = files.findSource(planned);
         PackageHistory history = baseline.describe(release, writesComment.test(release));
+        history
+            .replaced()
+            .flatMap(old -> indexChanges.find(planned, old))
+            .ifPresent(change -> moves.put(release, change));
         updates.add(
             new PackageUpdate(
                 wheel.name(),
@@ -131,15 +142,21 @@ public record ProjectUpdateCheck(
     // Most updates need no build, so look for a Python only when one does.
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();
     try {
-      return new UpdateCheckRunner(
-              engine,
-              index,
-              Lazy.ofInterruptible(
-                  () -> mayBuild ? openSession(openSessions).rebuilders() : List.of()),
-              project.targets().getFirst().input().config(),
-              settings,
-              planner.listener())
-          .run(updates);
+      Map<Release, UpdateCheckResult> results =
+          new TreeMap<>(
+              new UpdateCheckRunner(
+                      engine,
+                      index,
+                      Lazy.ofInterruptible(
+                          () -> mayBuild ? openSession(openSessions).rebuilders() : List.of()),
+                      project.targets().getFirst().input().config(),
+                      settings,
+                      planner.listener())
+                  .run(updates));
+      moves.forEach((release, change) ->
+          results.computeIfPresent(
+              release, (_, result) -> UpdateCheck.addIndexChange(result, release, change)));
+      return results;
     } finally {
       openSessions.forEach(WheelBuildService.RebuildSession::close);
     }
@@ -160,7 +177,11 @@ public record ProjectUpdateCheck(
         boolean isKnown = wheel.isEmpty() || !checked.contains(planned.publicRelease());
         dependencies.add(
             new HiddenRequirementFinder.Dependency(
-                planned.lockedRelease(), planned.line(), planned.lockedFile(), wheel, isKnown));
+                planned.lockedRelease(),
+                planned.line(),
+                Optional.of(planned.lockedFile()),
+                wheel,
+                isKnown));
       }
     }
     return new HiddenRequirementFinder(

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -133,6 +134,19 @@ record ReleaseHistory(
                         listed.hashesOf(release).stream()
                             .map(wheel -> SyncTarget.digestPins(pins, wheel, epoch, repair))))
             .anyMatch(seals::contains);
+  }
+
+  /// Returns a commit whose lock pins an old release with one of its files.
+  Optional<SyncRevision> findPinning(Replaced old) {
+    Predicate<SyncRevision> hasPin = revision -> revision.findPin(old).isPresent();
+    return revisions.get().stream()
+        .filter(hasPin)
+        .findFirst()
+        .or(() ->
+            Optional.of(Set.copyOf(old.wheelHashes()))
+                .filter(wheels -> !wheels.isEmpty())
+                .flatMap(this::findAddition)
+                .filter(hasPin));
   }
 
   private Optional<SyncRevision> findAddition(Set<Hash> wheels) {

@@ -14,6 +14,8 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
@@ -33,6 +35,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.proof.input.ReleaseIndexFinder;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -118,6 +121,24 @@ public final class SyncRevision {
         .orElse(List.of());
   }
 
+  /// Returns the indexes that the application's lock and its package manager used in this commit.
+  List<IndexUrl> listIndexes(Map<String, String> environment, Map<String, String> markers) {
+    DependencyFileReader reader =
+        new DependencyFileReader(environment, () -> markers, GroupAndExtraSelection.BUILD_DEFAULTS);
+    return tryRead(
+            () -> {
+              snapshot.extractIncludedFiles(reader);
+              return ReleaseIndexFinder.listConfiguredIndexes(
+                      snapshot.file(),
+                      reader.read(snapshot.file(), new ArrayList<>()).options(),
+                      environment,
+                      markers)
+                  .filter(index -> Urls.isValidHttpUrl(index.url()))
+                  .toList();
+            })
+        .orElse(List.of());
+  }
+
   private Optional<MultiTargetBuildLock> readLock() {
     return tryRead(() ->
         BuildLockReader.read(
@@ -157,6 +178,16 @@ public final class SyncRevision {
     return mapPins(
         lines(),
         (release, line) -> Replaced.ofLock(release, line.sdistHashes(), line.wheelHashes()));
+  }
+
+  /// Returns the entry of the application's lock that allows a file of an old release.
+  Optional<DependencyToVerify> findPin(Replaced old) {
+    return lines().stream()
+        .filter(line ->
+            line.allHashes().isEmpty() || !Collections.disjoint(line.allHashes(), old.allHashes()))
+        .flatMap(line -> DependencyToVerify.of(line).stream())
+        .filter(pin -> pin.release().withoutLocal().equals(old.release()))
+        .findFirst();
   }
 
   /// Applies `mapper` to each requirement that pins one version, and returns the results. `mapper`

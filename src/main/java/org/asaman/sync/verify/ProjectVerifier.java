@@ -16,6 +16,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -34,6 +35,7 @@ import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.OutdatedInputCheck;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SavedOptions;
@@ -157,6 +159,7 @@ public final class ProjectVerifier {
     try {
       SyncProject project = ProjectReader.read(saved);
       SettingsUpdate.warnOfMissingTable(project, listener);
+      OutdatedLockCheck _ = OutdatedInputCheck.requireCurrentLock(project);
       PlanRestrictions.requireCurrentFiles(SyncPlan.of(project));
       return Optional.of(project);
     } catch (AsamanException e) {

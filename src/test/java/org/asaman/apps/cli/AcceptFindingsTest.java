@@ -353,7 +353,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void warnsWhenEarlierRebuildDidNotMatchPublishedWheel() throws IOException {
+  void failsQuickCheckIfAnEarlierRebuildDiffers() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
             .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
@@ -362,11 +362,9 @@ final class AcceptFindingsTest {
         "1.0",
         fixture.createSdist(source),
         fixture.createWheel("1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE));
-    String outputBeforeRebuild = verifyExpectingExitCode(0, "--quick");
+    verifyExpectingExitCode(0, "--quick");
     verifyExpectingExitCode(1);
-    assertThat(verifyExpectingExitCode(0, "--quick")).isEqualTo(outputBeforeRebuild);
-    assertThat(fixture.verify(requirementsFile, "--quick").err())
-        .contains("warning: tool 1.0 differs from a rebuild");
+    assertThat(verifyExpectingExitCode(1, "--quick")).contains("1 differs");
   }
 
   @Test

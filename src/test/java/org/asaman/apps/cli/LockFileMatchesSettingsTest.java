@@ -195,6 +195,22 @@ final class LockFileMatchesSettingsTest {
     }
   }
 
+  @Test
+  void pinsABetterPublishedWheelOnceTheRequirementAllowsIt() throws Exception {
+    Path first = publishClosedSourceWheel("py30-none-any");
+    fixture.write(
+        "requirements.txt", SyncedProjectFixture.formatPinnedRequirement("closed", first));
+    assertExitCode(0, fixture.sync());
+    Path better = publishClosedSourceWheel("py31-none-any");
+    fixture.write(
+        "requirements.txt", SyncedProjectFixture.formatPinnedRequirement("closed", first, better));
+
+    assertExitCode(0, fixture.sync());
+
+    assertThat(fixture.read(LOCK_FILE)).contains("closed-1.0-py31-none-any.whl");
+    assertExitCode(0, fixture.verify());
+  }
+
   private Path publishClosedSourceWheel(String tag) {
     return fixture.buildFixture.publishWheel(
         "closed-1.0-" + tag + ".whl", "closed", "1.0", LATE_UPLOAD_TIME);

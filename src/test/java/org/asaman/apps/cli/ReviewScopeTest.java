@@ -71,14 +71,18 @@ class ReviewScopeTest extends ReviewTestBase {
     return index.url("/simple/").toString();
   }
 
-  private Published publish(FakeIndex index, String name, String version) throws IOException {
+  private Published publish(FakeIndex index, String name, String version, String... requirements)
+      throws IOException {
     Path wheel =
         new TestWheelWriter(Files.createTempDirectory(directory, "wheel"))
             .add(
                 name + "-" + version + "-py3-none-any.whl",
                 name,
                 version,
-                "Summary: from " + index.authority() + "\n",
+                Stream.of(requirements)
+                    .map(text -> "Requires-Dist: " + text + "\n")
+                    .collect(
+                        Collectors.joining("", "Summary: from " + index.authority() + "\n", "")),
                 Map.of());
     return new Published(name, version, index, wheel, TestWheelWriter.hash(wheel)).copyTo(index);
   }
@@ -199,20 +203,20 @@ class ReviewScopeTest extends ReviewTestBase {
   }
 
   @Test
-  void namesABrokenSampleAndGoesOn() throws Exception {
+  void reviewsTheOtherFilesAndFailsForAnUnreadableOne() throws Exception {
     lockWithUv("", "", publish(main, "root", "1.0"));
     project.commit();
     write("tests/sample/uv.lock", "[[package\n");
 
-    CliTestRunner.Result result = runReview("--strict");
-    assertExitCode(0, result, "not reviewed: ", "tests/sample/uv.lock");
+    CliTestRunner.Result result = runReview("-q");
+
+    assertExitCode(1, result, "not reviewed: ", "tests/sample/uv.lock", "pass only the files");
     assertThat(result.out()).doesNotContain("no updates");
     assertThat(runReview("--format", "json").out()).contains("\"not-reviewed\"", "\"unreadable\"");
-    assertThat(runReview("--format", "markdown").out())
-        .startsWith("## asaman review: 1 file not reviewed");
+    assertThat(runReview("--format", "markdown").out()).startsWith("## asaman review: failed");
 
     write("web/requirements.txt", publish(main, "later", "1.0").pin());
-    assertExitCode(0, runReview(), "tests/sample/uv.lock", "later", "1 update:");
+    assertExitCode(1, runReview(), "tests/sample/uv.lock", "later", "1 update:");
   }
 
   @Test
@@ -222,7 +226,7 @@ class ReviewScopeTest extends ReviewTestBase {
     write("empty/requirements.txt", "");
     write("sample/requirements.txt", "-r missing.txt\n");
 
-    assertExitCode(0, runReview(), "empty/requirements.txt: ", "sample/requirements.txt: ");
+    assertExitCode(1, runReview(), "empty/requirements.txt: ", "sample/requirements.txt: ");
   }
 
   @Test
@@ -250,15 +254,19 @@ class ReviewScopeTest extends ReviewTestBase {
   }
 
   @Test
-  void warnsOfAnOutdatedLockAndFailsIfStrict() throws Exception {
+  void failsForAnOutdatedLock() throws Exception {
     lockWithUv("", "", publish(main, "root", "1.0"));
     project.commit();
     writePyproject("", "", "root==1.1");
 
     CliTestRunner.Result result = runReview();
-    assertExitCode(0, result, "the lock file is out of date", "not reviewed: ");
+    assertExitCode(1, result, "the lock file is out of date", "not reviewed: ");
     assertThat(result.out()).doesNotContain("no updates");
-    assertExitCode(1, runReview("--strict"), "it is out of date with pyproject.toml");
+    assertExitCode(
+        1,
+        project.run(List.of("verify", "--quick", project.app.toString())),
+        "not verified: ",
+        "it is out of date with pyproject.toml");
   }
 
   @Test
@@ -273,6 +281,7 @@ class ReviewScopeTest extends ReviewTestBase {
     writePyproject("library/", "", "helper==1.1");
     assertExitCode(
         0, runReview(), "library/pyproject.toml: its dependencies changed, and it has no lock");
+    assertExitCode(1, runReview("--strict"), "it has no lock");
   }
 
   @Test
@@ -314,6 +323,63 @@ class ReviewScopeTest extends ReviewTestBase {
     assertExitCode(1, runReview(), "may be another project", main.authority(), company.authority());
     assertExitCode(0, runReview("--accept", "--reason", "published"), "added 1 accepted finding");
     assertExitCode(0, runReview(), "newly accepted for acme");
+  }
+
+  @Test
+  void stopsTheSyncOfAPackageThatChangesItsIndex() throws Exception {
+    write(
+        SETTINGS,
+        "only-binary = ['acme']\n[sync.'requirements.txt']\nhermetic = false\ncheck-updates = true\n");
+    write(
+        "requirements.txt",
+        "--extra-index-url " + url(company) + "\n" + publish(company, "acme", "0.8").pin());
+    assertExitCode(0, project.sync());
+    project.commit();
+    write("requirements.txt", publish(main, "acme", "1.1").pin());
+
+    assertExitCode(1, project.sync(), "may be another project", company.authority());
+  }
+
+  @Test
+  void stopsAPackageThatOnlyAnotherWheelOfAnUpdateRequires() throws Exception {
+    write("requirements.txt", publish(main, "tool", "1.0").pin());
+    project.commit();
+    write(
+        "requirements.txt",
+        publish(main, "tool", "1.1").pin() + publish(main, "helper", "1.0").pin());
+    assertExitCode(0, runReview(), "2 updates: 2 unchecked");
+
+    String name = "tool-1.1-py2-none-any.whl";
+    Path wheel =
+        new TestWheelWriter(directory)
+            .add(name, "tool", "1.1", "Requires-Dist: helper\n", Map.of());
+    FakeIndex _ = main.add("tool", name, Files.readAllBytes(wheel), Map.of("core-metadata", false));
+    assertExitCode(1, runReview(), "requires helper in its published metadata");
+  }
+
+  @Test
+  void failsIfAnUpdateNeedsAnotherVersionOfAnUnpinnedDependency() throws Exception {
+    write(
+        "requirements.txt", publish(main, "tool", "1.0", "kept>=1,<2", "raised", "capped<3").pin());
+    project.commit();
+    write(
+        "requirements.txt",
+        publish(
+                main,
+                "tool",
+                "1.1",
+                "kept>=1,<3",
+                "raised>=1.1",
+                "capped<2",
+                "added",
+                "unused; extra == 'a'")
+            .pin());
+
+    CliTestRunner.Result result = runReview("-v");
+
+    assertExitCode(
+        1, result, "needs raised>=1.1", "needs capped<2", "needs added,", "pin every dependency");
+    assertThat(result.out()).doesNotContain("needs kept", "needs unused", "--accept");
   }
 
   @Test

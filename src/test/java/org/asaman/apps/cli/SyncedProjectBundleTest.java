@@ -39,6 +39,12 @@ final class SyncedProjectBundleTest {
             .toArray(String[]::new));
   }
 
+  private CliTestRunner.Result verifyWithBundleHash(String... options) {
+    return fixture.verify(
+        Stream.concat(fixture.trustedBundleOptions().stream(), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
   /// Syncs and bundles the project with `tool` built from source.
   private void bundleWithToolFromSource() throws Exception {
     fixture.write("uv.toml", "no-binary-package = ['tool']\n");
@@ -98,16 +104,16 @@ final class SyncedProjectBundleTest {
     Path page = tempDir.resolve("report.html");
     assertExitCode(
         0,
-        verifyOffline("--html", page.toString()),
+        verifyWithBundleHash("--html", page.toString()),
         "2 of 2 wheels match",
         "not a full proof",
         "that your index lists the locked files: tool 1.0",
         "`exclude-newer`: tool 1.0",
         "has no source distribution to compare with: closed 1.0",
-        "yanked",
-        UNTRUSTED_INPUTS_TEXT);
+        "yanked");
     assertThat(page).content().contains("not a full proof");
-    assertExitCode(0, verifyOffline("--format", "markdown"), "## asaman verify: passed offline");
+    assertExitCode(
+        0, verifyWithBundleHash("--format", "markdown"), "## asaman verify: passed offline");
     assertThat(
             JsonMapper.shared()
                 .readTree(verifyOffline("--format", "sarif").out())
@@ -121,21 +127,23 @@ final class SyncedProjectBundleTest {
         .containsExactly("index-files", "missing-sdists", "exclude-newer", "yanked");
     assertExitCode(
         1,
-        verifyOffline("--strict"),
+        verifyWithBundleHash("--strict"),
         "2 of 2 wheels match",
         "needs checks that cannot run offline");
   }
 
   @Test
-  void passesForgedToolOnlyOfflineAndWithWarning() throws Exception {
+  void failsForgedToolOnlineAndOffline() throws Exception {
     bundleWithToolFromSource();
+    String honestHash = fixture.trustedBundleOptions().getLast();
     assertExitCode(
         0,
         fixture.syncWithForgedSdist("tool"),
         "an offline sync cannot confirm",
         "locked files: tool 1.0");
-    assertExitCode(0, verifyOffline(), UNTRUSTED_INPUTS_TEXT);
-    assertExitCode(1, verifyOffline("--strict"));
+    assertThat(assertExitCode(1, verifyOffline(), UNTRUSTED_INPUTS_TEXT, "--bundle-hash"))
+        .doesNotContain("wheels match");
+    assertExitCode(1, verifyOffline("--bundle-hash", honestHash), honestHash);
 
     // These runs share the cache that now has the forged tool, and the wheel that it built.
     assertExitCode(1, fixture.verify(), "the index does not list the locked file tool-1.0.tar.gz");
@@ -153,7 +161,7 @@ final class SyncedProjectBundleTest {
     fixture.addToBundle();
     assertExitCode(0, fixture.syncWithForgedSdist("other"));
     assertExitCode(
-        0,
+        1,
         verifyOffline(),
         "a URL without a hash serves the locked file: other",
         UNTRUSTED_INPUTS_TEXT);
@@ -247,6 +255,6 @@ final class SyncedProjectBundleTest {
     assertExitCode(2, verifyOffline("demo==1.0"), "wheel directory of a synced project");
 
     fixture.write("asaman.toml", fixture.read("asaman.toml") + "[verify]\nrepository = true\n");
-    assertExitCode(0, verifyOffline(), "that the releases match their repositories");
+    assertExitCode(0, verifyWithBundleHash(), "that the releases match their repositories");
   }
 }

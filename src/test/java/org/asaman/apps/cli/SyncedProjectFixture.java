@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.DirectoryTemplate;
 import org.asaman.testing.FakeIndex;
@@ -153,6 +154,15 @@ final class SyncedProjectFixture implements AutoCloseable {
   /// Returns the path of the offline bundle that [#addToBundle] writes next to the project.
   String bundle() {
     return projectDir.resolveSibling("bundle.tar").toString();
+  }
+
+  /// Returns the options that verify with the bundle as it is, and vouch for it by its hash.
+  List<String> trustedBundleOptions() {
+    return List.of(
+        "--bundle",
+        bundle(),
+        "--bundle-hash",
+        FileHasher.hashFile(Path.of(bundle()), List.of("sha256")).getFirst().toString());
   }
 
   /// Adds the project's current build inputs to the offline bundle. Files that are already in the

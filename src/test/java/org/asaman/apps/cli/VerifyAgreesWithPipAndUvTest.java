@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares `asaman verify` with the real pip and uv on random releases. Verification must fail if
-/// any installer picks a tampered wheel, and must pass if no wheel is tampered.
+/// any installer picks a tampered wheel, and must pass if it verifies a wheel and none is tampered.
 ///
 /// Set the number of cases with `-Dcases=N` and the first seed with `-Dseed=N`.
 class VerifyAgreesWithPipAndUvTest {
@@ -153,7 +153,9 @@ class VerifyAgreesWithPipAndUvTest {
           "seed %d: marked %s, taken by %s, exit code %d"
               .formatted(seed, testCase.hasTamperedWheel(), affectedInstallers, result.exitCode());
       System.out.println(outcome);
-      if (result.exitCode() == 0 ? !affectedInstallers.isEmpty() : testCase.mustPass()) {
+      if (result.exitCode() == 0
+          ? !affectedInstallers.isEmpty()
+          : testCase.mustPass() && !result.out().contains("no wheel was verified")) {
         failures.add(outcome + "\n" + Files.readString(testCase.dependencyFile()) + result);
       }
     }

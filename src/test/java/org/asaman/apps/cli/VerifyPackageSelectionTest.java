@@ -56,7 +56,8 @@ final class VerifyPackageSelectionTest {
                     .collect(Collectors.joining()));
     write("pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
     var defaultResult = fixture.verify(lock);
-    assertThat(defaultResult.exitCode()).as(defaultResult.err()).isZero();
+    assertThat(defaultResult.exitCode()).as(defaultResult.err()).isOne();
+    assertThat(defaultResult.out()).contains("no wheel was verified");
     assertThat(defaultResult.err()).contains("not verified: dev, docs (`uv sync` installs docs)");
     assertThat(defaultResult.out())
         .contains("for Python 3.", "markers\n  win", "(dev, docs)\n  lint", "extras\n  speed");
@@ -97,6 +98,8 @@ final class VerifyPackageSelectionTest {
             files -> files.put("tool-1.0.dist-info/METADATA", metadata.getBytes(UTF_8))));
     assertThat(fixture.verify(write("requirements.txt", "tool[a]==1.0\n"), "--tries", "1").err())
         .contains("not verified\n  needed (required by tool)\nhint:");
+    assertThat(fixture.verify(write("requirements.txt", "tool[a]==1.0\n"), "--quick").out())
+        .contains("it does not list needed");
     assertThat(verifyFromStdin("tool[a] \\\n ==1.0 # pinned\n").err())
         .contains("not verified\n  needed (required by tool)\nhint:");
   }

@@ -25,8 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Randomly tampers with a project's wheels and lock files. After each change, either `asaman
 /// verify wheels` must fail, or pip must still install the original files. With `--bundle`, a
-/// forged build tool may pass, but only with a warning, and never in a later run with the same
-/// cache.
+/// forged build tool may pass only if the user vouches for a bundle that has it.
 ///
 /// Set the seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class VerifyWheelsPropertyTest {
@@ -75,13 +74,11 @@ final class VerifyWheelsPropertyTest {
         List<String> options = randomOptions(fixture, i);
         CliTestRunner.Result result = fixture.verify(options.toArray(String[]::new));
         boolean passes = result.exitCode() == 0;
-        boolean warnsOfForgedTool =
-            script.contains("FROM=forged")
-                && CliTestRunner.unwrapLines(result.out())
-                    .contains(SyncedProjectFixture.UNTRUSTED_INPUTS_TEXT);
+        boolean trustsForgedTool =
+            script.contains("FROM=forged") && options.contains("--bundle-hash");
         assertThat(
                 passes
-                    ? warnsOfForgedTool || installsOnlyOriginalFiles(fixture, areWheelsInGit)
+                    ? trustsForgedTool || installsOnlyOriginalFiles(fixture, areWheelsInGit)
                     : i > 0)
             .as("seed %d, options %s: %s\n%s", seed, options, script, result)
             .isTrue();
@@ -174,7 +171,7 @@ final class VerifyWheelsPropertyTest {
     List<String> options =
         new ArrayList<>(random.nextBoolean() ? List.of() : List.of("--since", "main"));
     if (caseNumber % 2 == 0) {
-      options.addAll(List.of("--bundle", fixture.bundle()));
+      options.addAll(fixture.trustedBundleOptions());
     }
     return options;
   }

@@ -96,7 +96,7 @@ final class VerificationFixSuggesterTest {
                     WHEEL, new VerificationNotRunResult("", List.of(cause), List.of(), List.of()))))
         .matches(
             switch (cause) {
-              case NO_ANSWER, OFFLINE -> ".*run again";
+              case NO_ANSWER -> ".*run again";
               case QUARANTINED -> ".*remove it.*";
               case NOT_IN_INDEX -> ".*configure its index.*";
               case OTHER_INPUTS -> ".*build it again";

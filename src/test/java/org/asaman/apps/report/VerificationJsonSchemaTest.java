@@ -49,8 +49,9 @@ class VerificationJsonSchemaTest {
             Optional.of(new LoosenedVerificationSettingsReport("main", List.of())),
             Optional.of(Path.of("wheels")),
             false,
-            Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>())),
-            List.of());
+            Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>(), false)),
+            List.of(),
+            false);
     // Only a review has the field `updates` even if there are none.
     VerifyCommandLine review =
         new VerifyCommandLine(

@@ -51,10 +51,14 @@ final class GitRepositoryCheckResultStoreTest {
                 VerificationConfig.NONE.withFlagIf(
                     BooleanVerificationSetting.REPOSITORY, isRepositoryRequired)),
             _ -> Optional.empty())
-        .findUnverifiedReasons(
-            new IndexProjectPage(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
-            Map.of(SHA256, row))
-        .values();
+            .findFailures(
+                new IndexProjectPage(
+                    ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
+                Map.of(SHA256, row))
+            .values()
+            .stream()
+            .map(UnverifiedWheelAndSdistFinder.Failure::reason)
+            .toList();
   }
 
   private static void completeNextJob(

@@ -262,6 +262,38 @@ final class PackageIndexServerTest {
   }
 
   @Test
+  void refusesOnlyWhatIsKnownToDifferByDefault() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.BLOCK);
+    upstreamIndex.add("tool", "tool-1.0.tar.gz", new byte[] {1});
+    upstreamIndex.add("tool", "tool-2.0.tar.gz", new byte[] {2});
+    upstreamIndex.add("tool", "tool-0.9-py3-none-any.whl", new byte[] {9});
+    verifyAllReleases();
+    for (String version : List.of("1.0", "2.0")) {
+      String name = "foreign-" + version + "-py3-none-win_amd64.whl";
+      upstreamIndex.add("foreign", name, version.getBytes(StandardCharsets.UTF_8));
+      database.enqueue(Digest.ofUtf8(version).hash(), "foreign", version, name, 5);
+    }
+    Document _ = fetchOverviewWhenIdle();
+
+    assertThat(fetchYankReasons().values()).containsOnly("false");
+    for (String file :
+        List.of(
+            "tool/" + CLEAN_WHEEL,
+            "tool/tool-1.0.tar.gz",
+            "tool/tool-0.9-py3-none-any.whl",
+            "foreign/foreign-1.0-py3-none-win_amd64.whl")) {
+      assertThat(get("/files/" + file).statusCode()).as(file).isEqualTo(200);
+    }
+    for (String file :
+        List.of(
+            "tool/" + TAMPERED_WHEEL,
+            "tool/tool-2.0.tar.gz",
+            "foreign/foreign-2.0-py3-none-win_amd64.whl")) {
+      assertThat(get("/files/" + file).statusCode()).as(file).isEqualTo(403);
+    }
+  }
+
+  @Test
   void marksUnverifiedWheelsAsYankedWhenConfigured() throws Exception {
     startServer(UnverifiedWheelServingPolicy.AVOID);
     assertThat(fetchYankReasons().get(CLEAN_WHEEL)).startsWith("not verified yet");

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.RemoteServerOptions;
@@ -134,6 +135,7 @@ public final class BundleCommand extends AbstractCliCommand {
       String fileCount = ProblemFormatter.pluralize(digestsByPath.size(), "file");
       console.printLine(
           String.format(Locale.ROOT, "%s: %s, %.1f MB", bundleFile, fileCount, megabytes));
+      console.printLine("hash: " + FileHasher.hashFile(bundleFile, List.of("sha256")).getFirst());
     }
     return ExitCode.OK;
   }

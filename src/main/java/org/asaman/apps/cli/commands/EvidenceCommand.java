@@ -84,6 +84,7 @@ public final class EvidenceCommand extends VerifyCommand {
     super.adaptSharedOptions();
     removeOptions(
         "--bundle",
+        "--bundle-hash",
         "--rebuild",
         "--no-rebuild",
         "--evidence",

@@ -34,11 +34,6 @@ record ProjectReviews(List<ProjectReview> projects) {
     return projects.stream().map(ProjectReview::evaluate).toList();
   }
 
-  /// Returns the new requirements that have no exact version or are not from an index.
-  List<WheelVerificationResult> listUncheckable() {
-    return projects.stream().flatMap(project -> project.review().uncheckable().stream()).toList();
-  }
-
   /// Lets the user accept the stopped updates. Each review is evaluated again before its prompt, so
   /// that an update that appears in two files of one project is asked about only once.
   void accept(AcceptFindingsOptions options, Console console) {

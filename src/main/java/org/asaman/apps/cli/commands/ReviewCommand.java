@@ -45,7 +45,6 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.service.UpdateReviewService;
-import org.asaman.proof.service.UpdateReviewService.InvalidEntries;
 import org.asaman.proof.service.VerifyOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -64,7 +63,10 @@ import picocli.CommandLine.Parameters;
         "Compares each new release with its commit and with the release that it replaces, in any"
             + " group or extra and for any Python or platform. Builds nothing, and runs no code of"
             + " any package.",
-    exitCodeList = {"0:no update was stopped", "1:at least one update was stopped"},
+    exitCodeList = {
+      "0:no update was stopped",
+      "1:an update was stopped, or a file could not be reviewed"
+    },
     footer = {
       "asaman review                 check the updates on this branch",
       "asaman review --since HEAD    check the updates that you have not committed",
@@ -94,8 +96,8 @@ public final class ReviewCommand extends AbstractCliCommand {
   @Option(
       names = "--strict",
       description =
-          "Also fail if a lock is out of date, an update has generated files, a code host does not"
-              + " answer, or a new requirement pins no release of an index.")
+          "Also fail if an update has generated files, or a new dependency has no pinned"
+              + " release on an index.")
   boolean strict;
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
@@ -205,7 +207,8 @@ public final class ReviewCommand extends AbstractCliCommand {
   /// Reviews the changed files, prints the report and returns the exit code.
   ///
   /// @param main the files from the command line, or by default the root project's lock files. An
-  ///   error in one of these aborts the review, whereas another unreadable file is only skipped
+  ///   error in one of these aborts the review, whereas it goes on after another unreadable file,
+  ///   and fails at the end
   private int review(
       Optional<VerifyTargets> main, ChangedDependencyFiles changes, LockFileBaseline baseline)
       throws InterruptedException {
@@ -234,15 +237,13 @@ public final class ReviewCommand extends AbstractCliCommand {
               List<ProjectReview> results = new ArrayList<>();
               if (main.isPresent()) {
                 VerifyTargets targets = main.get().withBaseline(baseline);
-                results.add(
-                    reviewProject(service, targets, commonOptions, changes, InvalidEntries.FAIL));
+                results.add(reviewProject(service, targets, commonOptions, changes));
               }
               for (Path file : otherFiles) {
                 try {
                   VerifyTargets targets = toTargets(List.of(file)).withBaseline(baseline);
                   CommonCommandOptions options = parseOptionsFor(file);
-                  results.add(
-                      reviewProject(service, targets, options, changes, InvalidEntries.LEAVE_OUT));
+                  results.add(reviewProject(service, targets, options, changes));
                 } catch (AsamanException e) {
                   leftOut.add(describeUnreadable(file, e));
                 }
@@ -254,7 +255,12 @@ public final class ReviewCommand extends AbstractCliCommand {
     }
     List<VerificationRunResult> evaluations = reviews.evaluate();
     VerificationRunResult verification =
-        UpdateReviewService.merge(evaluations, leftOut, changes.changedSettings(), baseline);
+        UpdateReviewService.merge(
+            evaluations,
+            leftOut,
+            changes.changedSettings(),
+            baseline,
+            strict || config.verify().isEnabled(BooleanVerificationSetting.STRICT));
     UpdateSummary.of(verification.results()).createWarning().ifPresent(console::warning);
     VerifyCommandLine command =
         new VerifyCommandLine(
@@ -265,8 +271,7 @@ public final class ReviewCommand extends AbstractCliCommand {
             wheel -> reviews.findAcceptedFindingsFile(evaluations, wheel),
             repeatableArguments().forDiff(reviews.findFilesToDiff(verification)));
     VerificationReport report =
-        VerificationReport.ofReview(
-            verification, reviews.listUncheckable(), config.settingsFile(), command);
+        VerificationReport.ofReview(verification, config.settingsFile(), command);
     reportPrinter.print(report, console, commonOptions);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -309,8 +314,7 @@ public final class ReviewCommand extends AbstractCliCommand {
       UpdateReviewService service,
       VerifyTargets targets,
       CommonCommandOptions options,
-      ChangedDependencyFiles changes,
-      InvalidEntries invalidEntries)
+      ChangedDependencyFiles changes)
       throws InterruptedException {
     Path file = targets.dependencyFiles().getFirst();
     VerificationPolicy policy =
@@ -329,8 +333,7 @@ public final class ReviewCommand extends AbstractCliCommand {
                 AcceptedFindingsStore.read(targets, file, policy)
                     .createProjectPolicies(targets)
                     .createSharedPolicy()),
-            changes.locksOfChangedManifests(),
-            invalidEntries),
+            changes.locksOfChangedManifests()),
         policy);
   }
 

@@ -67,9 +67,10 @@ public final class ServeCommand extends AbstractCliCommand {
       paramLabel = "POLICY",
       description =
           "How to treat a wheel that is not verified. warn: serve it, and flag it on the"
-              + " web pages. avoid: let installers use it only if pinned with ==. strict: refuse"
-              + " it (default: ${DEFAULT-VALUE}).")
-  UnverifiedWheelServingPolicy policy = UnverifiedWheelServingPolicy.WARN;
+              + " web pages. block: refuse it if it differs from its source. avoid: also let"
+              + " installers use it only if pinned with ==. strict: refuse it (default:"
+              + " ${DEFAULT-VALUE}).")
+  UnverifiedWheelServingPolicy policy = UnverifiedWheelServingPolicy.BLOCK;
 
   @Option(
       names = "--repository",

@@ -25,6 +25,7 @@ import org.asaman.apps.report.VerifyCommandLine;
 import org.asaman.engine.event.SkippedCheckCollector;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -37,9 +38,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.input.AvailableWheelInventory;
@@ -146,6 +149,14 @@ public class VerifyCommand extends AbstractCliCommand {
           "Verify the wheels of a synced project offline, from a file that `asaman bundle`"
               + " created. The report lists what this cannot confirm.")
   Optional<Path> bundle = Optional.empty();
+
+  @Option(
+      names = "--bundle-hash",
+      paramLabel = "HASH",
+      description =
+          "The hash that `asaman bundle` printed, as sha256:DIGEST. Without it, `--bundle` fails"
+              + " if only the build lock vouches for a build tool.")
+  Optional<String> bundleHash = Optional.empty();
 
   @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
   @Mixin DependencyGroupsAndExtrasOptions selectionOptions = new DependencyGroupsAndExtrasOptions();
@@ -323,6 +334,7 @@ public class VerifyCommand extends AbstractCliCommand {
   }
 
   private void checkConflictingOptions() {
+    throwUsageIf(bundleHash.isPresent() && bundle.isEmpty(), "`--bundle-hash` requires `--bundle`");
     throwUsageIf(
         checkUpdates && since.isEmpty(),
         "`--check-updates` requires `--since`",
@@ -355,6 +367,15 @@ public class VerifyCommand extends AbstractCliCommand {
         "`--repository` and `--machine-code` need a network, but `--bundle` is offline",
         Hint.of("remove them, or `--bundle`"));
     BundleCommand.requireExists(file);
+    if (bundleHash.isPresent()) {
+      Hash expected =
+          ExceptionTranslator.parse(
+              () -> Hash.parse(bundleHash.get()),
+              reason ->
+                  AsamanException.usage(
+                      Message.of("invalid value for `--bundle-hash`").withCause(reason)));
+      FileHasher.verify(file.toString(), file, List.of(expected));
+    }
   }
 
   private Optional<VerificationResultLabel> parseRequiredResult() {
@@ -542,7 +563,11 @@ public class VerifyCommand extends AbstractCliCommand {
     VerifyTargets resolvedTargets = verifierResult.targets();
     VerificationRunResult run = verifierResult.verification();
     if (bundle.isPresent()) {
-      run = plan.options().policy().evaluateOffline(run, listener.result(bundle.get()));
+      SkippedOnlineChecks skipped = listener.result(bundle.get());
+      run =
+          run.withCoverage(
+              run.coverage()
+                  .withOffline(bundleHash.isPresent() ? skipped.withKnownHash() : skipped));
     }
     VerificationRunResult finalResult =
         plan.acceptedFindings().createProjectPolicies(resolvedTargets).evaluate(adaptHints(run));

@@ -22,6 +22,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.check.update.RequirementGraph.Node;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.Fact;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Finds the new packages in a lock file that the project does not require, directly or indirectly.
@@ -40,14 +42,15 @@ public final class HiddenRequirementFinder {
 
   /// A locked release that the project is about to install.
   ///
-  /// @param file the locked sdist or published wheel
+  /// @param file the locked sdist or published wheel; empty if an installer chooses among the files
+  ///   that `line` allows
   /// @param wheel the local wheel file to read the requirements from; empty if the wheel is not on
   ///   this machine, or failed to build
   /// @param isKnown true if the project already uses the release, so that it is not checked
   public record Dependency(
       Release release,
       RequirementLine line,
-      DistributionFile file,
+      Optional<DistributionFile> file,
       Optional<Path> wheel,
       boolean isKnown) {
     ProjectName name() {
@@ -100,8 +103,18 @@ public final class HiddenRequirementFinder {
                 Dependency::name,
                 Collectors.flatMapping(
                     dependency ->
-                        dependency.wheel().stream().flatMap(RequirementMetadataReader::readWheel),
+                        dependency.wheel().stream()
+                            .flatMap(file ->
+                                RequirementMetadataReader.readWheel(dependency.release(), file)),
                     Collectors.toList())));
+  }
+
+  /// Returns an observation for each finding of [#find].
+  public List<Observation> collect(Release release, PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    return find(release, fetcher).stream()
+        .map(finding -> Observation.of(finding, Set.of(Fact.HAS_HIDDEN_REQUIREMENT)))
+        .toList();
   }
 
   /// Returns the findings about unexpected dependencies for one updated release. A hidden
@@ -198,9 +211,21 @@ public final class HiddenRequirementFinder {
             reader.read(files.stream().filter(file -> file.isWheel() || !parent.isKnown())),
             parent.wheel().isPresent()
                 ? graph.get().requirementsOf(parent.name())
-                : reader.readLocked(parent.file(), files))
+                : parent
+                    .file()
+                    .or(() -> findFirstUpload(parent.line(), files))
+                    .map(file -> reader.readLocked(file, files))
+                    .orElse(List.of()))
         .map(required -> new HiddenRequirement(parent, required))
         .toList();
+  }
+
+  /// Returns the oldest wheel that a requirement allows, or else its sdist.
+  private static Optional<DistributionFile> findFirstUpload(
+      RequirementLine line, List<DistributionFile> files) {
+    return files.stream()
+        .filter(file -> file.isPermittedBy(line))
+        .min(RequirementMetadataReader.OLDEST_WHEEL_FIRST);
   }
 
   /// Returns the `unrequired` packages that a hidden requirement brings into the lock file. For

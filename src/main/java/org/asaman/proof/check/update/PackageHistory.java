@@ -3,6 +3,7 @@ package org.asaman.proof.check.update;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
@@ -43,6 +44,10 @@ public record PackageHistory(
       List<Path> wheels,
       Optional<String> repository,
       RepositoryEvidence evidence) {
+    public List<Hash> allHashes() {
+      return Stream.concat(sdistHashes.stream(), wheelHashes.stream()).distinct().toList();
+    }
+
     boolean hasHashes() {
       return !sdistHashes.isEmpty() || !wheelHashes.isEmpty();
     }

@@ -37,11 +37,8 @@ record ReleaseEvidence(PackageUpdate update, ReleaseSource source, PreviousRelea
           .ifPresent(
               finding -> observations.add(Observation.of(finding, Set.of(Fact.LOST_ATTESTATION))));
     }
-    update
-        .hiddenRequirements()
-        .find(update.release(), source.resources().fetcher())
-        .forEach(finding ->
-            observations.add(Observation.of(finding, Set.of(Fact.HAS_HIDDEN_REQUIREMENT))));
+    observations.addAll(
+        update.hiddenRequirements().collect(update.release(), source.resources().fetcher()));
     return observations;
   }
 

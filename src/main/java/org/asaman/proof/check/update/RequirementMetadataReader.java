@@ -32,24 +32,41 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
   /// remove the version specifiers, because resolvers accept some invalid ones, such as `>=1.*`.
   private static final Pattern SPECIFIERS_PATTERN = Pattern.compile("^([^;@(<>=!~]*+)[^;]*+");
 
+  /// Sorts first the file that an uploader is least likely to have added to a release later.
+  static final Comparator<DistributionFile> OLDEST_WHEEL_FIRST =
+      Comparator.comparing((DistributionFile file) -> !file.isWheel())
+          .thenComparing(file -> file.uploadTime().orElse(Instant.MIN));
+
   /// Reads the requirements of a local wheel.
-  static Stream<Requirement> readWheel(Path file) {
-    WheelName name = WheelName.of(file);
-    try (WheelFileTree wheel = new WheelFileTree(name.fileName(), file)) {
-      return parseMetadata(
-          wheel
-              .readMetadataFile(wheel.findDistInfoDirectory(name.release()) + "METADATA")
-              .orElse(new byte[0]));
+  static Stream<Requirement> readWheel(Release release, Path file) {
+    return parseMetadata(readMetadata(release, file));
+  }
+
+  /// Reads the `METADATA` file of a local wheel.
+  static byte[] readMetadata(Release release, Path file) {
+    // A file in the cache is named after its hash.
+    Release own =
+        WheelName.tryParse(String.valueOf(file.getFileName()))
+            .map(WheelName::release)
+            .orElse(release);
+    try (WheelFileTree wheel = new WheelFileTree(own.displayName(), file)) {
+      return wheel
+          .readMetadataFile(wheel.findDistInfoDirectory(own) + "METADATA")
+          .orElse(new byte[0]);
     }
+  }
+
+  byte[] fetchMetadata(DistributionFile file) {
+    return new ReleaseRepositoryFinder(
+            fetcher.index(), fetcher.store(), new GitHostAllowlist(List.of()))
+        .fetchMetadata(release.name(), file);
   }
 
   /// Returns the union of the requirements of these files. If the index serves no separate metadata
   /// files, this downloads only the newest platform-specific wheel in full, and only the last bytes
   /// of the other platform-specific wheels.
   List<Requirement> read(Stream<DistributionFile> files) {
-    ReleaseRepositoryFinder reader =
-        new ReleaseRepositoryFinder(
-            fetcher.index(), fetcher.store(), new GitHostAllowlist(List.of()));
+
     Set<Hash> seenMetadata = new HashSet<>();
     Set<Requirement> requirements = new LinkedHashSet<>();
     int platformWheels = 0;
@@ -72,7 +89,7 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
               .ifPresent(
                   metadata -> parse(metadata.requirements().stream()).forEach(requirements::add));
         } else if (file.metadataHash().map(seenMetadata::add).orElse(true)) {
-          parseMetadata(reader.fetchMetadata(release.name(), file)).forEach(requirements::add);
+          parseMetadata(fetchMetadata(file)).forEach(requirements::add);
         }
       } catch (AsamanException e) {
         // A resolver cannot have used a file that is unreadable.
@@ -124,7 +141,8 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
     return parse(WheelDeclarations.parseRequirements(metadata).map(DeclaredRequirement::text));
   }
 
-  private static Stream<Requirement> parse(Stream<String> lines) {
+  /// Parses requirements without their version specifiers.
+  static Stream<Requirement> parse(Stream<String> lines) {
     return lines
         .map(line -> SPECIFIERS_PATTERN.matcher(line).replaceFirst("$1"))
         .flatMap(line ->

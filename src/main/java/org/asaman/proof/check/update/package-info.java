@@ -11,7 +11,7 @@
 ///    [CompilerInputFinder] has [RevertedSourceBuilder] build it again without the uncommitted
 ///    changes.
 /// 4. [ReleaseEvidence] adds the facts on the whole release, such as a lost attestation or an
-///    unexpected dependency (see [HiddenRequirementFinder]).
+///    unexpected dependency (see [HiddenRequirementFinder] and [UnpinnedRequirementFinder]).
 /// 5. [UpdateDescriber] summarizes what the update changes, for the report.
 ///
 /// [RiskyPackageUpdateDetector] lists the other new capabilities of a published wheel, for `asaman

@@ -43,9 +43,14 @@ public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver>
   }
 
   /// Gives the verdict on an input of the whole run, which nobody can waive.
-  public static Verdict decideInput(Observation seen) {
+  public static Verdict decideInput(Observation seen, boolean isStrict) {
     Table.Row row = WheelTable.TABLE.findRow(seen.facts());
-    return new Verdict(seen, row, row.outcome(), Optional.empty(), Optional.empty());
+    return new Verdict(
+        seen,
+        row,
+        isStrict ? row.strictOutcome() : row.outcome(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// Gives the verdicts on the files of a release, and then on the release as a whole.

@@ -41,6 +41,7 @@ public enum Reason {
   LOST_ATTESTATION,
   OTHER_INDEX,
   HIDDEN_REQUIREMENT,
+  UNPINNED_DEPENDENCY,
   // The other reasons of wheels and runs.
   MATCHES,
   NOT_COUNTED,
@@ -51,7 +52,9 @@ public enum Reason {
   WITHDRAWN,
   OTHER_INSTRUCTIONS,
   NEW_CAPABILITY,
-  NOT_REVIEWED;
+  NOT_REVIEWED,
+  NOTHING_VERIFIED,
+  OFFLINE;
 
   /// Returns true if the reason is that the publisher's release process generates the file.
   public boolean isGenerated() {

@@ -21,6 +21,7 @@ import static org.asaman.proof.result.Fact.HOST_DID_NOT_ANSWER;
 import static org.asaman.proof.result.Fact.IS_FIRST_RELEASE;
 import static org.asaman.proof.result.Fact.LOST_ATTESTATION;
 import static org.asaman.proof.result.Fact.LOST_SDIST;
+import static org.asaman.proof.result.Fact.NEEDS_UNPINNED_DEPENDENCY;
 import static org.asaman.proof.result.Fact.NO_FILE_IS_UNCHECKED;
 import static org.asaman.proof.result.Fact.NO_FILE_IS_UNEXPLAINED;
 import static org.asaman.proof.result.Fact.OLD_HAD_SAME_PROBLEM;
@@ -44,6 +45,7 @@ public final class ReleaseTable {
           unchecked(Reason.UNREACHABLE, CHECK_IS_POSTPONED).ifStrict(Outcome.ERROR),
           error(Reason.UNREACHABLE, HOST_DID_NOT_ANSWER),
           error(Reason.UNREADABLE, CHECK_FAILED),
+          error(Reason.UNPINNED_DEPENDENCY, NEEDS_UNPINNED_DEPENDENCY),
           stop(Reason.UNREADABLE, FETCH_FAILED).onlyWaivedBy(WaivedBy.ALLOW_ENTRY),
           stop(Reason.UNREADABLE, SOURCE_IS_GONE),
           unchecked(Reason.UNREADABLE, WAS_NOT_READ),

@@ -1,5 +1,6 @@
 package org.asaman.proof.result.gate;
 
+import static org.asaman.proof.result.Fact.FILE_WAS_NOT_READ;
 import static org.asaman.proof.result.Fact.GOT_NO_ANSWER;
 import static org.asaman.proof.result.Fact.HAS_NEW_CAPABILITY;
 import static org.asaman.proof.result.Fact.HAS_NOTHING_TO_ACCEPT;
@@ -7,15 +8,22 @@ import static org.asaman.proof.result.Fact.HAS_NOTHING_TO_COMPARE;
 import static org.asaman.proof.result.Fact.HAS_OTHER_INPUTS;
 import static org.asaman.proof.result.Fact.HAS_OTHER_INSTRUCTIONS;
 import static org.asaman.proof.result.Fact.HAS_REQUIRED_LEVEL;
+import static org.asaman.proof.result.Fact.HAS_UNTRUSTED_INPUTS;
 import static org.asaman.proof.result.Fact.IS_ALTERED;
+import static org.asaman.proof.result.Fact.IS_DIRECT_REFERENCE;
 import static org.asaman.proof.result.Fact.IS_DISPUTED;
 import static org.asaman.proof.result.Fact.IS_JUDGED_AS_UPDATE;
-import static org.asaman.proof.result.Fact.IS_NOT_REVIEWED;
+import static org.asaman.proof.result.Fact.IS_NOT_LOCKED;
 import static org.asaman.proof.result.Fact.IS_NO_RELEASE;
+import static org.asaman.proof.result.Fact.IS_OTHER_PROJECT;
 import static org.asaman.proof.result.Fact.IS_QUARANTINED;
+import static org.asaman.proof.result.Fact.IS_UPDATE;
 import static org.asaman.proof.result.Fact.IS_WITHDRAWN;
 import static org.asaman.proof.result.Fact.LACKS_QUORUM;
 import static org.asaman.proof.result.Fact.LOCK_IS_OUTDATED;
+import static org.asaman.proof.result.Fact.NEEDS_UNPINNED_DEPENDENCY;
+import static org.asaman.proof.result.Fact.SKIPPED_ONLINE_CHECKS;
+import static org.asaman.proof.result.Fact.VERIFIED_NOTHING;
 import static org.asaman.proof.result.gate.Table.error;
 import static org.asaman.proof.result.gate.Table.pass;
 import static org.asaman.proof.result.gate.Table.stop;
@@ -39,14 +47,24 @@ public final class WheelTable {
           error(Reason.QUARANTINED, IS_QUARANTINED),
           unchecked(Reason.NOT_COUNTED, HAS_NOTHING_TO_COMPARE),
 
+          // A new requirement that pins no release of an index has nothing to compare.
+          unchecked(Reason.NOT_COUNTED, IS_UPDATE, IS_NO_RELEASE).ifStrict(Outcome.ERROR),
+          unchecked(Reason.NOT_COUNTED, IS_UPDATE, IS_DIRECT_REFERENCE).ifStrict(Outcome.STOPPED),
           // The user must mend these.
           error(Reason.ALTERED, IS_ALTERED),
           error(Reason.OTHER_INPUTS, HAS_OTHER_INPUTS),
           error(Reason.UNREACHABLE, GOT_NO_ANSWER),
           error(Reason.UNREADABLE, IS_NO_RELEASE),
           error(Reason.UNCONFIRMED, IS_DISPUTED),
+          // The inputs of the run.
           error(Reason.NOT_REVIEWED, LOCK_IS_OUTDATED),
-          unchecked(Reason.NOT_REVIEWED, IS_NOT_REVIEWED),
+          error(Reason.NOT_REVIEWED, FILE_WAS_NOT_READ),
+          error(Reason.UNPINNED_DEPENDENCY, NEEDS_UNPINNED_DEPENDENCY),
+          error(Reason.NOTHING_VERIFIED, VERIFIED_NOTHING),
+          error(Reason.OFFLINE, HAS_UNTRUSTED_INPUTS),
+          unchecked(Reason.OFFLINE, SKIPPED_ONLINE_CHECKS).ifStrict(Outcome.ERROR),
+          unchecked(Reason.NOT_REVIEWED, IS_NOT_LOCKED).ifStrict(Outcome.ERROR),
+          unchecked(Reason.NOT_REVIEWED, IS_OTHER_PROJECT),
 
           // An `allow` entry may be older than the withdrawal, which can mean malware.
           error(Reason.WITHDRAWN, IS_WITHDRAWN, HAS_NOTHING_TO_ACCEPT),

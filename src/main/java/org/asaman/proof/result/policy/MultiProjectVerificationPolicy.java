@@ -61,7 +61,7 @@ public record MultiProjectVerificationPolicy(
 
   public VerificationRunResult evaluate(VerificationRunResult run) {
     return new VerificationRunResult(
-        run.results().stream().map(this::evaluate).toList(), run.coverage());
+        run.results().stream().map(this::evaluate).toList(), run.coverage(), run.isStrict());
   }
 
   private WheelVerificationVerdict evaluate(WheelVerificationResult wheel) {

@@ -1,19 +1,13 @@
 package org.asaman.proof.result.policy;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -69,14 +63,6 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return checksUpdates() || strictness() == VerificationStrictness.STRICT;
   }
 
-  /// Returns true if `asaman review` may skip the requirement without failing. Except with
-  /// `--strict`, it may skip those that it cannot check, such as a URL or a version range.
-  public boolean mayStayUnchecked(WheelVerificationResult requirement) {
-    return strictness() != VerificationStrictness.STRICT
-        && (requirement.hasCause(VerificationResultCause.DIRECT_REFERENCE)
-            || requirement.artifact().release().isEmpty());
-  }
-
   public boolean requiresRepository() {
     return config.isEnabled(BooleanVerificationSetting.REPOSITORY);
   }
@@ -87,27 +73,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   public VerificationRunResult evaluate(
       List<WheelVerificationResult> results, VerificationScope coverage) {
-    return new VerificationRunResult(results.stream().map(this::evaluate).toList(), coverage);
-  }
-
-  /// Adds to an offline run what it could not confirm. `--strict` asks for a proof, so it fails if
-  /// an online run would prove more. Nothing can waive that failure, as it names no release.
-  public VerificationRunResult evaluateOffline(
-      VerificationRunResult run, SkippedOnlineChecks skippedChecks) {
-    List<WheelVerificationResult> results = new ArrayList<>(run.results());
-    if (strictness() == VerificationStrictness.STRICT && skippedChecks.weakensProof()) {
-      results.add(
-          WheelVerificationResult.ofFailure(
-              DistributionFileId.ofName(
-                  DisplayTextSanitizer.escape(skippedChecks.bundle().toString())),
-              WheelMatchLevel.UNKNOWN,
-              Message.of(
-                  "a strict verification needs checks that cannot run offline",
-                  Hint.of(
-                      "verify online, or run `asaman verify` without `--strict` and the `strict` setting")),
-              VerificationResultCause.OFFLINE));
-    }
-    return evaluate(results, run.coverage().withOffline(skippedChecks));
+    return new VerificationRunResult(
+        results.stream().map(this::evaluate).toList(),
+        coverage,
+        strictness() == VerificationStrictness.STRICT);
   }
 
   public WheelVerificationVerdict evaluate(WheelVerificationResult originalResult) {

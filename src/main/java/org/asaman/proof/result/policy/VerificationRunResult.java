@@ -9,16 +9,32 @@ import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Gate;
+import org.asaman.proof.result.gate.Verdict;
 
 /// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
+///
+/// @param isStrict whether `--strict` applies to the inputs of the run
 public record VerificationRunResult(
-    List<WheelVerificationVerdict> evaluatedWheels, VerificationScope coverage) {
+    List<WheelVerificationVerdict> evaluatedWheels, VerificationScope coverage, boolean isStrict) {
+  public VerificationRunResult(
+      List<WheelVerificationVerdict> evaluatedWheels, VerificationScope coverage) {
+    this(evaluatedWheels, coverage, /* isStrict= */ false);
+  }
+
   /// Returns true if the gate lets the run pass, which means exit code 0.
   public boolean passes() {
     return Gate.passes(
         Stream.concat(
-            evaluatedWheels.stream().flatMap(WheelVerificationVerdict::verdicts),
-            coverage.observations().map(Gate::decideInput)));
+            evaluatedWheels.stream().flatMap(WheelVerificationVerdict::verdicts), inputVerdicts()));
+  }
+
+  /// Returns the verdicts on the inputs of the run, such as an outdated lock.
+  public Stream<Verdict> inputVerdicts() {
+    return coverage.observations().map(seen -> Gate.decideInput(seen, isStrict));
+  }
+
+  public VerificationRunResult withCoverage(VerificationScope newCoverage) {
+    return new VerificationRunResult(evaluatedWheels, newCoverage, isStrict);
   }
 
   public List<WheelVerificationResult> results() {
@@ -47,6 +63,6 @@ public record VerificationRunResult(
               verdict.repository(),
               verdict.update()));
     }
-    return new VerificationRunResult(List.copyOf(verdicts), coverage);
+    return new VerificationRunResult(List.copyOf(verdicts), coverage, isStrict);
   }
 }

@@ -46,7 +46,9 @@ final class WheelFacts {
     if (!facts.contains(Fact.HAS_REQUIRED_LEVEL)) {
       wheel.effectiveWheelComparison().findings().stream()
           .filter(VerificationFinding::isMismatch)
-          .forEach(finding -> observations.add(Observation.of(finding, facts)));
+          .forEach(finding ->
+              observations.add(
+                  Observation.of(finding, facts).withAddedFacts(Set.of(Fact.DIFFERS))));
     }
     if (observations.isEmpty()
         || !computeLevelIgnoringMismatches(wheel.wheelComparison())
@@ -74,6 +76,7 @@ final class WheelFacts {
     switch (comparison) {
       case RebuildCheckResult rebuild -> {
         Fact.HAS_REQUIRED_LEVEL.addIf(rebuild.matchLevel().isAtLeastAsGoodAs(requiredLevel), facts);
+        Fact.DIFFERS.addIf(!facts.contains(Fact.HAS_REQUIRED_LEVEL), facts);
         Fact.LACKS_QUORUM.addIf(
             shortVotes.isPresent() && facts.contains(Fact.HAS_REQUIRED_LEVEL), facts);
       }
@@ -113,11 +116,10 @@ final class WheelFacts {
         wheel.hasCause(VerificationResultCause.OTHER_INPUTS)
             || wheel.hasCause(VerificationResultCause.NOT_IN_PLAN),
         facts);
-    Fact.GOT_NO_ANSWER.addIf(
-        wheel.hasCause(VerificationResultCause.NO_ANSWER)
-            || wheel.hasCause(VerificationResultCause.OFFLINE),
-        facts);
+    Fact.GOT_NO_ANSWER.addIf(wheel.hasCause(VerificationResultCause.NO_ANSWER), facts);
     Fact.IS_NO_RELEASE.addIf(wheel.artifact().release().isEmpty() && !isDirect, facts);
+    Fact.IS_DIRECT_REFERENCE.addIf(isDirect, facts);
+    Fact.IS_UPDATE.addIf(wheel.update().isPresent(), facts);
     Fact.IS_WITHDRAWN.addIf(wheel.isWithdrawn(), facts);
     Fact.HAS_NOTHING_TO_ACCEPT.addIf(
         (wheel.artifact().sha256().isEmpty() && !isDirect)

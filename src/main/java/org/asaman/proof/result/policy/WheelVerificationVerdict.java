@@ -11,6 +11,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -38,6 +39,12 @@ public record WheelVerificationVerdict(
 
   public boolean fails() {
     return !Gate.passes(verdicts());
+  }
+
+  /// Returns true if the wheel fails for a difference from its source, and not merely because it
+  /// could not be compared.
+  public boolean differs() {
+    return !Gate.passes(verdicts().filter(verdict -> verdict.observation().has(Fact.DIFFERS)));
   }
 
   /// Returns true if the wheel fails, or would fail without the user's waivers.

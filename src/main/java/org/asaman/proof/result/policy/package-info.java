@@ -22,7 +22,7 @@
 ///   more (`DownloadedWheelRebuildPolicy`).
 /// - An existing rebuild result may replace a quick check
 ///   (`WheelVerificationPipeline.applyExistingRebuildResult`). A result from the local cache does
-///   so only if it makes the wheel pass.
+///   so only if it changes whether the wheel passes.
 /// - With `--repository`, a wheel whose sdist fails to build may be rebuilt from its commit
 ///   (`WheelVerificationPipeline.retryBuildFromCommit`).
 /// - With `--wheels DIR`, `match` means only that the installed files equal the user's own wheel

@@ -241,7 +241,7 @@ final class HiddenRequirementFinderTest {
         new HiddenRequirementFinder.Dependency(
             Release.parse("demo==1.0"),
             line,
-            DistributionFile.of(wheel.toUri()),
+            Optional.of(DistributionFile.of(wheel.toUri())),
             Optional.of(wheel),
             false));
     assertThat(findWithoutManifest()).isEmpty();
@@ -326,7 +326,7 @@ final class HiddenRequirementFinderTest {
         new HiddenRequirementFinder.Dependency(
             Release.parse(name + "==1.0"),
             line,
-            DistributionFile.of(index.url("/files/" + name + "-1.0" + fileSuffix)),
+            Optional.of(DistributionFile.of(index.url("/files/" + name + "-1.0" + fileSuffix))),
             wheel,
             name.equals("kept")));
   }

@@ -64,6 +64,7 @@ final class TableTest {
       unchecked unreachable: CHECK_IS_POSTPONED CHANGES_REPOSITORY
       error unreachable: HOST_DID_NOT_ANSWER HAS_NO_COMMIT OLD_HAD_SAME_PROBLEM
       error unreadable: CHECK_FAILED
+      error unpinned-dependency: NEEDS_UNPINNED_DEPENDENCY EVERY_FILE_PASSES
       stopped unreadable: FETCH_FAILED
       stopped unreadable: SOURCE_IS_GONE
       unchecked unreadable: WAS_NOT_READ
@@ -103,13 +104,23 @@ final class TableTest {
       stopped unconfirmed: HAS_REQUIRED_LEVEL LACKS_QUORUM
       error quarantined: IS_QUARANTINED HAS_NOTHING_TO_COMPARE
       unchecked not-counted: HAS_NOTHING_TO_COMPARE HAS_NOTHING_TO_ACCEPT
+      unchecked not-counted: IS_UPDATE IS_NO_RELEASE HAS_NOTHING_TO_ACCEPT
+      unchecked not-counted: IS_UPDATE IS_DIRECT_REFERENCE
+      stopped unexplained: IS_UPDATE DIFFERS
+      stopped unexplained: IS_DIRECT_REFERENCE
       error altered: IS_ALTERED
       error other-inputs: HAS_OTHER_INPUTS
       error unreachable: GOT_NO_ANSWER
       error unreadable: IS_NO_RELEASE
       error unconfirmed: IS_DISPUTED LACKS_QUORUM
       error not-reviewed: LOCK_IS_OUTDATED
-      unchecked not-reviewed: IS_NOT_REVIEWED
+      error not-reviewed: FILE_WAS_NOT_READ
+      error unpinned-dependency: NEEDS_UNPINNED_DEPENDENCY
+      error nothing-verified: VERIFIED_NOTHING
+      error offline: HAS_UNTRUSTED_INPUTS
+      unchecked offline: SKIPPED_ONLINE_CHECKS
+      unchecked not-reviewed: IS_NOT_LOCKED
+      unchecked not-reviewed: IS_OTHER_PROJECT
       error withdrawn: IS_WITHDRAWN HAS_NOTHING_TO_ACCEPT
       stopped withdrawn: IS_WITHDRAWN
       stopped unreadable: HAS_NOTHING_TO_ACCEPT

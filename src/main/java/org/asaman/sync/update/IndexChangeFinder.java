@@ -1,0 +1,59 @@
+package org.asaman.sync.update;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.check.update.PackageHistory.Replaced;
+import org.asaman.proof.input.IndexChange;
+import org.asaman.proof.input.ReleaseIndexFinder;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.sync.plan.PlannedWheel;
+
+/// Finds out whether a planned wheel comes from another index than the release that it replaces.
+final class IndexChangeFinder {
+  private final ReleaseHistory history;
+  private final PackageIndexClient index;
+  private final Map<String, String> environment;
+  private final Map<SyncRevision, List<IndexUrl>> indexesByRevision = new HashMap<>();
+
+  IndexChangeFinder(
+      ReleaseHistory history, PackageIndexClient index, Map<String, String> environment) {
+    this.history = history;
+    this.index = index;
+    this.environment = environment;
+  }
+
+  Optional<IndexChange> find(PlannedWheel planned, Replaced old) {
+    RequirementLine line = planned.line();
+    DependencyToVerify update =
+        new DependencyToVerify(
+            planned.lockedRelease(),
+            planned.lockedFile().hashes(),
+            line.files(),
+            Optional.of(line.origin()),
+            line.index());
+    // Only a commit still says which indexes the project used for the old release.
+    Optional<SyncRevision> revision = history.findPinning(old);
+    Optional<DependencyToVerify> pin = revision.flatMap(commit -> commit.findPin(old));
+    List<IndexUrl> earlierIndexes =
+        revision
+            .map(commit ->
+                indexesByRevision.computeIfAbsent(
+                    commit, _ -> commit.listIndexes(environment, planned.target().markers())))
+            .orElse(List.of());
+    DependencyToVerify replaced =
+        new DependencyToVerify(
+            pin.map(DependencyToVerify::release).orElse(old.release()),
+            old.allHashes(),
+            pin.map(DependencyToVerify::files).orElse(List.of()),
+            Optional.empty(),
+            pin.flatMap(DependencyToVerify::index));
+    return new ReleaseIndexFinder(index, earlierIndexes, environment)
+        .find(update, Optional.of(replaced))
+        .change();
+  }
+}
