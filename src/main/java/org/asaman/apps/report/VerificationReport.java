@@ -20,6 +20,7 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.Verdict;
 import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -333,6 +334,10 @@ public record VerificationReport(
         group.diffLabels().withReference("commit"),
         lines,
         findings);
+  }
+
+  boolean hasInputError() {
+    return run.inputVerdicts().anyMatch(Verdict::fails);
   }
 
   boolean passes() {

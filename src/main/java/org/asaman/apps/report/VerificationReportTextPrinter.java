@@ -15,7 +15,6 @@ import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.gate.Outcome;
-import org.asaman.proof.result.gate.Verdict;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
 ///
@@ -45,7 +44,7 @@ public record VerificationReportTextPrinter(
       printUpdates(report);
     }
     // Only the summary explains an error in the inputs of the run.
-    if (!quiet || report.run().inputVerdicts().anyMatch(Verdict::fails)) {
+    if (!quiet || report.hasInputError()) {
       report.summaryLines().forEach(output.prose());
       List<String> verifiedReleases = report.formatVerifiedReleases();
       if (!verbose && verifiedReleases.size() <= MAX_LISTED_COMMITS) {

@@ -180,8 +180,7 @@ record VerificationSummaryFormatter(
       outputLines.add(
           "whoever wrote both the build lock and the bundle could have put other code into the wheels");
       outputHints.add(
-          Hint.of(
-              "pass the hash that `asaman bundle` printed on a machine that you trust to `--bundle-hash`"));
+          Hint.of("pass `--bundle-hash` with the hash from the machine that created the bundle"));
     } else if (run.inputVerdicts()
         .anyMatch(verdict -> verdict.fails() && verdict.reason() == Reason.OFFLINE)) {
       outputLines.add("a strict verification needs checks that cannot run offline");
@@ -323,7 +322,7 @@ record VerificationSummaryFormatter(
     }
     if (run.coverage().hasVerifiedNothing()) {
       outputHints.add(
-          Hint.of("to verify other wheels, pass `--python`, `--all-platforms` or `--all-groups`"));
+          Hint.of("to verify other wheels, pass `--python`, `--all-groups` or `--all-extras`"));
     }
   }
 

@@ -119,16 +119,23 @@ record UpdateRequirementsCheck(
                     release, line, Optional.empty(), wheel, /* isKnown= */ wheel.isEmpty()));
           });
     }
-    // A package may be needed in a way that no wheel here shows: on another platform, by a
-    // requirement that pins no release, or as a line or constraint of a requirements file. It then
-    // counts as direct, unless a hidden requirement leads to it.
+    // A package may be needed in a way that no wheel shows: by an sdist, by a requirement that pins
+    // no release, on another platform, or as a constraint. It then counts as direct, unless a
+    // hidden
+    // requirement leads to it.
     DependencyFileReader.ParsedFile parsed = reader.parse(file);
     DirectDependencies direct = DirectDependencies.of(parsed);
     Set<ProjectName> undetermined = new HashSet<>(direct.undetermined());
+    parsed.requirements().stream()
+        .flatMap(requirements -> requirements.constraints().stream())
+        .forEach(line -> line.project().ifPresent(undetermined::add));
+    boolean hasUnknownRequirements =
+        dependencies.size() < lines.size()
+            || updates.values().stream()
+                .anyMatch(update -> update.origin() == PackageUpdate.WheelOrigin.UNBUILT);
     listPins(lines)
         .filter(release ->
-            dependencies.size() < lines.size()
-                || parsed.requirements().isPresent()
+            hasUnknownRequirements
                 || targets.resolvedInputs().otherPlatformReleases().contains(release))
         .forEach(release -> undetermined.add(release.name()));
     return new HiddenRequirementFinder(

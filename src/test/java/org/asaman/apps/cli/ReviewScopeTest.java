@@ -358,6 +358,25 @@ class ReviewScopeTest extends ReviewTestBase {
   }
 
   @Test
+  void stopsANewPackageThatNoWheelRequires() throws Exception {
+    Published kept = publish(main, "kept", "1.0", "wanted; extra == 'a'");
+    lockWithUv("", "", kept);
+    project.commit();
+    String edges = "{ name = 'wanted' }, { name = 'stray' }";
+    write(
+        "uv.lock",
+        uvLock(
+            "{ name = 'kept', extra = ['a'] }",
+            "{ name = 'kept', extras = ['a'] }",
+            kept.uvEntry("optional-dependencies = { a = [" + edges + "] }")
+                + publish(main, "wanted", "1.0").uvEntry("")
+                + publish(main, "stray", "1.0").uvEntry("")));
+    writePyproject("", "", "kept[a]");
+
+    assertExitCode(1, runReview(), "stopped    stray", "2 updates: 1 unchecked, 1 stopped");
+  }
+
+  @Test
   void failsIfAnUpdateNeedsAnotherVersionOfAnUnpinnedDependency() throws Exception {
     write(
         "requirements.txt", publish(main, "tool", "1.0", "kept>=1,<2", "raised", "capped<3").pin());

@@ -96,10 +96,10 @@ final class VerifyPackageSelectionTest {
     fixture.publishWheel(
         fixture.tamperAndUpdateRecord(
             files -> files.put("tool-1.0.dist-info/METADATA", metadata.getBytes(UTF_8))));
-    assertThat(fixture.verify(write("requirements.txt", "tool[a]==1.0\n"), "--tries", "1").err())
-        .contains("not verified\n  needed (required by tool)\nhint:");
-    assertThat(fixture.verify(write("requirements.txt", "tool[a]==1.0\n"), "--quick").out())
-        .contains("it does not list needed");
+    var result = fixture.verify(write("requirements.txt", "tool[a]==1.0\n"), "--tries", "1");
+    assertThat(result.out()).contains("it does not list needed");
+    assertThat(result.err()).contains("not verified\n  needed (required by tool)\nhint:");
+
     assertThat(verifyFromStdin("tool[a] \\\n ==1.0 # pinned\n").err())
         .contains("not verified\n  needed (required by tool)\nhint:");
   }

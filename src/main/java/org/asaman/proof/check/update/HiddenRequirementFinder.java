@@ -2,6 +2,8 @@ package org.asaman.proof.check.update;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,7 +183,7 @@ public final class HiddenRequirementFinder {
     Stream<Node> possibleRoots =
         Stream.concat(
             roots(presumedDirect.stream()), hidden.stream().map(HiddenRequirement::required));
-    List<ProjectName> orphans = findOrphans(unrequired, possibleRoots);
+    List<ProjectName> orphans = findOrphans(unrequired, possibleRoots.toList(), fetcher);
     unconfirmed.removeAll(orphans);
     return new Analysis(hidden, unconfirmed, unrequired, orphans);
   }
@@ -211,21 +213,24 @@ public final class HiddenRequirementFinder {
             reader.read(files.stream().filter(file -> file.isWheel() || !parent.isKnown())),
             parent.wheel().isPresent()
                 ? graph.get().requirementsOf(parent.name())
-                : parent
-                    .file()
-                    .or(() -> findFirstUpload(parent.line(), files))
-                    .map(file -> reader.readLocked(file, files))
-                    .orElse(List.of()))
+                : readLocked(parent, fetcher))
         .map(required -> new HiddenRequirement(parent, required))
         .toList();
   }
 
-  /// Returns the oldest wheel that a requirement allows, or else its sdist.
-  private static Optional<DistributionFile> findFirstUpload(
-      RequirementLine line, List<DistributionFile> files) {
-    return files.stream()
-        .filter(file -> file.isPermittedBy(line))
-        .min(RequirementMetadataReader.OLDEST_WHEEL_FIRST);
+  /// Reads from the index the requirements of a wheel that is not on this machine.
+  private static List<Requirement> readLocked(
+      Dependency dependency, PublishedDistributionFetcher fetcher) {
+    List<DistributionFile> files = fetcher.index().listFiles(dependency.release());
+    return dependency
+        .file()
+        .or(() ->
+            files.stream()
+                .filter(file -> file.isPermittedBy(dependency.line()))
+                .min(RequirementMetadataReader.OLDEST_WHEEL_FIRST))
+        .map(file ->
+            new RequirementMetadataReader(fetcher, dependency.release()).readLocked(file, files))
+        .orElse(List.of());
   }
 
   /// Returns the `unrequired` packages that a hidden requirement brings into the lock file. For
@@ -273,18 +278,38 @@ public final class HiddenRequirementFinder {
   }
 
   /// Returns the `unrequired` packages that certainly no other package requires. Omits a package
-  /// that could be required by a wheel that asaman does not have, through an extra that the lock
-  /// file does not list, or on another platform.
-  private List<ProjectName> findOrphans(Set<ProjectName> unrequired, Stream<Node> roots) {
-    if (dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty())) {
+  /// that could be required by a wheel of the project's own that asaman does not have, through an
+  /// extra that the lock file does not list, or on another platform.
+  private List<ProjectName> findOrphans(
+      Set<ProjectName> unrequired, List<Node> roots, PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    List<Dependency> absent =
+        dependencies.stream().filter(dependency -> dependency.wheel().isEmpty()).toList();
+    if (absent.stream().anyMatch(dependency -> dependency.file().isPresent())
+        || findUnreachable(unrequired, graph.get(), roots).isEmpty()) {
       return List.of();
     }
-    RequirementGraph widened = graph.get().withCommonEnvironments();
+    Map<ProjectName, List<Requirement>> requirements = new HashMap<>(graph.get().requirements());
+    Iterator<List<Requirement>> published =
+        ParallelTasks.mapIo(absent, dependency -> readLocked(dependency, fetcher)).iterator();
+    for (Dependency dependency : absent) {
+      requirements.merge(
+          dependency.name(),
+          published.next(),
+          (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+    }
+    return findUnreachable(
+        unrequired, new RequirementGraph(requirements, graph.get().environments()), roots);
+  }
+
+  private List<ProjectName> findUnreachable(
+      Set<ProjectName> names, RequirementGraph known, List<Node> roots) {
+    RequirementGraph widened = known.withCommonEnvironments();
     Set<ProjectName> required =
         direct.knowsAllExtras()
-            ? widened.findRequired(roots)
-            : widened.findRequiredWithAllExtras(roots);
-    return unrequired.stream().filter(name -> !required.contains(name)).toList();
+            ? widened.findRequired(roots.stream())
+            : widened.findRequiredWithAllExtras(roots.stream());
+    return names.stream().filter(name -> !required.contains(name)).toList();
   }
 
   private static VerificationFinding createFinding(
