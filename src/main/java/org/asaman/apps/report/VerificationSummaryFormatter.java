@@ -179,8 +179,7 @@ record VerificationSummaryFormatter(
     if (skippedChecks.hasUntrustedInputs()) {
       outputLines.add(
           "whoever wrote both the build lock and the bundle could have put other code into the wheels");
-      outputHints.add(
-          Hint.of("pass `--bundle-hash` with the hash from the machine that created the bundle"));
+      outputHints.add(SkippedOnlineChecks.BUNDLE_HASH_HINT);
     } else if (run.inputVerdicts()
         .anyMatch(verdict -> verdict.fails() && verdict.reason() == Reason.OFFLINE)) {
       outputLines.add("a strict verification needs checks that cannot run offline");

@@ -12,6 +12,9 @@ import java.util.SortedMap;
 ///   files
 public record SkippedOnlineChecks(
     Path bundle, SortedMap<OnlineCheck, List<String>> subjects, boolean hasKnownHash) {
+  public static final Hint BUNDLE_HASH_HINT =
+      Hint.of("pass `--bundle-hash` with the hash from the machine that created the bundle");
+
   private static final int MAX_NAMED_SUBJECTS = 3;
   private static final int MAX_LINE_LENGTH = 98;
 

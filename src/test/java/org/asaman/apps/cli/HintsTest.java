@@ -76,7 +76,7 @@ class HintsTest {
           mapFilesToCommands("AttestationSigningOptions", "build stress verify"),
           mapFilesToCommands("ReportFileWriter", "stress verify evidence diff"),
           mapFilesToCommands(
-              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|VerificationResultCause|VerificationMessageFormatter|AcceptFindingsOptions",
+              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|VerificationResultCause|VerificationMessageFormatter|AcceptFindingsOptions|SkippedOnlineChecks",
               "verify"),
           mapFilesToCommands(
               "LockFileBaseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
