@@ -43,7 +43,8 @@ public record VerificationReportTextPrinter(
     if (report.isReview()) {
       printUpdates(report);
     }
-    if (!quiet) {
+    // Only the summary explains an error in the inputs of the run.
+    if (!quiet || report.hasInputError()) {
       report.summaryLines().forEach(output.prose());
       List<String> verifiedReleases = report.formatVerifiedReleases();
       if (!verbose && verifiedReleases.size() <= MAX_LISTED_COMMITS) {

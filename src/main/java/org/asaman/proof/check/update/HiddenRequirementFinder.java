@@ -2,6 +2,8 @@ package org.asaman.proof.check.update;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.check.update.RequirementGraph.Node;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.Fact;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Finds the new packages in a lock file that the project does not require, directly or indirectly.
@@ -40,14 +44,15 @@ public final class HiddenRequirementFinder {
 
   /// A locked release that the project is about to install.
   ///
-  /// @param file the locked sdist or published wheel
+  /// @param file the locked sdist or published wheel; empty if an installer chooses among the files
+  ///   that `line` allows
   /// @param wheel the local wheel file to read the requirements from; empty if the wheel is not on
   ///   this machine, or failed to build
   /// @param isKnown true if the project already uses the release, so that it is not checked
   public record Dependency(
       Release release,
       RequirementLine line,
-      DistributionFile file,
+      Optional<DistributionFile> file,
       Optional<Path> wheel,
       boolean isKnown) {
     ProjectName name() {
@@ -100,8 +105,18 @@ public final class HiddenRequirementFinder {
                 Dependency::name,
                 Collectors.flatMapping(
                     dependency ->
-                        dependency.wheel().stream().flatMap(RequirementMetadataReader::readWheel),
+                        dependency.wheel().stream()
+                            .flatMap(file ->
+                                RequirementMetadataReader.readWheel(dependency.release(), file)),
                     Collectors.toList())));
+  }
+
+  /// Returns an observation for each finding of [#find].
+  public List<Observation> collect(Release release, PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    return find(release, fetcher).stream()
+        .map(finding -> Observation.of(finding, Set.of(Fact.HAS_HIDDEN_REQUIREMENT)))
+        .toList();
   }
 
   /// Returns the findings about unexpected dependencies for one updated release. A hidden
@@ -168,7 +183,7 @@ public final class HiddenRequirementFinder {
     Stream<Node> possibleRoots =
         Stream.concat(
             roots(presumedDirect.stream()), hidden.stream().map(HiddenRequirement::required));
-    List<ProjectName> orphans = findOrphans(unrequired, possibleRoots);
+    List<ProjectName> orphans = findOrphans(unrequired, possibleRoots.toList(), fetcher);
     unconfirmed.removeAll(orphans);
     return new Analysis(hidden, unconfirmed, unrequired, orphans);
   }
@@ -198,9 +213,24 @@ public final class HiddenRequirementFinder {
             reader.read(files.stream().filter(file -> file.isWheel() || !parent.isKnown())),
             parent.wheel().isPresent()
                 ? graph.get().requirementsOf(parent.name())
-                : reader.readLocked(parent.file(), files))
+                : readLocked(parent, fetcher))
         .map(required -> new HiddenRequirement(parent, required))
         .toList();
+  }
+
+  /// Reads from the index the requirements of a wheel that is not on this machine.
+  private static List<Requirement> readLocked(
+      Dependency dependency, PublishedDistributionFetcher fetcher) {
+    List<DistributionFile> files = fetcher.index().listFiles(dependency.release());
+    return dependency
+        .file()
+        .or(() ->
+            files.stream()
+                .filter(file -> file.isPermittedBy(dependency.line()))
+                .min(RequirementMetadataReader.OLDEST_WHEEL_FIRST))
+        .map(file ->
+            new RequirementMetadataReader(fetcher, dependency.release()).readLocked(file, files))
+        .orElse(List.of());
   }
 
   /// Returns the `unrequired` packages that a hidden requirement brings into the lock file. For
@@ -248,18 +278,38 @@ public final class HiddenRequirementFinder {
   }
 
   /// Returns the `unrequired` packages that certainly no other package requires. Omits a package
-  /// that could be required by a wheel that asaman does not have, through an extra that the lock
-  /// file does not list, or on another platform.
-  private List<ProjectName> findOrphans(Set<ProjectName> unrequired, Stream<Node> roots) {
-    if (dependencies.stream().anyMatch(dependency -> dependency.wheel().isEmpty())) {
+  /// that could be required by a wheel of the project's own that asaman does not have, through an
+  /// extra that the lock file does not list, or on another platform.
+  private List<ProjectName> findOrphans(
+      Set<ProjectName> unrequired, List<Node> roots, PublishedDistributionFetcher fetcher)
+      throws InterruptedException {
+    List<Dependency> absent =
+        dependencies.stream().filter(dependency -> dependency.wheel().isEmpty()).toList();
+    if (absent.stream().anyMatch(dependency -> dependency.file().isPresent())
+        || findUnreachable(unrequired, graph.get(), roots).isEmpty()) {
       return List.of();
     }
-    RequirementGraph widened = graph.get().withCommonEnvironments();
+    Map<ProjectName, List<Requirement>> requirements = new HashMap<>(graph.get().requirements());
+    Iterator<List<Requirement>> published =
+        ParallelTasks.mapIo(absent, dependency -> readLocked(dependency, fetcher)).iterator();
+    for (Dependency dependency : absent) {
+      requirements.merge(
+          dependency.name(),
+          published.next(),
+          (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+    }
+    return findUnreachable(
+        unrequired, new RequirementGraph(requirements, graph.get().environments()), roots);
+  }
+
+  private List<ProjectName> findUnreachable(
+      Set<ProjectName> names, RequirementGraph known, List<Node> roots) {
+    RequirementGraph widened = known.withCommonEnvironments();
     Set<ProjectName> required =
         direct.knowsAllExtras()
-            ? widened.findRequired(roots)
-            : widened.findRequiredWithAllExtras(roots);
-    return unrequired.stream().filter(name -> !required.contains(name)).toList();
+            ? widened.findRequired(roots.stream())
+            : widened.findRequiredWithAllExtras(roots.stream());
+    return names.stream().filter(name -> !required.contains(name)).toList();
   }
 
   private static VerificationFinding createFinding(
