@@ -31,7 +31,7 @@ import org.asaman.proof.result.DependencyToVerify;
 /// thread-safe.
 public final class ReleaseIndexFinder {
   private final PackageIndexClient allIndexes;
-  private final LockFileChangeDetector changes;
+  private final IndexHistory history;
   private final Map<String, String> environment;
   private final Map<List<IndexUrl>, PackageIndexClient> clients = new ConcurrentHashMap<>();
   private final Map<IndexUrl, AsamanException> failures = new ConcurrentHashMap<>();
@@ -41,12 +41,22 @@ public final class ReleaseIndexFinder {
   /// @param client a client that queries only those indexes
   public record UpdateIndexes(PackageIndexClient client, Optional<IndexChange> change) {}
 
+  /// The indexes that the project's settings configured for the old releases.
+  ///
+  /// @param added the indexes that the settings have gained since
+  public record IndexHistory(List<IndexUrl> earlier, List<IndexUrl> added, boolean hasChanged) {
+    public static IndexHistory of(LockFileChangeDetector changes) {
+      return new IndexHistory(
+          changes.baselineIndexes(),
+          changes.addedIndexes(),
+          changes.loosenedSettings().hasOtherIndexes());
+    }
+  }
+
   public ReleaseIndexFinder(
-      PackageIndexClient allIndexes,
-      LockFileChangeDetector changes,
-      Map<String, String> environment) {
+      PackageIndexClient allIndexes, IndexHistory history, Map<String, String> environment) {
     this.allIndexes = allIndexes;
-    this.changes = changes;
+    this.history = history;
     this.environment = environment;
   }
 
@@ -122,19 +132,19 @@ public final class ReleaseIndexFinder {
   /// Returns the indexes that the replaced release came from. Without hashes, a stranger's release
   /// of the same version on a new index would fit too, so no new index counts.
   private List<IndexUrl> findOldIndexes(DependencyToVerify old) {
-    List<IndexUrl> found = findIndexes(old, changes.baselineIndexes());
+    List<IndexUrl> found = findIndexes(old, history.earlier());
     if (!mayHaveMoved(old)) {
       return found;
     }
     List<IndexUrl> earlier =
-        found.stream().filter(index -> isAmong(changes.baselineIndexes(), index)).toList();
+        found.stream().filter(index -> isAmong(history.earlier(), index)).toList();
     return earlier.isEmpty()
-        ? found.stream().filter(index -> !isAmong(changes.addedIndexes(), index)).toList()
+        ? found.stream().filter(index -> !isAmong(history.added(), index)).toList()
         : earlier;
   }
 
   private boolean mayHaveMoved(DependencyToVerify old) {
-    return old.hashes().isEmpty() && changes.loosenedSettings().hasOtherIndexes();
+    return old.hashes().isEmpty() && history.hasChanged();
   }
 
   private static boolean isAmong(List<IndexUrl> indexes, IndexUrl index) {

@@ -44,7 +44,9 @@ record LockedUpdatesCheck(
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     ReleaseIndexFinder finder =
         new ReleaseIndexFinder(
-            updateCheck.index(), changes(), updateCheck.buildService().environment());
+            updateCheck.index(),
+            ReleaseIndexFinder.IndexHistory.of(changes()),
+            updateCheck.buildService().environment());
     List<IndexLookup> lookups =
         ParallelTasks.map(
             MAX_CONCURRENT_REQUESTS, dependencies, dependency -> lookUp(finder, dependency));

@@ -52,7 +52,11 @@ final class IndexChangeFinder {
             pin.map(DependencyToVerify::files).orElse(List.of()),
             Optional.empty(),
             pin.flatMap(DependencyToVerify::index));
-    return new ReleaseIndexFinder(index, earlierIndexes, environment)
+    // A synced release always has hashes, which identify it whatever indexes were added since.
+    return new ReleaseIndexFinder(
+            index,
+            new ReleaseIndexFinder.IndexHistory(earlierIndexes, List.of(), /* hasChanged= */ false),
+            environment)
         .find(update, Optional.of(replaced))
         .change();
   }

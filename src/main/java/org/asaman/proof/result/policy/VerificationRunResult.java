@@ -50,8 +50,9 @@ public record VerificationRunResult(
     Map<Release, UpdateCheckResult> updates = new TreeMap<>();
     for (WheelVerificationResult wheel : results()) {
       wheel
-          .update()
-          .ifPresent(update -> updates.put(wheel.artifact().release().orElseThrow(), update));
+          .artifact()
+          .release()
+          .ifPresent(release -> wheel.update().ifPresent(update -> updates.put(release, update)));
     }
     return updates;
   }
