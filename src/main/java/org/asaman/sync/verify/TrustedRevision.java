@@ -218,6 +218,11 @@ record TrustedRevision(
         .isPresent();
   }
 
+  /// Whether nothing shows that the project already had this wheel, as in a run without `--since`.
+  boolean mayBeNew(PlannedWheel planned) {
+    return verifiedFile.isEmpty() || isNew(planned);
+  }
+
   /// Whether a package's wheel is new, or a build dependency is new among those of its package.
   boolean isNewPin(WithdrawnReleaseCheck.Pin pin) {
     PlannedWheel planned = pin.planned();

@@ -105,6 +105,7 @@ final class VerifyWithdrawnReleasesTest {
             LockAndBuildCommandFixture.readBytes(madeUp));
     String stop = "does not list the locked build dependency tool 1.1";
     assertExitCode(1, fixture.verify("--since", "HEAD"), stop);
+    assertExitCode(1, fixture.verify(), stop);
 
     fixture.runShell("git checkout -q wheels " + SyncedProjectFixture.VERIFIED_REQUIREMENTS);
     assertExitCode(1, fixture.sync(), stop, "asaman sync --upgrade tool");

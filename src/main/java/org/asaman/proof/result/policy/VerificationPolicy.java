@@ -47,13 +47,11 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             : VerificationStrictness.DEFAULT;
   }
 
-  /// Returns true if verification fails when the build lock, the lock file of build dependencies,
-  /// pins a yanked or deleted version. By default it does not fail, because that may have happened
-  /// after the version was locked. A version that the package or the user explicitly requires may
-  /// be yanked.
+  /// Returns true if verification fails when the build lock pins a yanked or deleted build
+  /// dependency. An old pin fails only with `--strict`, because it may have been withdrawn after it
+  /// was locked.
   ///
-  /// @param isNewPin true if the pin or its wheel was added after the Git revision given with
-  ///   `--since`
+  /// @param isNewPin true if the pin counts as new to the project
   public boolean rejectsWithdrawnBuildDependency(boolean isNewPin) {
     return isNewPin || strictness() == VerificationStrictness.STRICT;
   }
