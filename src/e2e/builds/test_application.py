@@ -174,10 +174,11 @@ def test_build_dependency_comes_from_uv_workspace_instead_of_index(app_project, 
     asaman("build libs/unpinned", "[tool.uv.sources] gives lint a URL or path source", code=1)
 
 
-@pytest.mark.parametrize(("options", "code"), [("--no-binary web", 0), ("--only-binary web\n--no-binary :all:", 1), ("-c limits.txt", 1)])
-def test_verify_skips_wheel_only_if_requirements_file_forces_a_source_build(app_project, asaman, options, code):
+@pytest.mark.parametrize(("options", "text"), [
+    ("--no-binary web", "no wheel was verified"), ("--only-binary web\n--no-binary :all:", "unexplained"), ("-c limits.txt", "unexplained")])
+def test_verify_skips_wheel_only_if_requirements_file_forces_a_source_build(app_project, asaman, options, text):
     app_project.write({"limits.txt": "--no-binary web\n", "requirements.txt": f"{options}\nweb==1\n"})
-    asaman("verify --quick", code=code)
+    asaman("verify --quick", text, code=1)
 
 
 def test_verify_skips_wheel_only_while_valid_uv_config_forces_a_source_build(app_project, asaman):
@@ -185,7 +186,7 @@ def test_verify_skips_wheel_only_while_valid_uv_config_forces_a_source_build(app
     write_pyproject(app_project, ["web"], settings)
     app_project.run("uv lock")
     app_project.commit()
-    asaman("verify --quick", "your installer builds the sdist: web 1")
+    asaman("verify --quick", "your installer builds the sdist: web 1", code=1)
     write_pyproject(app_project, ["web"], settings + 'compile-bytecode = "wrong"')
     asaman("verify --quick", "unexplained", code=1)
     write_pyproject(app_project, ["web"])
