@@ -41,13 +41,12 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.project.DirectoryLister;
-import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Gate;
 import org.asaman.proof.result.gate.Verdict;
+import org.asaman.proof.result.gate.Waiver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -322,12 +321,7 @@ class ArchitectureTest {
         .should()
         .callMethod(WheelMatchLevel.class, "compareTo", Enum.class)
         .orShould()
-        .callMethod(
-            VerificationConfig.class,
-            "findAllowEntry",
-            Release.class,
-            VerificationResultLabel.class,
-            String.class)
+        .callMethod(Waiver.class, "readAll", VerificationConfig.class, String.class)
         .orShould()
         .callMethod(WheelMatchLevel.class, "isAtLeastAsGoodAs", WheelMatchLevel.class)
         .check(productionClasses);

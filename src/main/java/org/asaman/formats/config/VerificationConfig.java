@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// The settings for `asaman verify`, from `[tool.asaman.verify]`.
@@ -46,30 +45,6 @@ public record VerificationConfig(
     public String requirement() {
       return name + version.map(exactVersion -> "==" + exactVersion).orElse("");
     }
-  }
-
-  /// Finds the entry in the user's `allow` list that lets a wheel pass verification despite the
-  /// given result.
-  ///
-  /// @param sha256 the hash of the wheel
-  public Optional<AllowEntry> findAllowEntry(
-      Release release, VerificationResultLabel result, String sha256) {
-    return findAllowEntry(release.name(), Optional.of(release.version()), result, sha256);
-  }
-
-  private Optional<AllowEntry> findAllowEntry(
-      ProjectName name, Optional<Version> version, VerificationResultLabel result, String sha256) {
-    return allow.stream()
-        .filter(entry ->
-            entry.name.equals(name) && entry.version.equals(version) && entry.result == result)
-        .filter(entry -> entry.sha256.map(sha256::equals).orElse(true))
-        .findFirst();
-  }
-
-  /// Finds the user's `allow` entry that names this package without a version. Such entries exempt
-  /// git, URL and path dependencies from verification.
-  public Optional<AllowEntry> findUnversionedAllowEntry(ProjectName name) {
-    return findAllowEntry(name, Optional.empty(), VerificationResultLabel.UNKNOWN, "");
   }
 
   /// Returns a copy with `flag` enabled if `condition` is true. Never disables a flag, so

@@ -304,17 +304,14 @@ public final class ProjectSettingsComparer {
   }
 
   private static boolean grants(VerificationConfig settings, VerificationConfig.AllowEntry entry) {
-    if (entry.version().isPresent()) {
-      Release release = new Release(entry.name(), entry.version().get());
-      return settings
-          .findAllowEntry(release, entry.result(), entry.sha256().orElse("any"))
-          .isPresent();
-    }
-    return entry.paths().isEmpty()
-        ? settings.findUnversionedAllowEntry(entry.name()).isPresent()
-        : settings.allow().stream()
-            .anyMatch(other ->
-                other.name().equals(entry.name()) && other.paths().containsAll(entry.paths()));
+    return settings.allow().stream()
+        .filter(other -> other.name().equals(entry.name()))
+        .anyMatch(other ->
+            entry.paths().isEmpty()
+                ? other.version().equals(entry.version())
+                    && other.result() == entry.result()
+                    && (other.sha256().isEmpty() || other.sha256().equals(entry.sha256()))
+                : other.paths().containsAll(entry.paths()));
   }
 
   private void compareRepositories(

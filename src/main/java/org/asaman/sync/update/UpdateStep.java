@@ -22,7 +22,6 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
-import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -36,7 +35,6 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
-import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.verifiedfile.CheckComment;
 
 /// Runs the update check in `asaman sync`. The sync hands its verdicts to the gate.
@@ -172,12 +170,9 @@ public final class UpdateStep {
     List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
       Release release = planned.publicRelease();
-      WheelFile wheel = planned.chosenWheel();
       UpdateCheckResult update = Objects.requireNonNull(results.get(release));
       WheelVerificationVerdict verdict =
-          policy.evaluate(
-              WheelVerificationResult.ofUpdate(
-                  DistributionFileId.of(wheel.name(), wheel.digest().hash()), update));
+          policy.evaluate(WheelVerificationResult.ofUpdate(planned.chosenWheel().id(), update));
       verdicts.add(verdict);
       if (verdict.fails()) {
         // On a closed network, the user must be able to accept a stop and go on.
