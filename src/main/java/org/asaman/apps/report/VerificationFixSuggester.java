@@ -104,7 +104,7 @@ public final class VerificationFixSuggester {
         .anyMatch(verdict -> verdict.reason() == Reason.UNPINNED_DEPENDENCY)) {
       return fix(
           "the installer would choose a version that nobody has checked",
-          "pin every dependency, as `uv pip compile` and `pip-compile` do");
+          "pin every dependency, as `uv pip compile` and `pip-compile --allow-unsafe` do");
     }
     if (group.isUnconfirmed()
         || wheel

@@ -198,7 +198,9 @@ public record SkippedRequirementCollector(
       listener.warn(
           Message.of("dependencies missing from your requirements were not verified")
               .withAbbreviatedDetails(details)
-              .withHints(Hint.of("list all dependencies with `uv pip compile` or `pip-compile`")));
+              .withHints(
+                  Hint.of(
+                      "list all dependencies with `uv pip compile` or `pip-compile --allow-unsafe`")));
     }
     return dependentsByUnlistedName.keySet().stream().map(ProjectName::value).toList();
   }
