@@ -72,8 +72,7 @@ record UnverifiedWheelAndSdistFinder(
   /// Returns a wheel's verification result, or empty if there is none yet.
   Optional<WheelVerificationResult> loadResult(StoredWheelVerification wheel) {
     // The full report is needed only for its findings: those of a failed quick check, and those
-    // that
-    // the configuration accepts.
+    // that the configuration accepts.
     Optional<WheelVerificationResult> briefResult = wheel.toVerificationResult();
     if (briefResult.isEmpty()
         || (!wheel.quickCheckFailed()

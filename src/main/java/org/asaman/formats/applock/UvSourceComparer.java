@@ -29,7 +29,6 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
   /// Compares the requirements of one project or script with the lock.
   ///
   /// @param recorded the copy of those requirements in the lock
-  ///
   /// @param uvSettings the `[tool.uv]` table of that project or script
   boolean matches(
       Set<NormalizedUvRequirement> declared,

@@ -107,7 +107,7 @@ public enum Fact {
   /// The commit is older than that of the old release, or may be.
   HAS_OLDER_COMMIT,
   /// The old release had no commit either.
-  OLD_HAD_SAME_PROBLEM,
+  OLD_HAD_NO_COMMIT,
 
   // The archives and the metadata of a release.
   /// asaman read no archive of the release. The result of each wheel says why.

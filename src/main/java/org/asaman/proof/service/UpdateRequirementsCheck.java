@@ -121,8 +121,7 @@ record UpdateRequirementsCheck(
     }
     // A package may be needed in a way that no wheel shows: by an sdist, by a requirement that pins
     // no release, on another platform, or as a constraint. It then counts as direct, unless a
-    // hidden
-    // requirement leads to it.
+    // hidden requirement leads to it.
     DependencyFileReader.ParsedFile parsed = reader.parse(file);
     DirectDependencies direct = DirectDependencies.of(parsed);
     Set<ProjectName> undetermined = new HashSet<>(direct.undetermined());

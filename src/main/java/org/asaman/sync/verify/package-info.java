@@ -4,8 +4,8 @@
 ///
 /// [WheelVerifier] plans as if the wheel directory were empty. With `--since`, it skips the wheels
 /// that are unchanged since the [TrustedRevision]. Published wheels, and those that trusted
-/// builders may have signed, go to `WheelVerificationService` instead of being built here.
-/// `VerificationPolicy` decides which results pass.
+/// builders may have signed, go to `WheelVerificationService` instead of being built here. The gate
+/// decides which results pass.
 ///
 /// [WheelRebuilds] compares the wheels, and [GeneratedFileComparer] compares all other files.
 /// `WithdrawnReleaseCheck` looks for locked releases that the index has withdrawn, and

@@ -204,7 +204,7 @@ record RepositoryChanges(
     Fact.IS_FIRST_RELEASE.addIf(previous.version().isEmpty(), facts);
     Fact.HAS_NOTHING_TO_SEARCH.addIf(
         !current.has(ProblemReason.NO_COMMIT) && !current.has(ProblemReason.UNREADABLE), facts);
-    Fact.OLD_HAD_SAME_PROBLEM.addIf(
+    Fact.OLD_HAD_NO_COMMIT.addIf(
         previous.version().isPresent()
             && !problem.isUnanswered()
             && !previous.mayBeReplaced()

@@ -40,7 +40,7 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.FileTable;
 import org.asaman.proof.result.gate.Outcome;
 
-/// Summarizes what an update compared, such as its size and new dependencies, for the report. It
+/// Summarizes what an update changes, such as its size and new dependencies, for the report. It
 /// runs no build.
 ///
 /// @param tracer traces the update's wheel, or its sdist if the update has no wheel

@@ -32,6 +32,10 @@ import org.asaman.proof.result.Observation;
 
 /// Gives each file its verdict, by how it relates to its source and to the old release.
 /// docs/concepts/updates.md has the same table for users.
+///
+/// The first row whose facts the file has decides. A file that fits no row stops as `unexplained`,
+/// as does a module with a line that its commit lacks. [Gate#decideRelease] then applies the user's
+/// waivers.
 public final class FileTable {
   public static final Table TABLE =
       Table.of(
@@ -66,7 +70,6 @@ public final class FileTable {
           stop(Reason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
           // asaman cannot check the file, but tolerates it because the old release had one like it.
-
           unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED));
 
   private FileTable() {}

@@ -13,15 +13,19 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// Gives the verdicts on what asaman saw about one wheel, and says whether a run passes.
 ///
+/// `VerificationPolicy.evaluate` asks for the verdicts. `VerificationRunResult.passes` collects
+/// those of a whole run, and a command takes its exit code from that.
+///
 /// @param waivers the user's waivers for the wheel's package
 public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver> waivers) {
   /// Returns true if no verdict is an error or a stop. Nothing else lets a command exit with 0, a
-  /// sync install a wheel, or the server hand one out.
+  /// sync install a wheel, or the server treat one as verified.
   public static boolean passes(Stream<Verdict> verdicts) {
     return verdicts.noneMatch(Verdict::fails);
   }
 
-  /// Looks up an observation in the table, and applies the first waiver that covers it.
+  /// Looks up an observation in the table, and applies the first waiver that covers it. Without a
+  /// waiver, the verdict has the outcome of the row.
   ///
   /// @param keys returns the names under which a waiver can cover the observation
   public Verdict decide(

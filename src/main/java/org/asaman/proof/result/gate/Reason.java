@@ -21,7 +21,6 @@ public enum Reason {
   UNREADABLE_MODULE,
   GENERATED,
   PATTERN,
-
   ACCEPTED,
   PATCH,
   UNCHANGED,

@@ -23,7 +23,7 @@ import static org.asaman.proof.result.Fact.LOST_SDIST;
 import static org.asaman.proof.result.Fact.NEEDS_UNPINNED_DEPENDENCY;
 import static org.asaman.proof.result.Fact.NO_FILE_IS_UNCHECKED;
 import static org.asaman.proof.result.Fact.NO_FILE_IS_UNEXPLAINED;
-import static org.asaman.proof.result.Fact.OLD_HAD_SAME_PROBLEM;
+import static org.asaman.proof.result.Fact.OLD_HAD_NO_COMMIT;
 import static org.asaman.proof.result.Fact.SOURCE_IS_GONE;
 import static org.asaman.proof.result.Fact.UNCONFIRMED_REPOSITORY;
 import static org.asaman.proof.result.Fact.UNREAD_WHEEL;
@@ -57,7 +57,7 @@ public final class ReleaseTable {
           // that.
           stop(Reason.NO_COMMIT, CONFIGURED_REPOSITORY_IS_GONE),
           unchecked(Reason.NO_COMMIT, HAS_NO_COMMIT, IS_FIRST_RELEASE, HAS_NOTHING_TO_SEARCH),
-          unchecked(Reason.NO_COMMIT, HAS_NO_COMMIT, OLD_HAD_SAME_PROBLEM),
+          unchecked(Reason.NO_COMMIT, HAS_NO_COMMIT, OLD_HAD_NO_COMMIT),
           stop(Reason.NO_COMMIT, HAS_NO_COMMIT),
 
           // The commit is not beyond doubt. Its files still get their own verdicts.

@@ -57,24 +57,24 @@ final class TableTest {
   private static final String RELEASES =
       """
       unchecked unreachable: CHECK_IS_POSTPONED CHANGES_REPOSITORY
-      error unreachable: HOST_DID_NOT_ANSWER HAS_NO_COMMIT OLD_HAD_SAME_PROBLEM
+      error unreachable: HOST_DID_NOT_ANSWER HAS_NO_COMMIT OLD_HAD_NO_COMMIT
       error unreadable: CHECK_FAILED
-      error unpinned-dependency: NEEDS_UNPINNED_DEPENDENCY EVERY_FILE_PASSES
+      error unpinned-dependency: NEEDS_UNPINNED_DEPENDENCY NO_FILE_IS_UNCHECKED
       stopped unreadable: FETCH_FAILED
       stopped unreadable: SOURCE_IS_GONE
       unchecked unreadable: WAS_NOT_READ
       stopped other-repository: CHANGES_REPOSITORY NO_FILE_IS_UNCHECKED
       unchecked unconfirmed-repository: UNCONFIRMED_REPOSITORY
-      stopped no-commit: HAS_NO_COMMIT CONFIGURED_REPOSITORY_IS_GONE OLD_HAD_SAME_PROBLEM
+      stopped no-commit: HAS_NO_COMMIT CONFIGURED_REPOSITORY_IS_GONE OLD_HAD_NO_COMMIT
       unchecked no-commit: HAS_NO_COMMIT IS_FIRST_RELEASE HAS_NOTHING_TO_SEARCH
       stopped no-commit: HAS_NO_COMMIT IS_FIRST_RELEASE
       stopped no-commit: HAS_NO_COMMIT HAS_NOTHING_TO_SEARCH
       stopped unexplained: IS_FIRST_RELEASE HAS_NOTHING_TO_SEARCH
-      unchecked no-commit: HAS_NO_COMMIT OLD_HAD_SAME_PROBLEM
-      stopped no-commit: HAS_INEXACT_COMMIT COMMIT_HAS_OTHER_VERSION NO_FILE_IS_UNEXPLAINED OLD_HAD_SAME_PROBLEM
+      unchecked no-commit: HAS_NO_COMMIT OLD_HAD_NO_COMMIT
+      stopped no-commit: HAS_INEXACT_COMMIT COMMIT_HAS_OTHER_VERSION NO_FILE_IS_UNEXPLAINED OLD_HAD_NO_COMMIT
       passed commit: HAS_INEXACT_COMMIT NO_FILE_IS_UNEXPLAINED
       stopped no-commit: HAS_INEXACT_COMMIT
-      stopped doubtful-commit: HAS_DOUBTFUL_COMMIT NO_FILE_IS_UNEXPLAINED OLD_HAD_SAME_PROBLEM
+      stopped doubtful-commit: HAS_DOUBTFUL_COMMIT NO_FILE_IS_UNEXPLAINED OLD_HAD_NO_COMMIT
       stopped older-commit: HAS_OLDER_COMMIT NO_FILE_IS_UNCHECKED
       passed commit: HAS_COMMIT
       unchecked missing-file: HAS_NO_FILE HAS_PUBLISHED_MACHINE_CODE
