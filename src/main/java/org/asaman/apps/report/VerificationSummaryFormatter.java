@@ -322,6 +322,10 @@ record VerificationSummaryFormatter(
     if (run.coverage().hasVerifiedNothing()) {
       outputHints.add(
           Hint.of("to verify other wheels, pass `--python`, `--all-groups` or `--all-extras`"));
+      if (hasCause(VerificationResultCause.NO_WHEEL)) {
+        outputHints.add(
+            Hint.command("to build and check the wheels yourself, run", "asaman", "sync"));
+      }
     }
   }
 

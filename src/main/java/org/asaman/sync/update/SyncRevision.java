@@ -75,7 +75,7 @@ public final class SyncRevision {
     if (!ProjectRootFinder.isInRepository(input.resolveSibling(""))) {
       return Optional.empty();
     }
-    // If git fails or is missing, the project must not pass for one without a history.
+    // If git is killed or missing, the project must not pass for one without a history.
     return FileAccessTracker.runUntracked(() ->
         ExceptionTranslator.tryGetUnlessTransient(() -> {
           LocalGitRevision head =
