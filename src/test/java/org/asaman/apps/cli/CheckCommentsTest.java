@@ -141,6 +141,22 @@ final class CheckCommentsTest {
   }
 
   @Test
+  void acceptingAStopDuringAnOutageLeavesThePostponedCheckInForce() throws Exception {
+    project.start();
+    project.lock(
+        demo.release("1.1")
+            .append("module.py", "import os\nos.system('true')\n")
+            .commitTo(REAL)
+            .withMarker()
+            .upload());
+    demo.setHostAnswers(false);
+    assertExitCode(0, project.sync("--accept", "--reason", "harmless"), "added 1 accepted finding");
+
+    demo.setHostAnswers(true);
+    assertExitCode(1, project.sync(), FOUND);
+  }
+
+  @Test
   void pullRequestCannotEditOrDropAPendingComment() throws Exception {
     project.start();
     project.lock(demo.publish("1.1"));

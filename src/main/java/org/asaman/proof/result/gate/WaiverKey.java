@@ -29,6 +29,12 @@ public record WaiverKey(
     Optional<AcceptedFinding.LockedRelease> release,
     Set<VerificationResultLabel> results,
     String sha256) {
+  /// Returns a key with which the user accepts only this stop, and not the whole update.
+  public WaiverKey withoutRelease() {
+    return new WaiverKey(
+        check, subject, distributionFilename, finding, Optional.empty(), results, sha256);
+  }
+
   /// Returns true if the file has this hash, as today's or an older asaman version computes it.
   boolean hasContent(String hash) {
     return finding

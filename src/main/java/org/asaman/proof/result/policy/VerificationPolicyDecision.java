@@ -138,10 +138,19 @@ public record VerificationPolicyDecision<O extends VerificationCheckResult>(
 
   /// Returns the stops that `--accept` offers. It offers none beside a failure that it cannot
   /// accept, because the findings may then be incomplete.
+  ///
+  /// While the comparison with the commit is postponed, it offers each stop alone. An entry for the
+  /// whole release would also cover what that comparison finds later.
   public List<WaiverKey> acceptable() {
     List<Verdict> failures = verdicts.stream().filter(Verdict::fails).toList();
+    boolean isPostponed =
+        verdicts.stream().anyMatch(verdict -> verdict.observation().has(Fact.CHECK_IS_POSTPONED));
     return failures.stream().allMatch(Verdict::canBeAccepted)
-        ? failures.stream().map(verdict -> verdict.key().orElseThrow()).distinct().toList()
+        ? failures.stream()
+            .map(verdict -> verdict.key().orElseThrow())
+            .map(key -> isPostponed ? key.withoutRelease() : key)
+            .distinct()
+            .toList()
         : List.of();
   }
 }
