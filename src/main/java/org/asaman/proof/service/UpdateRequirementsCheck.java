@@ -128,13 +128,21 @@ record UpdateRequirementsCheck(
     parsed.requirements().stream()
         .flatMap(requirements -> requirements.constraints().stream())
         .forEach(line -> line.project().ifPresent(undetermined::add));
-    boolean hasUnknownRequirements =
-        dependencies.size() < lines.size()
-            || updates.values().stream()
-                .anyMatch(update -> update.origin() == PackageUpdate.WheelOrigin.UNBUILT);
+    // An uploader must not gain that doubt by publishing only an sdist. So an updated package
+    // raises it only if its old release was built too, and a new sdist vouches for no new sdist.
+    Set<Release> newSdists = new HashSet<>();
+    Set<Release> rebuiltSdists = new HashSet<>();
+    updates.forEach((release, update) -> {
+      if (update.origin() == PackageUpdate.WheelOrigin.UNBUILT
+          && update.history().trustsOldSdist()) {
+        (update.history().replaced().isEmpty() ? newSdists : rebuiltSdists).add(release);
+      }
+    });
     listPins(lines)
         .filter(release ->
-            hasUnknownRequirements
+            dependencies.size() < lines.size()
+                || !rebuiltSdists.isEmpty()
+                || (!newSdists.isEmpty() && !newSdists.contains(release))
                 || targets.resolvedInputs().otherPlatformReleases().contains(release))
         .forEach(release -> undetermined.add(release.name()));
     return new HiddenRequirementFinder(

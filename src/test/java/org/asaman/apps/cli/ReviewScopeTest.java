@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -389,6 +390,34 @@ class ReviewScopeTest extends ReviewTestBase {
     writePyproject("", "", "kept[a]");
 
     assertExitCode(1, runReview(), "stopped    stray", "2 updates: 1 unchecked, 1 stopped");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tool", "stray"})
+  void stopsANewPackageThatNothingRequiresBesideAnSdist(String nameOfSdist) throws Exception {
+    lockWithUv("", "", publish(main, "tool", "1.0"));
+    project.commit();
+    Path sdist = new SdistBuilder(nameOfSdist, "1.1").write(directory);
+    String fileName = sdist.getFileName().toString();
+    FakeIndex _ = main.add(nameOfSdist, fileName, Files.readAllBytes(sdist));
+    // The other index keeps the wheel that the sdist stands in for away from the review.
+    String entries =
+        publish(nameOfSdist.equals("tool") ? company : main, "tool", "1.1")
+                .uvEntry("dependencies = [{ name = 'stray' }]")
+            + publish(nameOfSdist.equals("stray") ? company : main, "stray", "1.1").uvEntry("");
+    String sdistLine =
+        "sdist = { url = '%s', hash = '%s' }"
+            .formatted(main.url("/files/" + fileName), TestWheelWriter.hash(sdist));
+    write(
+        "uv.lock",
+        uvLock(
+            "{ name = 'tool' }",
+            "{ name = 'tool' }",
+            entries
+                .replace(url(company), url(main))
+                .replaceFirst("wheels = .*/" + nameOfSdist + "-1.1-.*", sdistLine)));
+
+    assertExitCode(1, runReview(), "stopped    stray", "neither your project nor a wheel");
   }
 
   @Test
