@@ -2,10 +2,13 @@ package org.asaman.sync;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
@@ -13,11 +16,16 @@ import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.BundleCheck;
+import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
@@ -61,6 +69,7 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
     for (SyncTarget target : project.targets()) {
       files.putAll(fetchInputs(plan, target, planner));
     }
+    requireListedTools(plan, planner);
     OfflineBundle.write(
         output,
         project.committedLock().orElseThrow(),
@@ -68,6 +77,29 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
         project.request().build().settings().epoch(),
         engine.store());
     return files;
+  }
+
+  /// Throws unless the index lists each pinned build dependency, or the user has accepted that it
+  /// does not. An offline verification cannot ask, so the bundle's hash must vouch for the pins.
+  private static void requireListedTools(SyncPlan plan, BuildPlanner planner)
+      throws InterruptedException {
+    Path settings = ProjectDependencyFiles.settingsLookupPath(plan.request().input());
+    VerificationPolicy policy =
+        VerificationPolicy.of(
+            Optional.empty(), UnixFileOwnership.readVerifyConfig(settings).verify());
+    WithdrawnReleaseCheck.Result pins =
+        new WithdrawnReleaseCheck(plan, _ -> false, policy, planner.listener())
+            .run(plan.wheels(), plan.project().indexesOfBuilds(planner));
+    Optional<WheelVerificationResult> stop =
+        Stream.concat(
+                pins.errors().stream(),
+                plan.wheels().stream().flatMap(planned -> pins.findUnlistedTools(planned).stream()))
+            .filter(result -> policy.evaluate(result).fails())
+            .findFirst();
+    if (stop.isPresent()) {
+      throw AsamanException.badFile(
+          plan.request().lockFile(), stop.get().wheelComparison().explanation().orElseThrow());
+    }
   }
 
   private static void warnOfLocalTools(SyncPlan plan, ProgressListener listener) {

@@ -42,6 +42,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
 
 /// Asks the index whether a locked package or build dependency was quarantined, deleted or yanked.
 /// A sync asks about its new wheels. `asaman verify wheels` asks about all, even those that
@@ -101,7 +102,10 @@ public final class WithdrawnReleaseCheck {
       Stream<String> hashes =
           pin.files().stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
       return WheelVerificationResult.ofFault(
-          pin.planned().chosenWheel().id(),
+          pin.planned()
+              .wheel()
+              .map(WheelFile::id)
+              .orElseGet(() -> DistributionFileId.of(pin.planned().lockedRelease())),
           Fact.IS_WITHDRAWN,
           new AcceptedFinding.Cause(
               "unlisted-build-dependency", tool.toString(), BuiltWheelCheck.hash(hashes)),

@@ -106,11 +106,16 @@ final class VerifyWithdrawnReleasesTest {
     String stop = "does not list the locked build dependency tool 1.1";
     assertExitCode(1, fixture.verify("--since", "HEAD"), stop);
     assertExitCode(1, fixture.verify(), stop);
+    assertExitCode(
+        2,
+        fixture.buildFixture.run("bundle", fixture.projectDir.toString(), "-o", fixture.bundle()),
+        stop);
 
     fixture.runShell("git checkout -q wheels " + SyncedProjectFixture.VERIFIED_REQUIREMENTS);
     assertExitCode(1, fixture.sync(), stop, "asaman sync --upgrade tool");
     assertExitCode(0, fixture.sync("--accept", "--reason=test"));
     assertExitCode(0, fixture.verify("--since", "HEAD"));
+    fixture.addToBundle();
   }
 
   @Test
