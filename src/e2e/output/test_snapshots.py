@@ -155,7 +155,7 @@ def test_snapshots_of_build_lock_and_bundle_commands(project, index, snapshot):
     snapshot("build/old-form", "asaman -r requirements.txt")
     snapshot("generate/first", "asaman-generate")
     snapshot("lock/first", "asaman lock")
-    snapshot("bundle/first", "asaman bundle", masks={r"(?<=^hash: sha256:)\w+": "[HASH]"})
+    snapshot("bundle/first", "asaman bundle")
     snapshot("build/from-bundle", "asaman build --bundle bundle.tar -o offline --cache-dir ../empty")
     # `asaman stress` truncates the wheel's name to make room for the elapsed time. The time varies, so the snapshot masks the name.
     snapshot("stress/reproducible", "asaman stress requirements.txt --vary caller", masks={r"\.\.\.\S*(?=-none-any)": "[...]", "WHEEL +": "WHEEL  "})

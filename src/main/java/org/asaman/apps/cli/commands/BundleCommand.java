@@ -119,11 +119,12 @@ public final class BundleCommand extends AbstractCliCommand {
             WheelRepairOptions.readPlatSetting(inputOptions.requirementsFiles.getFirst()),
             RemoteServerOptions.NONE);
     adaptHintsToProject(request);
+    boolean isWholeProject = project.isPresent() && !hasSelectingOption();
     SortedMap<String, Digest> digestsByPath =
         runWithBuildService(
             commonOptions,
             (service, progress) ->
-                project.isEmpty() || hasSelectingOption()
+                !isWholeProject
                     ? service.bundle(request, bundleFile, progress)
                     : new ProjectBundle(service, progress)
                         .write(
@@ -135,7 +136,10 @@ public final class BundleCommand extends AbstractCliCommand {
       String fileCount = ProblemFormatter.pluralize(digestsByPath.size(), "file");
       console.printLine(
           String.format(Locale.ROOT, "%s: %s, %.1f MB", bundleFile, fileCount, megabytes));
-      console.printLine("hash: " + FileHasher.hashFile(bundleFile, List.of("sha256")).getFirst());
+      // The hash vouches for the pins, which are checked with the index only for a whole project.
+      if (isWholeProject) {
+        console.printLine("hash: " + FileHasher.hashFile(bundleFile, List.of("sha256")).getFirst());
+      }
     }
     return ExitCode.OK;
   }

@@ -244,9 +244,11 @@ final class PreviousFiles {
   private static boolean allowsEdits(VerificationFinding oldFinding, VerificationFinding finding) {
     List<String> oldEdits = listEdits(oldFinding);
     List<String> edits = listEdits(finding);
+    // A finding shortens a long line, whose rest could then change unseen.
+    boolean isComplete = !edits.isEmpty() && edits.stream().noneMatch(line -> line.contains("…"));
     return oldEdits.isEmpty()
         || oldEdits.size() > MAX_STAMPED_LINES
-        || (!edits.isEmpty() && edits.size() <= oldEdits.size() && oldEdits.containsAll(edits));
+        || (isComplete && edits.size() <= oldEdits.size() && oldEdits.containsAll(edits));
   }
 
   /// Returns the changed lines of a committed text file, without their numbers.

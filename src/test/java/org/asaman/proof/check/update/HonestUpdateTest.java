@@ -188,6 +188,13 @@ final class HonestUpdateTest {
     assertThat(check(stamped("1.3", "A = 42\nA = 43\n"), old)).isEqualTo("stopped: pkg/a.py");
   }
 
+  @Test
+  void oldStampExcusesNoChangeAtTheEndOfALongLine() throws Exception {
+    String start = "A = 42\nB = '" + "x".repeat(500);
+    Upload old = stamped("1.0", start + "a'\n").upload();
+    assertThat(check(stamped("1.1", start + "z'\n"), old)).isEqualTo("stopped: pkg/a.py");
+  }
+
   private Upload untaggedWithTable(String version) throws Exception {
     return addToBoth(commitUntagged(packaged(version)), "pkg/table.py", "A = " + version + "\n");
   }
