@@ -90,7 +90,7 @@ def test_only_build_rules_4_keep_order_of_file_times_and_isolate_hooks(project, 
         "fix.patch": "--- a/patched\n+++ b/patched\n@@ -1 +1 @@\n-old\n+new\n",
         "requirements.txt": "./demo-1.0.tar.gz\n",
         "asaman.toml": f'no-hash = true\n[sync."requirements.txt"]\npython = ["3.11"]\nbuild-rules = {rules}\n'
-        '[packages.demo]\npatches = ["fix.patch"]\n',
+        '[packages.demo]\npatches = [{ path = "fix.patch", allow-unused = ["patched"] }]\n',
     })
     project.run("cd demo-1.0; echo old > patched; touch -d 2020-01-01 patched; touch -d 2021-01-01 source; touch -d 2199-01-01 bundle")
     project.run("tar czf demo-1.0.tar.gz demo-1.0")
