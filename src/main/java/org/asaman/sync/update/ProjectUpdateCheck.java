@@ -125,6 +125,7 @@ public record ProjectUpdateCheck(
         history
             .replaced()
             .flatMap(old -> indexChanges.find(planned, old))
+            .filter(_ -> !baseline.wasLockedAtFirstSync(planned))
             .ifPresent(change -> moves.put(release, change));
         updates.add(
             new PackageUpdate(

@@ -294,6 +294,12 @@ public final class UpdateBaseline {
         && firstPins.contains(planned);
   }
 
+  /// Returns true if the application's lock had this wheel's sdist or published file at the
+  /// project's first sync, as for an extra that takes a package from a second index.
+  boolean wasLockedAtFirstSync(PlannedWheel planned) {
+    return firstPins.contains(planned);
+  }
+
   /// Returns true if the project's first sync accepted `old` without an update check, and
   /// `planned`, a wheel of the same release, may skip the check too. It may not if `old` was a
   /// published wheel and `planned` is built from the sdist.

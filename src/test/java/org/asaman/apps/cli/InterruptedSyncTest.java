@@ -37,7 +37,11 @@ final class InterruptedSyncTest {
   void recoversWhenKilledWhileSwitchingToPublishedWheel() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       String settings = fixture.read("asaman.toml");
-      fixture.write("asaman.toml", settings.replace("\"closed\"", "\"closed\", \"demo\""));
+      // The published wheel of demo differs from its sdist.
+      fixture.write(
+          "asaman.toml",
+          settings.replace("\"closed\"", "\"closed\", \"demo\"")
+              + "[verify]\nallow = [{ package = 'demo==1.0', result = 'differs', reason = 'test' }]\n");
       assertRecoversAfterEachStep(
           fixture,
           List.of(

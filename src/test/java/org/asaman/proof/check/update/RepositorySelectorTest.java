@@ -368,7 +368,7 @@ final class RepositorySelectorTest {
             commented(old, "", RepositoryEvidence.NONE, old.wheel))) {
       assertThat(check(unnamed, history)).isEqualTo(HAS_MARKER);
       assertThat(check(copied, history)).isEqualTo(MOVED);
-      assertThat(check(silent, history)).isEqualTo(MOVED);
+      assertThat(check(silent, history)).isEqualTo(MOVED + " unreachable");
     }
     assertThat(
             check(
@@ -378,7 +378,7 @@ final class RepositorySelectorTest {
         .startsWith(MOVED);
     assertThat(check(unnamed, locked(old))).isEqualTo("stopped: no-repository");
     assertThat(check(copied, locked(old))).isEqualTo("stopped: new-repository");
-    assertThat(check(silent, locked(old))).isEqualTo("stopped: new-repository");
+    assertThat(check(silent, locked(old))).isEqualTo("stopped: new-repository unreachable");
     assertThat(check(unnamed, commented(old, "", RepositoryEvidence.IN_COMMENT)))
         .isEqualTo("unchecked: no-repository");
   }
