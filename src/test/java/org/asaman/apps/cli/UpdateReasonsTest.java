@@ -160,7 +160,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
             .withWheelFile("pkg/page.html", "<p>{{ b }}</p>")
             .withWheelFile("pkg/run.sh", "b\n")
             .withWheelFile("demo-1.1.data/scripts/tool", "b\n")
-            .requiring("marker");
+            .requiring("marker; extra == 'more'");
     assertThat(review(update, "stopped"))
         .filteredOn(file -> file.endsWith(" unexplained"))
         .hasSize(11);
