@@ -254,4 +254,5 @@ def test_review_starts_at_root_of_project_around_working_directory(project, priv
 
     # Without a lock or settings, web is a part of the outer project. The updates stop, as their old releases are recent and have no hashes.
     project.at("web/src").run("asaman review", "3 updates", code=1)
-    project.at("api/src").run("asaman review", "publicb", "1 update:", "not reviewed: ../../web/requirements.txt: it belongs to another project", code=1)
+    project.at("api/src").run(
+        "asaman review", "publicb", "1 update:", "not reviewed: ../../web/requirements.txt: it belongs to another project", code=1)
