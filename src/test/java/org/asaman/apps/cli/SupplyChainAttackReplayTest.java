@@ -36,6 +36,10 @@ final class SupplyChainAttackReplayTest {
 
   private void assertOnlyRepositoryCheckFails(String... expectedMessages) throws IOException {
     fixture.verifyExpectingExitCode(0, "--quick");
+    assertRepositoryCheckFails(expectedMessages);
+  }
+
+  private void assertRepositoryCheckFails(String... expectedMessages) throws IOException {
     assertThat(fixture.verifyExpectingExitCode(1, "--quick", "--repository"))
         .contains(expectedMessages);
     assertThat(fixture.readResultField("/repository/result")).isEqualTo("differs");
@@ -93,7 +97,8 @@ final class SupplyChainAttackReplayTest {
                 ? "Requires-Dist: added-marker\n"
                 : "dependencies = ['added-marker']\n"));
     fixture.releaseFixture.publish(List.of(fixture.releaseFixture.createSdist(release)));
-    assertOnlyRepositoryCheckFails(file, "added-marker");
+    assertThat(fixture.verifyExpectingExitCode(1, "--quick")).contains("no wheel was verified");
+    assertRepositoryCheckFails(file, "added-marker");
   }
 
   @Test

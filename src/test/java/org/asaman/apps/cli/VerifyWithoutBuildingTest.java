@@ -144,12 +144,18 @@ final class VerifyWithoutBuildingTest {
         fixture.createWheel("1.0-cp39-cp39-win_amd64", SinglePackageIndexFixture.TAMPERED_MODULE);
     List<IndexFile> wheels = List.of(pureWheel, windowsWheel);
     String marker = "os_name == 'nt' and python_version < '3.10'";
+    Path unconditional = publishAndPin(fixture.sdist, pureWheel, windowsWheel);
     for (Path file :
         List.of(
-            publishAndPin(fixture.sdist, pureWheel, windowsWheel),
+            unconditional,
             fixture.writeRequirements("tool==1.0; " + marker, wheels),
             fixture.writeUvLock(wheels, "", marker))) {
-      verifyExpectingExitCode(0, file, "--quick");
+      if (file.equals(unconditional)) {
+        verifyExpectingExitCode(0, file, "--quick");
+      } else {
+        assertThat(verifyExpectingExitCode(1, file, "--quick").out())
+            .contains("no wheel was verified");
+      }
       verifyExpectingExitCode(1, file, "--quick", "--all-platforms");
       assertThat(readResultFields("/contents/result")).containsExactly("unexplained", "traced");
     }
@@ -164,8 +170,11 @@ final class VerifyWithoutBuildingTest {
                 .out())
         .contains("1 package unchanged")
         .doesNotContain("markers");
-    verifyExpectingExitCode(
-        0, fixture.writeUvLock(wheels, "docs", marker), "--quick", "--all-platforms");
+    assertThat(
+            verifyExpectingExitCode(
+                    1, fixture.writeUvLock(wheels, "docs", marker), "--quick", "--all-platforms")
+                .out())
+        .contains("no wheel was verified");
     verifyExpectingExitCode(1, fixture.writeRequirements("tool==1.0", wheels), "--all-platforms");
     assertThat(readResultFields("/tries").stream().map("0"::equals)).containsExactly(true, false);
   }
