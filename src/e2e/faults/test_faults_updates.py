@@ -161,7 +161,8 @@ class Lab:
             assert (command, fault) == ("sync", "host"), case
             assert "# unchecked: demo 1.1 reason=unreachable" in self.folder.read("project/verified-requirements.txt"), case
         if fault in ("disk", "git") and command != "serve":
-            assert MARKER in output or ("No space left" if fault == "disk" else "git") in output, case
+            causes = ["No space left", "free disk space"] if fault == "disk" else ["git"]
+            assert any(text in output for text in [MARKER, *causes]), case
             assert "unreachable" not in output and "could not be read" not in output, case
 
 

@@ -61,6 +61,7 @@ public record GitRunner(
       Pattern.compile(
           "(?m)(?:^(?:fatal|error): |^/).*?("
               + MachineSetupException.EXHAUSTED_REGEX
+              + "|failed to write new configuration file"
               + "|Out of diskspace|Out of memory|Read-only file system|\\S+ died of signal \\d+)");
 
   /// The git subcommands that asaman may run. With their default options, none of them runs git's
