@@ -38,7 +38,7 @@ final class UpdatedFilesFormatter {
       case MACHINE_CODE, MACHINE_CODE_SOURCE, UNREAD_WHEEL -> "machine code";
       case UNREADABLE_MODULE -> ProblemFormatter.pluralize(fileCount, "unreadable module");
 
-      case GENERATED -> ProblemFormatter.pluralize(fileCount, "generated file");
+      case GENERATED, NEW_GENERATED -> ProblemFormatter.pluralize(fileCount, "generated file");
       case PATTERN -> ProblemFormatter.pluralize(fileCount, "allowed file");
       default -> "no matching commit";
     };
@@ -99,7 +99,7 @@ final class UpdatedFilesFormatter {
       case MACHINE_CODE_SOURCE -> "not from the commit, in the source of unchecked machine code";
       case UNREADABLE_MODULE -> "the tripwire could not read it or follow it to its end";
       case GENERATED -> "generated in the old release too, and can do nothing new";
-
+      case NEW_GENERATED -> "new data or assets among generated files of that kind";
       case PATTERN -> "covered by your pattern or `allow` entry";
 
       case ACCEPTED -> "you have accepted it";

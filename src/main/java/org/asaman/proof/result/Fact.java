@@ -48,7 +48,6 @@ public enum Fact {
   IN_UNREAD_SUBMODULE,
   /// The file is in the sdist, and the wheel has a copy of it, which gets a verdict of its own.
   IS_COPIED_TO_WHEEL,
-
   /// The file is in the sdist, and is neither part of a package nor a build script or compiler
   /// input.
   UNUSED_SDIST_FILE,
@@ -74,6 +73,9 @@ public enum Fact {
   /// The file is data of the same kind as in the old release, or a module that uses no import,
   /// builtin or attribute that its old version did not use.
   CAN_DO_NOTHING_NEW,
+  /// The file is new data or a new asset, in a directory where the old release had generated files
+  /// of the same kind.
+  LIKE_GENERATED_FILES,
 
   // The code host of a release.
   /// The code host did not answer, even after retries.

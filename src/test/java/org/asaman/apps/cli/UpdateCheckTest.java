@@ -76,10 +76,16 @@ final class UpdateCheckTest {
             "client.so"),
         new Update("a first bundle", NONE, NONE, Map.of("src/demo/static/app.js", "1"), "app.js"),
         new Update(
-            "a bundle with a new name",
+            "a module among bundles",
             NONE,
             Map.of("src/demo/static/a.js", "1"),
-            Map.of("src/demo/static/b.js", "2"),
+            Map.of("src/demo/static/b.py", MARKER),
+            "b.py"),
+        new Update(
+            "a bundle in another place",
+            NONE,
+            Map.of("src/demo/static/a.js", "1"),
+            Map.of("src/demo/other/b.js", "2"),
             "b.js"));
   }
 
@@ -125,10 +131,10 @@ final class UpdateCheckTest {
             compared),
         new Update("a C test", C_SOURCE, NONE, Map.of("tests/check.c", "int a;\n"), compared),
         new Update(
-            "a changed bundle",
+            "a new bundle",
             NONE,
-            Map.of("src/demo/static/a.js", "1"),
-            Map.of("src/demo/static/a.js", "2"),
+            Map.of("src/demo/static/1f/a.js", "1"),
+            Map.of("src/demo/static/9c/b.js", "2"),
             "1 generated file"));
   }
 

@@ -108,19 +108,24 @@ final class UpdateReasonsTest extends ReviewTestBase {
   void leavesGeneratedFilesUncheckedUnlessStrictOrAccepted() throws Exception {
     start(generate(commitPackage("1.0"), "A = re.compile('a')\n", "ing\n"));
 
-    Upload update = generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n");
+    Upload update =
+        generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n")
+            .withWheelFile("pkg/data/more.txt", "s\n");
     assertThat(review(update, "unchecked"))
-        .contains("pkg/stem.py generated", "pkg/data/words.txt generated");
+        .contains(
+            "pkg/stem.py generated",
+            "pkg/data/words.txt generated",
+            "pkg/data/more.txt new-generated");
     assertThat(row.path("unchecked").asString()).isEqualTo("generated");
     assertExitCode(
-        0, runReview("-v"), "2 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
+        0, runReview("-v"), "3 generated files", "unchecked, generated: 2 files", "pkg/stem.py");
     assertExitCode(1, runReview("--strict"), "pkg/stem.py is not in the commit");
 
     String pattern =
         "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/**'\n";
     project.write("asaman-accepted.toml", pattern);
     assertThat(review("unchecked")).contains("pkg/stem.py pattern");
-    assertExitCode(0, runReview("--strict"), "2 allowed files");
+    assertExitCode(0, runReview("--strict"), "3 allowed files");
 
     Files.delete(project.app.resolve("asaman-accepted.toml"));
     assertExitCode(0, runReview("--strict", "--accept", "--reason", "read"));

@@ -403,7 +403,7 @@ final class UpdatedFilesTest {
         "own.css",
         "a.pyi",
         "a.txt");
-    assertPasses(Map.of("src/demo/static/a.css", "b{top:0}"));
+    assertPasses(Map.of("src/demo/static/b.css", "b{top:0}"));
   }
 
   @Test

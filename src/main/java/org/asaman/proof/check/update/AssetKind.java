@@ -154,7 +154,8 @@ enum AssetKind {
   }
 
   /// Whether a file of this kind can do everything that one of kind `other` can. For example, an
-  /// update may turn an SVG image with a script into one without, but not the reverse.
+  /// update may add an image to a directory of generated scripts, but not a script to a directory
+  /// of images.
   boolean covers(AssetKind other) {
     return this == other
         || switch (this) {

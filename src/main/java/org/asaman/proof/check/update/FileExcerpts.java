@@ -11,7 +11,6 @@ import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.FileTable;
-import org.asaman.proof.result.gate.Reason;
 
 /// Adds source excerpts to the files of an update that a report may quote.
 ///
@@ -37,7 +36,7 @@ record FileExcerpts(PackageUpdate update, FileTracer tracer) {
   /// Returns a minor finding for each generated file, so that reports can name it.
   List<VerificationFinding> listNotes(List<Observation> files) {
     return attach(
-            files.stream().filter(file -> FileTable.findRow(file).reason() == Reason.GENERATED),
+            files.stream().filter(file -> FileTable.findRow(file).reason().isGenerated()),
             VerificationFinding::asMinor)
         .distinct()
         .toList();

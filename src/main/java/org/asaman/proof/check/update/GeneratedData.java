@@ -1,9 +1,18 @@
 package org.asaman.proof.check.update;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.FilenameUtils;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PickleReader;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
@@ -12,12 +21,17 @@ import org.asaman.proof.check.tripwire.ModuleNames;
 import org.asaman.proof.compare.filetree.FileTree;
 
 /// The generated files of a release, such as lookup tables, JavaScript bundles and type stubs. Such
-/// files change in every release, so an update may change one, as long as it stays of the same
-/// kind.
+/// files change in every release, so an update may add or change files of the same kinds.
 ///
 /// This class's heuristics catch only careless attacks, so a file that they allow is `unchecked`,
 /// not `passed`.
-final class GeneratedData {
+///
+/// @param installed all files of the release
+/// @param kinds the kind of each generated file, by path. A file counts as generated if the
+///   release's commit lacks it
+/// @param pickleGlobals the classes and functions that the generated pickles load
+record GeneratedData(
+    FileTree installed, SortedMap<String, Optional<AssetKind>> kinds, Set<String> pickleGlobals) {
   private static final Pattern WEB_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(([cm]?js|css|svg|html)(\\.(map|gz|br|LICENSE\\.txt))?|png|jpe?g|gif|ico|webp|avif|woff2?|[ot]tf|eot|wasm|webmanifest)");
@@ -29,7 +43,17 @@ final class GeneratedData {
   /// Matches the start of a template tag, whose content a template engine may run as Python code.
   private static final Pattern TEMPLATE_PATTERN = Pattern.compile("\\{[{%]|<%|\\$\\{");
 
-  private GeneratedData() {}
+  static GeneratedData of(FileTree installed, Stream<String> generatedPaths) {
+    SortedMap<String, Optional<AssetKind>> kinds = new TreeMap<>();
+    generatedPaths.forEach(path -> kinds.put(path, findKind(installed, path)));
+    return new GeneratedData(
+        installed,
+        kinds,
+        kinds.entrySet().stream()
+            .filter(file -> file.getValue().equals(Optional.of(AssetKind.PICKLE)))
+            .flatMap(file -> listGlobals(installed, file.getKey()).stream())
+            .collect(Collectors.toSet()));
+  }
 
   /// Whether a generated file has gained no ability since the old release. A module must use no new
   /// import, builtin or attribute. Any other file must be of the same kind or a weaker one, and a
@@ -90,5 +114,35 @@ final class GeneratedData {
   private static boolean isScript(String path) {
     return path.startsWith(InstalledLayout.SCRIPTS)
         || InstalledLayout.isInEnvironmentDirectory(path, "bin");
+  }
+
+  /// Whether the old release had generated files of the same kind as `path` in the same directory.
+  /// A data file must also have the same extension. For a file in a new directory, such as
+  /// `static/3f9a1c/`, this looks in the nearest parent directory that the old release had.
+  boolean covers(FileTree update, String path) {
+    Optional<AssetKind> kind =
+        findKind(update, path)
+            .filter(found ->
+                found != AssetKind.PICKLE || pickleGlobals.containsAll(listGlobals(update, path)));
+    boolean isAsset = isAsset(update, path);
+    String directory = ArchiveMemberPaths.parentDirectory(path);
+    String place =
+        ArchiveMemberPaths.ancestorDirectories(path).stream()
+            .filter(installed::hasDirectory)
+            .max(Comparator.comparingInt(String::length))
+            .orElse("");
+    List<String> similarPaths =
+        kinds.subMap(place, place + Character.MAX_VALUE).entrySet().stream()
+            .filter(old ->
+                isAsset
+                    || FilenameUtils.isExtension(old.getKey(), FilenameUtils.getExtension(path)))
+            .filter(
+                old -> old.getValue().flatMap(oldKind -> kind.filter(oldKind::covers)).isPresent())
+            .map(Map.Entry::getKey)
+            .toList();
+    return (!place.isEmpty() || directory.isEmpty())
+        && (similarPaths.stream().map(ArchiveMemberPaths::parentDirectory).anyMatch(place::equals)
+            || (!similarPaths.isEmpty()
+                && kinds.keySet().containsAll(installed.pathsUnder(place))));
   }
 }

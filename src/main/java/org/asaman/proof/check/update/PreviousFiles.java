@@ -36,6 +36,7 @@ final class PreviousFiles {
   private final Supplier<Optional<FileTracer>> beforeOld;
   private final Supplier<Boolean> hasSameCompilerInputs = new Lazy<>(this::compareCompilerInputs);
   private final Supplier<Set<String>> oldOmissions = new Lazy<>(this::listOldOmissions);
+  private Optional<GeneratedData> generatedData = Optional.empty();
 
   /// @param tracerOf returns the wheel or sdist of an earlier release; empty if it was deleted from
   ///   the index, or was never checked
@@ -77,9 +78,13 @@ final class PreviousFiles {
     }
     if (findOldGenerated(path).filter(oldFinding -> allowsEdits(oldFinding, finding)).isPresent()) {
       facts.add(Fact.WAS_GENERATED);
-      Fact.CAN_DO_NOTHING_NEW.addIf(
-          GeneratedData.canDoNothingNew(current.installed, old().orElseThrow().installed, path),
-          facts);
+      if (GeneratedData.canDoNothingNew(current.installed, old().orElseThrow().installed, path)) {
+        facts.add(Fact.CAN_DO_NOTHING_NEW);
+        return facts;
+      }
+    }
+    if (!finding.existsInReference() && generatedData().covers(current.installed, path)) {
+      facts.add(Fact.LIKE_GENERATED_FILES);
     }
     return facts;
   }
@@ -263,6 +268,21 @@ final class PreviousFiles {
         .toList();
   }
 
+  private GeneratedData generatedData() {
+    if (generatedData.isEmpty()) {
+      FileTracer before = old().orElseThrow();
+      generatedData =
+          Optional.of(
+              GeneratedData.of(
+                  before.installed,
+                  before.findDifferences().values().stream()
+                      .filter(finding -> !finding.existsInReference())
+                      .flatMap(finding -> before.findInstalledPath(finding.path()).stream())
+                      .filter(path -> findOldGenerated(path).isPresent())));
+    }
+    return generatedData.orElseThrow();
+  }
+
   /// Builds the old release's source. An old file that the build reproduces is then explained, so
   /// it does not count as generated.
   void buildOldSource() throws InterruptedException {
@@ -276,5 +296,6 @@ final class PreviousFiles {
         && before.installed.paths().stream().noneMatch(before.installed::isMachineCode)) {
       before.buildSource();
     }
+    generatedData = Optional.empty();
   }
 }

@@ -97,7 +97,7 @@ final class UpdateEvidence {
   /// Whether the file is generated code or data that a build might explain. Excludes type stubs and
   /// web assets, because a build that runs npm takes minutes to fail without a network.
   private boolean isGeneratedCodeOrData(Observation file) {
-    return FileTable.findRow(file).reason() == Reason.GENERATED
+    return FileTable.findRow(file).reason().isGenerated()
         && tracer
             .findInstalledPath(file.path())
             .filter(path -> GeneratedData.isAsset(tracer.installed, path))

@@ -12,6 +12,7 @@ import static org.asaman.proof.result.Fact.HAS_NO_EFFECT;
 import static org.asaman.proof.result.Fact.HIDES_MODULE;
 import static org.asaman.proof.result.Fact.IN_UNREAD_SUBMODULE;
 import static org.asaman.proof.result.Fact.IS_COPIED_TO_WHEEL;
+import static org.asaman.proof.result.Fact.LIKE_GENERATED_FILES;
 import static org.asaman.proof.result.Fact.MACHINE_CODE;
 import static org.asaman.proof.result.Fact.MEETS_RULE;
 import static org.asaman.proof.result.Fact.NEW_STARTUP_FILE;
@@ -66,11 +67,12 @@ public final class FileTable {
           unchecked(Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
 
           // The commit seems to lack the files of an unread submodule. Match them here, so that the
-          // row below does not treat them as generated.
+          // rows below do not treat them as generated.
           stop(Reason.UNREAD_SUBMODULE, IN_UNREAD_SUBMODULE),
 
           // asaman cannot check the file, but tolerates it because the old release had one like it.
-          unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED));
+          unchecked(Reason.GENERATED, WAS_GENERATED, CAN_DO_NOTHING_NEW).ifStrict(Outcome.STOPPED),
+          unchecked(Reason.NEW_GENERATED, LIKE_GENERATED_FILES).ifStrict(Outcome.STOPPED));
 
   private FileTable() {}
 

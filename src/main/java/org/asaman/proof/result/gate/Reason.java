@@ -20,6 +20,7 @@ public enum Reason {
   MACHINE_CODE_SOURCE,
   UNREADABLE_MODULE,
   GENERATED,
+  NEW_GENERATED,
   PATTERN,
   ACCEPTED,
   PATCH,
@@ -55,9 +56,14 @@ public enum Reason {
   NOTHING_VERIFIED,
   OFFLINE;
 
+  /// Returns true if the reason is that the publisher's release process generates the file.
+  public boolean isGenerated() {
+    return this == GENERATED || this == NEW_GENERATED;
+  }
+
   /// Returns true if a file with this reason can stop a run that builds the sdist, or is strict.
   public boolean mayStopAnotherRun() {
-    return this == GENERATED || this == NOT_BUILT || this == MACHINE_CODE_SOURCE;
+    return isGenerated() || this == NOT_BUILT || this == MACHINE_CODE_SOURCE;
   }
 
   @Override

@@ -7,6 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -36,6 +39,45 @@ final class GeneratedDataTest {
     }
   }
 
+  @Test
+  void coversOnlyDirectoriesThatHadTheSameKind() throws IOException {
+    Optional<AssetKind> script = Optional.of(AssetKind.SCRIPT);
+    try (WheelFileTree old =
+            createWheel(
+                "a.js",
+                "mixed/a.js",
+                "mixed/a.py",
+                "demo/a.py",
+                "demo/static/1f/a.js",
+                "images/a.png");
+        WheelFileTree update =
+            createWheel(
+                "b.js",
+                "new/b.js",
+                "mixed/b.js",
+                "demo/b.js",
+                "demo/static/9c/b.js",
+                "images/b.js")) {
+      GeneratedData assets =
+          new GeneratedData(
+              old,
+              new TreeMap<>(
+                  Map.of(
+                      "a.js",
+                      script,
+                      "mixed/a.js",
+                      script,
+                      "demo/static/1f/a.js",
+                      script,
+                      "images/a.png",
+                      Optional.of(AssetKind.MEDIA))),
+              Set.of());
+      assertThat(update.paths())
+          .filteredOn(path -> assets.covers(update, path))
+          .containsExactly("b.js", "demo/static/9c/b.js", "mixed/b.js");
+    }
+  }
+
   /// Each file contains its own path.
   private WheelFileTree createWheel(String... paths) throws IOException {
     return createWheel(Stream.of(paths).collect(Collectors.toMap(path -> path, path -> path)));
@@ -53,13 +95,25 @@ final class GeneratedDataTest {
   }
 
   @Test
-  void allowsOnlyPicklesThatLoadNothingNew() throws IOException {
+  void coversOnlyPicklesThatLoadNothingNew() throws IOException {
     String decimal = "\u0080\2cdecimal\nDecimal\n.";
     try (WheelFileTree old = createWheel(Map.of("d/a.dat", "\u0080\2K\1.", "d/b.dat", decimal));
-        WheelFileTree update = createWheel(Map.of("d/a.dat", decimal, "d/b.dat", "\u0080\2K\2."))) {
+        WheelFileTree update =
+            createWheel(
+                Map.of(
+                    "d/a.dat",
+                    decimal,
+                    "d/b.dat",
+                    "\u0080\2K\2.",
+                    "d/c.dat",
+                    "\u0080\2cos\nsystem\n."))) {
       assertThat(old.paths())
           .filteredOn(path -> GeneratedData.canDoNothingNew(update, old, path))
           .containsExactly("d/b.dat");
+      GeneratedData data = GeneratedData.of(old, old.paths().stream());
+      assertThat(update.paths())
+          .filteredOn(path -> data.covers(update, path))
+          .containsExactly("d/a.dat", "d/b.dat");
     }
   }
 }

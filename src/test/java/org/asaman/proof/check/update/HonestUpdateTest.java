@@ -318,16 +318,16 @@ final class HonestUpdateTest {
   private Upload generated(String version) throws Exception {
     return demo.release(version)
         .commitTo(REAL)
-        .withWheelFile("demo/data/a.dat", version + " rows")
+        .withWheelFile("demo/data/" + version + ".dat", "1")
         .withWheelFile("demo/index.bin", "\0");
   }
 
   @Test
-  void stopsOnlyFilesThatTheOldReleaseDidNotGenerate() throws Exception {
+  void stopsOnlyFilesOfAKindThatTheOldReleaseDidNotGenerate() throws Exception {
     Upload old = generated("1.0").upload();
 
-    assertThat(check(generated("1.1").withWheelFile("demo/data/b.dat", "1"), old))
-        .isEqualTo("stopped: demo/data/b.dat");
+    assertThat(check(generated("1.1").withWheelFile("demo/data/a.py", MARKER), old))
+        .isEqualTo("stopped: demo/data/a.py");
     Upload edited =
         demo.release("1.2").commitTo(REAL).withWheelFile("demo/index.bin", "\0").withMarker();
     assertThat(check(edited, old)).isEqualTo("stopped: module.py");

@@ -51,6 +51,7 @@ final class TableTest {
       stopped unexplained: DIFFERS BESIDE_MACHINE_CODE WAS_GENERATED
       unchecked generated: DIFFERS WAS_GENERATED CAN_DO_NOTHING_NEW
       stopped unexplained: DIFFERS CAN_DO_NOTHING_NEW
+      unchecked new-generated: DIFFERS LIKE_GENERATED_FILES
       stopped unexplained: DIFFERS
       """;
 
