@@ -167,6 +167,8 @@ public enum Fact {
   IS_UPDATE,
   /// The index does not list the locked file, or a build dependency that the build lock pins.
   IS_WITHDRAWN,
+  /// The project had the withdrawn pin before the change that this run checks.
+  IS_OLD_PIN,
   /// There is no finding whose hash an entry of `asaman-accepted.toml` could name, as for a file
   /// that could not be read.
   HAS_NOTHING_TO_ACCEPT,

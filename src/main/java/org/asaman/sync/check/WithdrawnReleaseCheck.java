@@ -48,11 +48,9 @@ import org.asaman.sync.read.WheelFile;
 /// A sync asks about its new wheels. `asaman verify wheels` asks about all, even those that
 /// `--since` skips, because this can happen at any time.
 ///
-/// A quarantined project always fails. A release that the index lacks fails if its wheel is new, or
-/// if [VerificationPolicy#rejectsUnlistedRelease] says so. A yanked release only causes a warning,
-/// because pip and uv also install a yanked version that is pinned. A yanked build dependency may
-/// fail, because nobody reviews the build lock: see
-/// [VerificationPolicy#rejectsWithdrawnBuildDependency].
+/// A quarantined project always fails. [VerificationPolicy#stopsWithdrawnPin] decides on a release
+/// that the index lacks, and on a yanked build dependency, as nobody reviews the build lock. A
+/// yanked release only causes a warning, because pip and uv also install a pinned one.
 public final class WithdrawnReleaseCheck {
   private final SyncPlan plan;
   private final Path lockFile;
@@ -245,7 +243,8 @@ public final class WithdrawnReleaseCheck {
         unlistedTools.add(release);
       }
     } else if (releaseFiles.stream().noneMatch(file -> mayBeLockedFile(pin, file))) {
-      if ((isNew.test(pin) || policy.rejectsUnlistedRelease())
+      // The check of updates counts a deletion as news, as it can mean malware.
+      if (policy.stopsWithdrawnPin(isNew.test(pin) || policy.checksUpdates())
           && !comesFromElsewhere(pin, fullIndex, projectFiles)) {
         unlistedFiles.addAll(pin.files());
       } else if (!projectFiles.isEmpty()) {
@@ -301,7 +300,7 @@ public final class WithdrawnReleaseCheck {
       return;
     }
     LockedPackage entry = pin.builtEntry().get();
-    if (isRequiredExactly(pin, entry) || !policy.rejectsWithdrawnBuildDependency(isNew.test(pin))) {
+    if (isRequiredExactly(pin, entry) || !policy.stopsWithdrawnPin(isNew.test(pin))) {
       listener.warn(yanked.asPinIn(lockFile));
       return;
     }

@@ -139,8 +139,7 @@ public final class ProjectVerifier {
     List<WheelVerificationResult> faults =
         new ArrayList<>(check.run(finished.stream().filter(trusted::isNew).toList()));
     finished.stream()
-        .filter(
-            planned -> options.policy().rejectsWithdrawnBuildDependency(trusted.mayBeNew(planned)))
+        .filter(planned -> options.policy().stopsWithdrawnPin(trusted.mayBeNew(planned)))
         .forEach(planned -> faults.addAll(pins.findUnlistedTools(planned)));
     // An accepted fault needs no line, as its wheel has a result of its own.
     errors.addAll(

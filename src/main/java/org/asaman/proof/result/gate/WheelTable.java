@@ -15,6 +15,7 @@ import static org.asaman.proof.result.Fact.IS_DISPUTED;
 import static org.asaman.proof.result.Fact.IS_JUDGED_AS_UPDATE;
 import static org.asaman.proof.result.Fact.IS_NOT_LOCKED;
 import static org.asaman.proof.result.Fact.IS_NO_RELEASE;
+import static org.asaman.proof.result.Fact.IS_OLD_PIN;
 import static org.asaman.proof.result.Fact.IS_OTHER_PROJECT;
 import static org.asaman.proof.result.Fact.IS_QUARANTINED;
 import static org.asaman.proof.result.Fact.IS_UPDATE;
@@ -71,6 +72,9 @@ public final class WheelTable {
           // The wheel may not work as the user expects.
           stop(Reason.MISSING_FILE, LACKS_PUBLISHED_FILES),
           stop(Reason.PATCH, LACKS_PATCH),
+
+          // An old pin was on the index when the user locked it.
+          unchecked(Reason.WITHDRAWN, IS_WITHDRAWN, IS_OLD_PIN).ifStrict(Outcome.STOPPED),
 
           // An `allow` entry may be older than the withdrawal, which can mean malware.
           error(Reason.WITHDRAWN, IS_WITHDRAWN, HAS_NOTHING_TO_ACCEPT),

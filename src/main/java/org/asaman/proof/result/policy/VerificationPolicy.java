@@ -1,13 +1,17 @@
 package org.asaman.proof.result.policy;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -47,19 +51,12 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             : VerificationStrictness.DEFAULT;
   }
 
-  /// Returns true if verification fails when the build lock pins a yanked or deleted build
-  /// dependency. An old pin fails only with `--strict`, because it may have been withdrawn after it
-  /// was locked.
-  ///
-  /// @param isNewPin true if the pin counts as new to the project
-  public boolean rejectsWithdrawnBuildDependency(boolean isNewPin) {
-    return isNewPin || strictness() == VerificationStrictness.STRICT;
-  }
-
-  /// Returns true if a locked release that was removed from the index fails unless the user accepts
-  /// it. The removal may mean that the index has quarantined the release as malware.
-  public boolean rejectsUnlistedRelease() {
-    return checksUpdates() || strictness() == VerificationStrictness.STRICT;
+  /// Asks the gate whether a pin stops the run if the index lacks it or has yanked it.
+  public boolean stopsWithdrawnPin(boolean isNew) {
+    Set<Fact> facts = EnumSet.of(Fact.IS_WITHDRAWN);
+    Fact.IS_OLD_PIN.addIf(!isNew, facts);
+    return Gate.decideInput(Observation.of(facts), strictness() == VerificationStrictness.STRICT)
+        .fails();
   }
 
   public boolean requiresRepository() {

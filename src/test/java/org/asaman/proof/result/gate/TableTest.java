@@ -117,6 +117,8 @@ final class TableTest {
       unchecked not-reviewed: IS_OTHER_PROJECT
       stopped missing-file: LACKS_PUBLISHED_FILES
       stopped patch: LACKS_PATCH
+      unchecked withdrawn: IS_WITHDRAWN IS_OLD_PIN
+      stopped unexplained: IS_OLD_PIN
       error withdrawn: IS_WITHDRAWN HAS_NOTHING_TO_ACCEPT
       stopped withdrawn: IS_WITHDRAWN
       stopped unreadable: HAS_NOTHING_TO_ACCEPT
