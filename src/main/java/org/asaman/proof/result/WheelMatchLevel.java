@@ -26,14 +26,14 @@ public enum WheelMatchLevel {
 
   /// Returns the match level of a rebuild, as determined by the most serious finding.
   public static WheelMatchLevel ofRebuild(
-      ByteForByteMatchStatus byteMatchStatus, List<VerificationFinding> findings) {
+      RebuildSimilarityLevel similarity, List<VerificationFinding> findings) {
     WheelMatchLevel worstLevel =
         findings.stream()
             .map(finding -> finding.category().matchLevel())
             .max(Comparator.naturalOrder())
             .orElse(REPACKED);
     return worstLevel == REPACKED
-            && byteMatchStatus != ByteForByteMatchStatus.NO
+            && similarity.compareTo(RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) <= 0
             && findings.stream().noneMatch(VerificationFinding::isMinor)
         ? MATCH
         : worstLevel;

@@ -78,18 +78,18 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
 
   /// Creates a result from the differences between the published wheel and the rebuilt wheel.
   static WheelToSdistComparisonResult ofRebuild(
-      ByteForByteMatchStatus byteMatchStatus,
+      RebuildSimilarityLevel similarity,
       List<VerificationFinding> findings,
       List<VerificationResultCause> causes,
       List<String> remarks) {
-    WheelMatchLevel matchLevel = WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
+    WheelMatchLevel matchLevel = WheelMatchLevel.ofRebuild(similarity, findings);
     boolean hasRewrittenFunctions =
         VerificationFinding.isProvenExceptBundledLibraries(findings)
             && findings.stream()
                 .flatMap(finding -> finding.machineCodeReport().stream())
                 .anyMatch(report -> report.rewritten() > 0);
     return matchLevel == WheelMatchLevel.MATCH
-            && byteMatchStatus == ByteForByteMatchStatus.EXCEPT_FOR_TIMES
+            && similarity == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK
         ? RebuildCheckResult.ofMatchExceptTimestamps(causes, remarks, findings)
         : of(
             matchLevel,

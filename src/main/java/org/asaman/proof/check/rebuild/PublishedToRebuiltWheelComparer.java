@@ -17,8 +17,8 @@ import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.ByteForByteMatchStatus;
 import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 
@@ -124,16 +124,12 @@ record PublishedToRebuiltWheelComparer(
         RebuildComparisonResult.selectFindingsForRanking(findings);
     // Wheels with different file names never count as identical, because their tags may select
     // different interpreters.
-    ByteForByteMatchStatus byteMatchStatus =
-        !hasSameName || !isSameExceptTimestamps
-            ? ByteForByteMatchStatus.NO
-            : isIdentical ? ByteForByteMatchStatus.YES : ByteForByteMatchStatus.EXCEPT_FOR_TIMES;
     RebuildSimilarityLevel similarity =
-        switch (byteMatchStatus) {
-          case YES -> RebuildSimilarityLevel.IDENTICAL;
-          case EXCEPT_FOR_TIMES -> RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK;
-          case NO -> classifySimilarity(rankingFindings);
-        };
+        !hasSameName || !isSameExceptTimestamps
+            ? classifySimilarity(rankingFindings)
+            : isIdentical
+                ? RebuildSimilarityLevel.IDENTICAL
+                : RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK;
     List<VerificationResultCause> causes =
         new RebuildMismatchCauseFinder(publishedWheel.properties(), rebuiltProperties, wheels)
             .findCauses(similarity, rankingFindings, publishedName, rebuiltWheel.fileName());
@@ -146,7 +142,6 @@ record PublishedToRebuiltWheelComparer(
                         && sdist.containsHash(rebuiltProperties.sha256(finding.path()))));
     return new RebuildComparisonResult(
         similarity,
-        byteMatchStatus,
         findings,
         causes,
         rebuiltWheel,

@@ -9,9 +9,9 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.ByteForByteMatchStatus;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -22,7 +22,6 @@ import org.asaman.proof.result.WheelMatchLevel;
 ///   build dependencies, for example because the publisher added a file
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
-    ByteForByteMatchStatus byteMatchStatus,
     List<VerificationFinding> findings,
     List<VerificationResultCause> causes,
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
@@ -36,7 +35,7 @@ record RebuildComparisonResult(
           .thenComparingInt(RebuildComparisonResult::countDiffLines);
 
   WheelMatchLevel matchLevel() {
-    return WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
+    return WheelMatchLevel.ofRebuild(similarity, findings);
   }
 
   /// Returns the findings used to decide which rebuild is closest to the published wheel. Omits
@@ -149,7 +148,6 @@ record RebuildComparisonResult(
       List<VerificationFinding> newFindings, List<VerificationResultCause> additionalCauses) {
     return new RebuildComparisonResult(
         similarity,
-        byteMatchStatus,
         newFindings,
         Stream.concat(causes.stream(), additionalCauses.stream()).toList(),
         rebuiltWheel,

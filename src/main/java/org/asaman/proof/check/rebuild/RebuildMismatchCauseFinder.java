@@ -8,6 +8,7 @@ import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 

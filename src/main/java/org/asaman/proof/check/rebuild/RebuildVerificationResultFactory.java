@@ -14,6 +14,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -104,7 +105,7 @@ record RebuildVerificationResultFactory(
             && closestRebuild.comparison().matchLevel() == WheelMatchLevel.MATCH;
     return resultCollector.createResult(
         WheelToSdistComparisonResult.ofRebuild(
-            comparison.byteMatchStatus(),
+            comparison.similarity(),
             comparison.findings(),
             isEditedLocally ? List.of(VerificationResultCause.EDITED) : comparison.causes(),
             remarks),

@@ -31,6 +31,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.proof.check.rebuild.WheelBuildSettingsGuesser.BuildSettingsGuess;
 import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;

@@ -22,6 +22,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
+import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;

@@ -6,7 +6,7 @@
 /// A rebuild has these steps:
 ///
 /// 1. [WheelBuildSettingsFinder] looks for the publisher's build tools and settings.
-///    [PublishedToRebuiltWheelComparer] compares each attempt, and [RebuildSimilarityLevel] ranks
+///    [PublishedToRebuiltWheelComparer] compares each attempt, and `RebuildSimilarityLevel` ranks
 ///    the attempts.
 /// 2. [RebuildVerificationResultFactory] takes the closest attempt, and checks it against the build
 ///    that an installer would make. `WheelMatchLevel.ofRebuild` turns its findings into a match

@@ -1,9 +1,9 @@
-package org.asaman.proof.check.rebuild;
+package org.asaman.proof.result;
 
-/// How closely a rebuilt wheel matches the published wheel, from best to worst. Used to rank
-/// rebuild attempts, not to decide whether a wheel passes.
+/// How closely a rebuilt wheel matches the published wheel, from best to worst. Ranks rebuild
+/// attempts. Only the first two levels affect the [WheelMatchLevel].
 public enum RebuildSimilarityLevel {
-  /// The rebuilt and published wheels are identical byte for byte.
+  /// The rebuilt and published wheels have the same file name and the same bytes.
   IDENTICAL,
   /// The rebuilt and published wheels are identical except for their ZIP timestamps.
   IDENTICAL_WITH_CLOCK,
