@@ -29,6 +29,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
@@ -257,9 +258,7 @@ record IndexPageReader(
   /// accept the link, so skipping it could hide a wheel that users install.
   private static void throwIfWheel(String href) {
     String path = href.strip().split("[?#]", 2)[0].replaceAll("[\t\r\n]", "");
-    if (WHEEL_PATH_PATTERN
-        .matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25")))
-        .find()) {
+    if (WHEEL_PATH_PATTERN.matcher(UrlOrPathRequirement.percentDecode(path)).find()) {
       throw new InvalidPageException(
           ReasonCode.INVALID_WHEEL_LINK.with(),
           "it links to a wheel with an invalid file name or URL");

@@ -1,8 +1,5 @@
 package org.asaman.formats.applock;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Checks that `uv.lock` takes each direct dependency from the URL, repository, path or index that
@@ -145,7 +143,7 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
     String url = locked.optionalString("git").orElse("").replaceFirst("\\?.*", "");
     return normalize(url).equals(normalize(repository))
         && findGitParameter(locked, GIT_REFERENCE_KEYS)
-            .equals(reference.map(UvSourceComparer::decode));
+            .equals(reference.map(UrlOrPathRequirement::percentDecode));
   }
 
   private static Optional<String> findGitParameter(TomlTableReader locked, List<String> names) {
@@ -154,7 +152,7 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
         .skip(1)
         .map(parameter -> parameter.split("=", 2))
         .filter(pair -> pair.length == 2 && names.contains(pair[0]))
-        .map(pair -> decode(pair[1]))
+        .map(pair -> UrlOrPathRequirement.percentDecode(pair[1]))
         .findFirst();
   }
 
@@ -169,16 +167,13 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
 
   /// Removes the differences in spelling that uv ignores or rewrites.
   private static String normalize(String url) {
-    return UvSettingsChangeDetector.normalizeUrl(decode(stripCredentialsAndFragment(url)))
+    return UvSettingsChangeDetector.normalizeUrl(
+            UrlOrPathRequirement.percentDecode(stripCredentialsAndFragment(url)))
         .replaceFirst("^git\\+", "")
         .replaceFirst("\\.git$", "");
   }
 
   private static String stripCredentialsAndFragment(String url) {
     return url.replaceFirst("//[^/]*@", "//").replaceFirst("#.*", "");
-  }
-
-  private static String decode(String text) {
-    return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 }

@@ -101,7 +101,9 @@ public record UrlOrPathRequirement(
 
   /// Decodes `%XX` escapes, leaving `+` and malformed escapes unchanged.
   public static String percentDecode(String text) {
-    return URLDecoder.decode(
-        text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
+    return text.indexOf('%') < 0
+        ? text
+        : URLDecoder.decode(
+            text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
   }
 }

@@ -3,7 +3,6 @@ package org.asaman.engine.index.http;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 
 /// Parses, compares and formats the URLs of package indexes. Parsing is lenient, and error messages
 /// omit credentials.
@@ -150,7 +150,8 @@ public final class Urls {
 
   public static Path toPath(URI fileUrl) {
     return Path.of(
-        PortablePath.fromUrlPath(decode(fileUrl.getRawPath()), FileSystems.getDefault()));
+        PortablePath.fromUrlPath(
+            UrlOrPathRequirement.percentDecode(fileUrl.getRawPath()), FileSystems.getDefault()));
   }
 
   public static int port(URI url) {
@@ -205,7 +206,8 @@ public final class Urls {
   /// Returns the decoded `user:password` embedded in the URL, if any.
   public static Optional<String> credentials(URI url) {
     return Optional.ofNullable(url.getRawUserInfo())
-        .map(userInfo -> decode(userInfo.contains(":") ? userInfo : userInfo + ":"));
+        .map(userInfo ->
+            UrlOrPathRequirement.percentDecode(userInfo.contains(":") ? userInfo : userInfo + ":"));
   }
 
   public static URI withoutUserInfo(URI url) {
@@ -215,14 +217,7 @@ public final class Urls {
   /// Returns the last path segment, percent-decoded.
   public static String fileName(URI url) {
     String path = url.getRawPath() == null ? "" : url.getRawPath();
-    return decode(ArchiveMemberPaths.fileName(path));
-  }
-
-  /// Decodes `%XX` escapes. Unlike form decoding, leaves `+` unchanged.
-  public static String decode(String text) {
-    return text.indexOf('%') < 0
-        ? text
-        : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    return UrlOrPathRequirement.percentDecode(ArchiveMemberPaths.fileName(path));
   }
 
   /// Formats a URL for display, without credentials, query or fragment. A `file` URL becomes a
