@@ -2,15 +2,11 @@ package org.asaman.sync;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -39,12 +35,9 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     if (newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
       return;
     }
-    ProjectConfig config =
-        UnixFileOwnership.readVerifyConfig(
-            ProjectDependencyFiles.settingsLookupPath(plan.request().input()));
-    VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), config.verify());
+    VerificationPolicy policy = plan.request().readPolicy();
     List<WheelVerificationVerdict> verdicts = new ArrayList<>(checkedUpdates.evaluatedWheels());
-    for (WheelVerificationResult result : check(plan, newWheels, config, policy)) {
+    for (WheelVerificationResult result : check(plan, newWheels, policy)) {
       verdicts.add(
           policy.evaluate(
               result.withWheelComparison(result.wheelComparison().mapExplanation(log::adapt))));
@@ -57,7 +50,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
   }
 
   private List<WheelVerificationResult> check(
-      SyncPlan plan, List<PlannedWheel> wheels, ProjectConfig config, VerificationPolicy policy)
+      SyncPlan plan, List<PlannedWheel> wheels, VerificationPolicy policy)
       throws InterruptedException {
     if (wheels.isEmpty()) {
       return List.of();
@@ -92,7 +85,8 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
       results.addAll(
           new WheelVerificationService(
                   engine,
-                  VerifyOptions.forProject(engine.program(), build, config, policy),
+                  VerifyOptions.forProject(
+                      engine.program(), build, plan.request().readVerifyConfig(), policy),
                   _ -> {})
               .checkPublishedWheels(
                   new WheelsFromAsamanSync(

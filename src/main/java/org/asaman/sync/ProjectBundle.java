@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
@@ -19,7 +18,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -83,10 +81,7 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
   /// does not. An offline verification cannot ask, so the bundle's hash must vouch for the pins.
   private static void requireListedTools(SyncPlan plan, BuildPlanner planner)
       throws InterruptedException {
-    Path settings = ProjectDependencyFiles.settingsLookupPath(plan.request().input());
-    VerificationPolicy policy =
-        VerificationPolicy.of(
-            Optional.empty(), UnixFileOwnership.readVerifyConfig(settings).verify());
+    VerificationPolicy policy = plan.request().readPolicy();
     WithdrawnReleaseCheck.Result pins =
         new WithdrawnReleaseCheck(plan, _ -> false, policy, planner.listener())
             .run(plan.wheels(), plan.project().indexesOfBuilds(planner));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +31,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSetting.Kind;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.policy.VerificationPolicy;
 
 /// Compares a project's current settings with its settings at the `--since` revision. Finds the
 /// settings that became less strict, and the packages that must be verified again.
@@ -459,11 +461,7 @@ public final class ProjectSettingsComparer {
   }
 
   private static WheelMatchLevel requiredLevelOf(ProjectConfig config) {
-    return config
-        .verify()
-        .require()
-        .map(WheelMatchLevel::fromLabel)
-        .orElse(WheelMatchLevel.COMPILED);
+    return VerificationPolicy.of(Optional.empty(), config.verify()).requiredLevel();
   }
 
   private static Stream<String> findFileSelectionOptions(ProjectConfig config) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
@@ -22,11 +23,14 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.proof.result.policy.VerificationPolicy;
 
 /// The options of one sync, combined with the project's settings.
 ///
@@ -188,6 +192,15 @@ public record SyncRequest(
   /// The settings file that has the `[tool.asaman.sync]` table, or that would get it.
   public Path settingsPath() {
     return Path.of(layout.rootSettings().orDefaultIfFileMissing().file());
+  }
+
+  /// Reads the settings and accepted findings as they are now, as the sync may have changed them.
+  public ProjectConfig readVerifyConfig() {
+    return UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(input()));
+  }
+
+  public VerificationPolicy readPolicy() {
+    return VerificationPolicy.of(Optional.empty(), readVerifyConfig().verify());
   }
 
   /// The file at [#settingsPath], for hints that show which setting to add.

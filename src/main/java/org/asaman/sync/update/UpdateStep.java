@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
@@ -100,8 +99,7 @@ public final class UpdateStep {
             settings,
             request.sources().mayBuild());
     if (isEnabled && request.build().bundle().isEmpty()) {
-      VerificationConfig config = UnixFileOwnership.readVerifyConfig(settingsPath).verify();
-      return check(updates, baseline, check, VerificationPolicy.of(Optional.empty(), config));
+      return check(updates, baseline, check, request.readPolicy());
     }
     Predicate<PlannedWheel> isTrusted =
         planned ->
