@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -27,6 +28,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Checks if a lock such as `uv.lock` is out of date with its manifest, such as `pyproject.toml`.
 /// Does not run the package manager.
 public final class OutdatedLockCheck {
+  private final Path lockFile;
   private final List<RequirementLine> lockedRequirements;
   private final Map<String, String> markers;
   private final Supplier<List<Path>> workspaceFolders;
@@ -55,6 +57,7 @@ public final class OutdatedLockCheck {
       DependencyFileReader.ParsedFile input,
       Map<String, String> markers,
       Supplier<List<Path>> workspaceFolders) {
+    this.lockFile = input.file();
     this.lockedRequirements = input.allEntries();
     this.markers = markers;
     this.workspaceFolders = workspaceFolders;
@@ -237,7 +240,20 @@ public final class OutdatedLockCheck {
   }
 
   /// Says how the lock is out of date, or returns empty if the check found nothing.
-  public Optional<String> describeProblem() {
+  ///
+  /// @param python the version, such as `3.12`, for which the hints update the lock
+  public Optional<Message> describeProblem(String python) {
+    return findCause()
+        .map(cause ->
+            Message.of("the lock file is out of date")
+                .withCause(cause)
+                .withHints(
+                    PackageManager.ownerOf(lockFile)
+                        .lockAdapter()
+                        .updateLockHints(lockFile, python)));
+  }
+
+  private Optional<String> findCause() {
     if (!unmetDependencies.isEmpty()) {
       return Optional.of(
           "it does not satisfy what "

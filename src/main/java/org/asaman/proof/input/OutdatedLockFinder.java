@@ -3,11 +3,10 @@ package org.asaman.proof.input;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.OutdatedLockCheck;
-import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.UnreviewedFile;
@@ -15,15 +14,16 @@ import org.asaman.proof.result.UnreviewedFile;
 /// Finds the lock files that are out of date with their manifest, such as `pyproject.toml`. Tools
 /// such as `uv run` would then resolve again, and could install versions that nobody has checked.
 public record OutdatedLockFinder(
-    DependencyFileReader reader, PythonInterpreter python, ProgressListener listener) {
+    ParsedProjectFileCache files, PythonInterpreter python, ProgressListener listener) {
   /// Returns an [UnreviewedFile] if the lock file is, or may be, out of date.
   ///
   /// @param hasNewDeclarations whether the manifest is known to have gained a dependency
   public Optional<UnreviewedFile> find(Path file, boolean hasNewDeclarations) {
     OutdatedLockCheck check =
         new OutdatedLockCheck(
-            reader.parse(file), python.markers(), () -> UvConfigFiles.listWorkspaceOfLock(file));
-    Optional<String> problem = check.describeProblem();
+            files.parse(file), python.markers(), () -> UvConfigFiles.listWorkspaceOfLock(file));
+    Optional<Message> problem =
+        check.describeProblem(PythonVersionName.of(python.version()).minor());
     if (problem.isEmpty()) {
       return Optional.of(
               new UnreviewedFile(
@@ -32,14 +32,7 @@ public record OutdatedLockFinder(
                   "the declared dependencies changed, and asaman cannot tell if it has them"))
           .filter(_ -> hasNewDeclarations && !check.detectsAdditions());
     }
-    listener.warn(
-        Message.of("the lock file is out of date")
-            .withCause(problem.get())
-            .withHints(
-                PackageManager.ownerOf(file)
-                    .lockAdapter()
-                    .updateLockHints(file, PythonVersionName.of(python.version()).minor()))
-            .at(file));
+    listener.warn(problem.get().at(file));
     return Optional.of(
         new UnreviewedFile(
             file.toString(),

@@ -101,8 +101,8 @@ final class UnchangedDependencyFinder {
             : OtherPlatformRequirementFinder.findRequirements(
                 input, reader.commandLineSelection.withAllGroups().withAllExtras());
     return Stream.concat(
-        listDependencies(input),
-        otherPlatformLines.stream().flatMap(line -> DependencyToVerify.of(line).stream()));
+        DependencyToVerify.listPins(input.lines()),
+        DependencyToVerify.listPins(otherPlatformLines));
   }
 
   private List<DependencyToVerify> readBaselineFromFile(
@@ -227,11 +227,6 @@ final class UnchangedDependencyFinder {
         .isPresent();
   }
 
-  private static Stream<DependencyToVerify> listDependencies(
-      InterpreterFilteredRequirements input) {
-    return input.lines().stream().flatMap(line -> DependencyToVerify.of(line).stream());
-  }
-
   /// Returns the dependencies that may be installed from wheels, leaving out those marked
   /// `no-binary`.
   private static Stream<DependencyToVerify> listDependenciesAllowingWheels(
@@ -239,7 +234,7 @@ final class UnchangedDependencyFinder {
     // The wheels of a `no-binary` dependency were never verified, so they must not be skipped as
     // unchanged.
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
-    return listDependencies(input)
+    return DependencyToVerify.listPins(input.lines())
         .filter(dependency -> !noBinary.test(dependency.release().name()));
   }
 

@@ -200,8 +200,7 @@ public final class VerifyTargetsResolver {
     LockFileUpdateFinder finder = new LockFileUpdateFinder(session.inputs(), reader);
     changeDetector = Optional.of(finder.createDetector());
     Set<List<?>> gainedKeys =
-        finder.gainedLines().stream()
-            .flatMap(line -> DependencyToVerify.of(line).stream())
+        DependencyToVerify.listPins(finder.gainedLines())
             .map(DependencyToVerify::deduplicationKey)
             .collect(Collectors.toSet());
     targets.dependencies.removeIf(

@@ -3,6 +3,7 @@ package org.asaman.proof.result;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LockedFile;
@@ -42,6 +43,11 @@ public record DependencyToVerify(
                 new DependencyToVerify(
                     release, line.hashes(), line.files(), Optional.of(line.origin()), line.index()))
         : Optional.empty();
+  }
+
+  /// Converts each line that pins an exact version from an index.
+  public static Stream<DependencyToVerify> listPins(List<RequirementLine> lines) {
+    return lines.stream().flatMap(line -> of(line).stream());
   }
 
   /// Returns the release that a requirement such as `demo==1.0` pins. Returns empty for a version

@@ -14,9 +14,9 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -57,7 +57,7 @@ final class PublishedWheelVerificationRunner {
   private final InstallableWheelListCache wheelListCache;
   private final WheelVerificationPipeline pipeline;
   private final UpdateCheckRunner updateCheck;
-  private final DependencyFileReader reader;
+  private final ParsedProjectFileCache parsedFiles;
   private final List<VerificationScope.SkippedItem> skippedItems = new ArrayList<>();
 
   PublishedWheelVerificationRunner(
@@ -65,7 +65,7 @@ final class PublishedWheelVerificationRunner {
       WheelBuildService.RebuildSession session,
       WheelVerificationPipeline pipeline,
       UpdateCheckRunner updateCheck,
-      DependencyFileReader reader,
+      ParsedProjectFileCache parsedFiles,
       VerifyOptions options,
       ProgressListener listener) {
     this.targets = targets;
@@ -73,7 +73,7 @@ final class PublishedWheelVerificationRunner {
     this.listener = listener;
     this.pipeline = pipeline;
     this.updateCheck = updateCheck;
-    this.reader = reader;
+    this.parsedFiles = parsedFiles;
     this.python = selectTargetInterpreter(session, targets.environments());
     this.fetcher = pipeline.fetcher();
     this.wheelFinder =
@@ -208,7 +208,7 @@ final class PublishedWheelVerificationRunner {
     LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
     LockedUpdatesCheck check = new LockedUpdatesCheck(targets, python, updateCheck, options);
     for (PublishedUpdateCheck.CheckedRelease release :
-        new UpdateRequirementsCheck(targets, reader, python, fetcher)
+        new UpdateRequirementsCheck(targets, parsedFiles, python, fetcher)
             .run(
                 check.run(
                     targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList()))) {

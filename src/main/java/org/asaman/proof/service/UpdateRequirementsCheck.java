@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DirectDependencies;
@@ -31,7 +32,7 @@ import org.asaman.proof.service.PublishedUpdateCheck.CheckedRelease;
 /// facts depend on the project, and not only on the release.
 record UpdateRequirementsCheck(
     VerifyTargets targets,
-    DependencyFileReader reader,
+    ParsedProjectFileCache files,
     PythonInterpreter python,
     PublishedDistributionFetcher fetcher) {
   /// Returns the releases with the facts on their hidden and unpinned dependencies added.
@@ -89,9 +90,7 @@ record UpdateRequirementsCheck(
   }
 
   private static Stream<Release> listPins(List<RequirementLine> lines) {
-    return lines.stream()
-        .flatMap(line -> DependencyToVerify.of(line).stream())
-        .map(DependencyToVerify::release);
+    return DependencyToVerify.listPins(lines).map(DependencyToVerify::release);
   }
 
   /// Creates the finder for one file. Only the wheels of the updates are on this machine.
@@ -122,7 +121,7 @@ record UpdateRequirementsCheck(
     // A package may be needed in a way that no wheel shows: by an sdist, by a requirement that pins
     // no release, on another platform, or as a constraint. It then counts as direct, unless a
     // hidden requirement leads to it.
-    DependencyFileReader.ParsedFile parsed = reader.parse(file);
+    DependencyFileReader.ParsedFile parsed = files.parse(file);
     DirectDependencies direct = DirectDependencies.of(parsed);
     Set<ProjectName> undetermined = new HashSet<>(direct.undetermined());
     parsed.requirements().stream()
@@ -157,7 +156,7 @@ record UpdateRequirementsCheck(
     if (DependencyFileReader.isLock(file)) {
       return Optional.empty();
     }
-    RequirementsFile requirements = reader.parse(file).requirements().orElseThrow();
+    RequirementsFile requirements = files.parse(file).requirements().orElseThrow();
     List<RequirementLine> lines =
         Stream.of(
                 requirements.lines().stream(),

@@ -13,10 +13,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.input.LockFileBaseline;
@@ -73,10 +73,9 @@ public final class UpdateReviewService {
       VerifyTargetsResolver resolver = new VerifyTargetsResolver(lockFiles);
       resolver.resolveUpdates(session, options.groupsAndExtras(), buildService.store(), listener);
       VerifyTargets targets = resolver.build();
-      DependencyFileReader reader =
-          new DependencyFileReader(
-              buildService.environment(), session.python()::markers, options.groupsAndExtras());
-      OutdatedLockFinder locks = new OutdatedLockFinder(reader, session.python(), listener);
+      ParsedProjectFileCache files =
+          new ParsedProjectFileCache(buildService.environment(), options.groupsAndExtras());
+      OutdatedLockFinder locks = new OutdatedLockFinder(files, session.python(), listener);
       List<UnreviewedFile> unreviewed = new ArrayList<>();
       for (Path file : targets.dependencyFiles()) {
         boolean hasNewDeclarations =
@@ -86,7 +85,7 @@ public final class UpdateReviewService {
       List<PublishedUpdateCheck.CheckedRelease> releases =
           new UpdateRequirementsCheck(
                   targets,
-                  reader,
+                  files,
                   session.python(),
                   new PublishedDistributionFetcher(buildService.store(), session.index()))
               .run(check(targets, session, options));
@@ -193,8 +192,7 @@ public final class UpdateReviewService {
             .sorted(
                 Comparator.comparing((WheelVerificationVerdict wheel) -> !wheel.fails())
                     .thenComparing(wheel ->
-                        wheel.updatedFiles().stream()
-                            .allMatch(file -> file.outcome() == Outcome.PASSED)))
+                        wheel.fileVerdicts().allMatch(file -> file.outcome() == Outcome.PASSED)))
             .toList(),
         new VerificationScope(
                 scopes.stream().flatMap(scope -> scope.pythonVersion().stream()).findFirst(),

@@ -20,6 +20,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
@@ -27,7 +28,6 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
@@ -110,13 +110,15 @@ public record WheelVerificationService(
                   !options.isQuickCheck() || !targets.environments().isEmpty()))) {
         VerifyTargets resolvedTargets = resolveTargets(targets, session);
         targets = resolvedTargets;
+        ParsedProjectFileCache parsedFiles =
+            new ParsedProjectFileCache(buildService.environment(), resolveGroupsAndExtras());
         PublishedWheelVerificationRunner runner =
             new PublishedWheelVerificationRunner(
                 targets,
                 session,
                 createPipeline(session),
                 createUpdateCheck(session),
-                createReader(session),
+                parsedFiles,
                 options,
                 listener);
         results.addAll(runner.run(environment -> findBaseInterpreter(environment, session)));
@@ -130,8 +132,7 @@ public record WheelVerificationService(
                 .withLoosenedSettingsAndQuickMode(
                     targets.changeDetector().map(LockFileChangeDetector::loosenedSettings),
                     options.isQuickCheck());
-        OutdatedLockFinder locks =
-            new OutdatedLockFinder(createReader(session), session.python(), listener);
+        OutdatedLockFinder locks = new OutdatedLockFinder(parsedFiles, session.python(), listener);
         coverage =
             coverage.withUnreviewedFiles(
                 targets.dependencyFiles().stream()
@@ -177,11 +178,6 @@ public record WheelVerificationService(
     }
     return new ResultWithTargets(
         options.policy().evaluate(comparisons, coverage), targets, comparisons);
-  }
-
-  private DependencyFileReader createReader(WheelBuildService.RebuildSession session) {
-    return new DependencyFileReader(
-        buildService.environment(), session.python()::markers, resolveGroupsAndExtras());
   }
 
   private UpdateCheckRunner createUpdateCheck(WheelBuildService.RebuildSession session) {

@@ -69,19 +69,11 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
             project.input(),
             project.targets().getFirst().markers(),
             () -> UvConfigFiles.listWorkspaceOfLock(request.input()));
-    Optional<String> problem = drift.describeProblem();
+    Optional<Message> problem = drift.describeProblem(oldestPython(project));
     if (problem.isEmpty()) {
       return drift;
     }
-    Message message =
-        Message.of("the lock file is out of date")
-            .withCause(problem.get())
-            .withHints(
-                request
-                    .installer()
-                    .lockAdapter()
-                    .updateLockHints(request.input(), oldestPython(project)))
-            .withHints(request.syncHint("then run", List.of()));
+    Message message = problem.get().withHints(request.syncHint("then run", List.of()));
     throw new AsamanException(new Problem.Outdated(request.input().toString(), message, List.of()));
   }
 

@@ -275,10 +275,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
                 listener)
             .reportSkippedItems(
                 results,
-                lines.stream()
-                    .flatMap(line -> DependencyToVerify.of(line).stream())
-                    .flatMap(this::findSkippedWheels)
-                    .toList());
+                DependencyToVerify.listPins(lines).flatMap(this::findSkippedWheels).toList());
     switchToPlainOutput();
     String sourceBuiltReleases =
         hashes.stream()

@@ -66,13 +66,18 @@ public record WheelVerificationVerdict(
     return Stream.concat(Stream.of(wheelDecision), repositoryDecision().stream());
   }
 
-  /// Returns the worst verdict on each file and unread archive of the update, worst first. A file
-  /// has one verdict for each of its findings, and for each wheel that it was checked for.
-  public List<Verdict> updatedFiles() {
-    Set<List<String>> seenFiles = new HashSet<>();
+  /// Returns the verdicts on the files and unread archives of the update. A file has one for each
+  /// of its findings, and for each wheel that it was checked for.
+  public Stream<Verdict> fileVerdicts() {
     return update.stream()
         .flatMap(decision -> decision.verdicts().stream())
-        .filter(verdict -> !verdict.observation().archive().isEmpty())
+        .filter(verdict -> !verdict.observation().archive().isEmpty());
+  }
+
+  /// Returns the worst of the [#fileVerdicts] on each file, worst first.
+  public List<Verdict> updatedFiles() {
+    Set<List<String>> seenFiles = new HashSet<>();
+    return fileVerdicts()
         .sorted(Comparator.comparing(Verdict::outcome).thenComparing(Verdict::reason))
         .filter(verdict ->
             seenFiles.add(List.of(verdict.observation().archive(), verdict.observation().path())))
