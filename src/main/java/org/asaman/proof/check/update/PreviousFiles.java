@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.Fact;
@@ -249,8 +250,11 @@ final class PreviousFiles {
   private static boolean allowsEdits(VerificationFinding oldFinding, VerificationFinding finding) {
     List<String> oldEdits = listEdits(oldFinding);
     List<String> edits = listEdits(finding);
-    // A finding shortens a long line, whose rest could then change unseen.
-    boolean isComplete = !edits.isEmpty() && edits.stream().noneMatch(line -> line.contains("…"));
+    // A finding shortens a long line or hunk, whose rest could then change unseen.
+    boolean isComplete =
+        !edits.isEmpty()
+            && edits.stream().noneMatch(line -> line.contains("…"))
+            && finding.differences().stream().noneMatch(TextLineComparer::isTruncated);
     return oldEdits.isEmpty()
         || oldEdits.size() > MAX_STAMPED_LINES
         || (isComplete && edits.size() <= oldEdits.size() && oldEdits.containsAll(edits));

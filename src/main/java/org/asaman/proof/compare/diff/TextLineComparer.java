@@ -198,6 +198,11 @@ public final class TextLineComparer {
         : "lines " + firstChangedLine + "-" + lastChangedLine;
   }
 
+  /// Whether the hunk of a difference has more lines than it shows.
+  public static boolean isTruncated(ArchiveDifference difference) {
+    return difference.lines().size() > MAX_DIFF_LINES;
+  }
+
   private static List<String> truncateDiff(List<String> lines) {
     List<String> truncatedLines =
         new ArrayList<>(lines.subList(0, Math.min(lines.size(), MAX_DIFF_LINES)));

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
@@ -193,6 +196,28 @@ final class HonestUpdateTest {
     String start = "A = 42\nB = '" + "x".repeat(500);
     Upload old = stamped("1.0", start + "a'\n").upload();
     assertThat(check(stamped("1.1", start + "z'\n"), old)).isEqualTo("stopped: pkg/a.py");
+  }
+
+  private Upload withLongFile(String version, String published) throws Exception {
+    return packaged(version)
+        .append("pkg/a.py", "A = 42\n" + lines(60, _ -> ""))
+        .commitTo(REAL)
+        .withWheelFile("pkg/a.py", "A = 42\n" + published);
+  }
+
+  /// Returns lines such as `B3 = 0`, each after the text that `insertion` returns for its number.
+  private static String lines(int count, IntFunction<String> insertion) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> insertion.apply(i) + "B" + i + " = 0\n")
+        .collect(Collectors.joining());
+  }
+
+  @Test
+  void oldStampExcusesNoChangeAtTheEndOfALongHunk() throws Exception {
+    String stamp = "STAMP = 1\n";
+    Upload old = withLongFile("1.0", lines(60, i -> i == 0 ? stamp.repeat(9) : "")).upload();
+    String spread = lines(60, i -> i == 54 ? "A = 43\n" : i % 6 == 0 ? stamp : "");
+    assertThat(check(withLongFile("1.1", spread), old)).isEqualTo("stopped: pkg/a.py");
   }
 
   private Upload untaggedWithTable(String version) throws Exception {
