@@ -535,7 +535,7 @@ public final class PackageIndexClient {
   /// unreadable.
   ///
   /// @param onInvalid receives the error message for an unreadable attestation
-  /// @throws AsamanException if the server keeps failing
+  /// @throws AsamanException if the server keeps failing, or is an index that does not answer
   public Optional<PublisherAttestation> fetchAttestation(
       DistributionFile file, Consumer<String> onInvalid) {
     try {
@@ -547,14 +547,22 @@ public final class PackageIndexClient {
                           AsamanException.badFile(Urls.redact(url), "is missing or forbidden")),
                   file));
     } catch (AsamanException e) {
-      if (e.getCause() instanceof NetworkErrorClassifier.ServerBusyException) {
-        // The server is only temporarily busy. Returning empty would make `asaman verify` wrongly
-        // conclude that the file has no attestation.
+      MachineSetupException.throwIfExhausted(e);
+      // An empty result would pass an outage off as a file without an attestation. But a mirror
+      // may link to attestations on a host that a closed network can never reach.
+      if (e.getCause() instanceof NetworkErrorClassifier.ServerBusyException
+          || (NetworkErrorClassifier.gotNoAnswer(e)
+              && file.provenance().filter(this::isOnIndexServer).isPresent())) {
         throw e;
       }
       onInvalid.accept(ProblemFormatter.oneLine(e.problem()));
       return Optional.empty();
     }
+  }
+
+  private boolean isOnIndexServer(URI url) {
+    return configuration.get().indexes().stream()
+        .anyMatch(index -> Urls.origin(index.url()).equals(Urls.origin(url)));
   }
 
   /// Downloads a file into the cache, and copies its bytes to an output stream as they arrive.

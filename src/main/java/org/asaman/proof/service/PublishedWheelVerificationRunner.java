@@ -266,26 +266,41 @@ final class PublishedWheelVerificationRunner {
           }
         });
     return ParallelTasks.map(
-        MAX_CONCURRENT_COMPARISONS,
-        results,
-        result -> {
-          WheelToVerify.Published wheel = wheels.get(result.artifact().sha256());
-          List<VerificationFinding> newCapabilityFindings =
-              wheel == null || result.isAltered()
-                  ? List.of()
-                  : findBaselineDependency(wheel.release())
-                      .map(baselineDependency ->
-                          new RiskyPackageUpdateDetector(fetcher)
-                              .findNewCapabilities(
-                                  wheel,
-                                  baselineDependency.release(),
-                                  () -> wheelListCache.selectWheels(baselineDependency).wheels()))
-                      .orElse(List.of());
-          JvmHeapTrimmer.collectGarbageIfHeapGrew();
-          WheelPublicationInfo info = result.publication();
-          return result.withPublication(
-              info.withYankReasonAndCapabilities(info.yankReason(), newCapabilityFindings));
-        });
+            MAX_CONCURRENT_COMPARISONS,
+            results,
+            result -> {
+              WheelToVerify.Published wheel = wheels.get(result.artifact().sha256());
+              return wheel == null || result.isAltered()
+                  ? List.of(result)
+                  : compareWithBaseline(wheel, result);
+            })
+        .stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /// Returns the result with the wheel's new capabilities. If the index does not serve the old
+  /// release, returns the unchanged result and an error.
+  private List<WheelVerificationResult> compareWithBaseline(
+      WheelToVerify.Published wheel, WheelVerificationResult result) {
+    try {
+      List<VerificationFinding> findings =
+          findBaselineDependency(wheel.release())
+              .map(old ->
+                  new RiskyPackageUpdateDetector(fetcher)
+                      .findNewCapabilities(
+                          wheel, old.release(), () -> wheelListCache.selectWheels(old).wheels()))
+              .orElse(List.of());
+      JvmHeapTrimmer.collectGarbageIfHeapGrew();
+      WheelPublicationInfo info = result.publication();
+      return List.of(
+          result.withPublication(info.withYankReasonAndCapabilities(info.yankReason(), findings)));
+    } catch (AsamanException e) {
+      return List.of(
+          result,
+          WheelVerificationResult.ofNoAnswer(
+              wheel.release(), "cannot compare the wheel with the old release", e.problem()));
+    }
   }
 
   /// Returns a summary of what was verified and what was skipped. Call this only after [#run] has

@@ -126,6 +126,23 @@ class VerifyChangesSinceCommitTest {
   }
 
   @Test
+  void failsIfTheIndexDoesNotServeTheOldRelease() throws Exception {
+    String oldWheel = "tool-0.9-py3-none-any.whl";
+    commitThenEdit(
+        REQUIREMENTS_FILE,
+        "tool==0.9 --hash=sha256:" + publishWheel(oldWheel),
+        formatLockFile(REQUIREMENTS_FILE));
+    write("asaman.toml", ALLOW_ENTRY);
+    FakeIndex.Fault outage = new FakeIndex.Fault.Status(503, Map.of());
+    index.injectFaults("/files/" + oldWheel, outage, outage);
+
+    CliTestRunner.Result result = run(REQUIREMENTS_FILE, "HEAD");
+
+    assertThat(result.out()).contains("cannot compare the wheel with the old release");
+    assertThat(result.exitCode()).isEqualTo(1);
+  }
+
+  @Test
   void rechecksWheelWhenLockEntryChanges() throws Exception {
     String newLock = formatLockFile("pylock.toml");
     for (String oldLock :

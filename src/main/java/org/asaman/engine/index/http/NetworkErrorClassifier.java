@@ -63,6 +63,12 @@ public final class NetworkErrorClassifier {
         && !(error instanceof FileSystemException);
   }
 
+  /// Returns true for an error of [#requestFailed]. A refusal, such as status 403, is an answer.
+  public static boolean gotNoAnswer(AsamanException error) {
+    return error.problem() instanceof Problem.IndexFailed
+        && error.getCause() instanceof IOException;
+  }
+
   /// Returns the error for a request whose last attempt failed with `error`.
   public static AsamanException requestFailed(
       URI url, IOException error, int attempts, Duration timeout) {

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PublisherAttestation;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.MachineSetupException;
@@ -33,6 +35,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
   ///
   /// @param previousRelease the release that the project used before the update
   /// @param previousWheels supplies the wheels of that release
+  /// @throws AsamanException if the index does not answer
   public List<VerificationFinding> findNewCapabilities(
       WheelToVerify.Published wheel,
       Release previousRelease,
@@ -73,6 +76,10 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
       }
     } catch (AsamanException e) {
       MachineSetupException.throwIfExhausted(e);
+      // A mirror may refuse an old release for good, as for a vulnerability. That is a finding.
+      if (NetworkErrorClassifier.gotNoAnswer(e)) {
+        throw e;
+      }
       addFinding.accept(
           "",
           new Ability(
@@ -106,13 +113,17 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
     }
   }
 
+  private Optional<String> fetchPublisher(DistributionFile file) {
+    return fetcher.index().fetchAttestation(file, _ -> {}).map(PublisherAttestation::publisher);
+  }
+
   Optional<Ability> findAttestationChange(
       DistributionFile currentFile, DistributionFile previousFile) {
-    String previousPublisher = fetcher.index().fetchPublisher(previousFile).orElse(null);
+    String previousPublisher = fetchPublisher(previousFile).orElse(null);
     if (previousPublisher == null) {
       return Optional.empty();
     }
-    Optional<String> publisher = fetcher.index().fetchPublisher(currentFile);
+    Optional<String> publisher = fetchPublisher(currentFile);
     return publisher.isEmpty()
         ? Optional.of(
             new Ability(

@@ -386,6 +386,15 @@ class GitRepositoryCheckTest {
   }
 
   @Test
+  void failsWhenIndexDropsTheConnectionForAnAttestation() throws Exception {
+    publishAttested();
+    fakeIndex.injectFaults(
+        "/attested",
+        Collections.nCopies(20, new FakeIndex.Fault.Reset()).toArray(FakeIndex.Fault[]::new));
+    assertThatThrownBy(() -> check("1.0")).hasMessageContaining("the request failed");
+  }
+
+  @Test
   void reportsMissingMalformedOrMismatchedAttestation() throws Exception {
     publishAttested();
     assertFallsBackToMetadata("missing or forbidden");
