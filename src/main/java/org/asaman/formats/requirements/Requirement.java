@@ -20,6 +20,9 @@ public record Requirement(
     VersionSpecifierSet specifier,
     Optional<Marker> marker,
     Optional<String> url) {
+  /// Matches a requirement up to its marker, with the name and extras as group 1.
+  private static final Pattern SPECIFIERS_PATTERN = Pattern.compile("^([^;@(<>=!~]*+)[^;]*+");
+
   private static final String WORD_CHAR = "[\\p{L}\\p{N}_]";
   private static final Pattern IDENTIFIER =
       Pattern.compile(
@@ -54,6 +57,18 @@ public record Requirement(
   /// Returns empty if the text is malformed.
   public static Optional<Requirement> tryParse(String text) {
     return ExceptionTranslator.tryParse(() -> parse(text));
+  }
+
+  /// Parses a requirement without its version specifiers, because resolvers accept some invalid
+  /// ones, such as `>=1.*`. Drops the marker too if it is invalid.
+  public static Optional<Requirement> tryParseWithoutSpecifier(String text) {
+    String line = SPECIFIERS_PATTERN.matcher(text).replaceFirst("$1");
+    return tryParse(line).or(() -> tryParse(line.split(";", 2)[0]));
+  }
+
+  /// Parses a requirement of a published package. Drops the parts that are invalid.
+  public static Optional<Requirement> tryParseLeniently(String text) {
+    return tryParse(text).or(() -> tryParseWithoutSpecifier(text));
   }
 
   public Requirement withSpecifier(VersionSpecifierSet newSpecifier) {

@@ -92,7 +92,8 @@ public record SkippedRequirementCollector(
         warnOfSkippedGroups(input.path(), omissions);
       }
     }
-    List<String> unlisted = reportUnlistedDependencies(artifacts);
+    Set<String> unread = new TreeSet<>();
+    List<String> unlisted = reportUnlistedDependencies(artifacts, unread);
     addAll(skippedEntries, VerificationScope.SkipReason.UNLISTED, unlisted);
     Set<String> verifiedNames =
         artifacts.stream().map(DistributionFileId::displayName).collect(Collectors.toSet());
@@ -124,13 +125,14 @@ public record SkippedRequirementCollector(
             List.copyOf(skippedEntries),
             List.copyOf(skippedGroups),
             hasNoDependencies && isFullyResolved && !areUnexpectedlyEmpty(inputs))
-        .withUnreviewedFiles(findIncompleteFile(unlisted));
+        .withUnreviewedFiles(findIncompleteFile(unlisted, unread));
   }
 
-  /// Returns the requirements file for which an installer would add the `unlisted` packages. If the
-  /// requirements have hashes, pip refuses to do that.
-  private List<UnreviewedFile> findIncompleteFile(List<String> unlisted) {
-    if (unlisted.isEmpty()
+  /// Returns the requirements file for which an installer would add the `unlisted` packages, or may
+  /// add dependencies of the `unread` releases. If the requirements have hashes, pip refuses to do
+  /// that.
+  private List<UnreviewedFile> findIncompleteFile(List<String> unlisted, Set<String> unread) {
+    if ((unlisted.isEmpty() && unread.isEmpty())
         || requirementsFiles()
             .flatMap(input -> input.lines().stream())
             .anyMatch(line -> !line.hashes().isEmpty())) {
@@ -140,7 +142,11 @@ public record SkippedRequirementCollector(
         new UnreviewedFile(
             requirementsFiles().findFirst().orElseThrow().path().toString(),
             UnreviewedFile.Reason.INCOMPLETE,
-            "it does not list " + ProblemFormatter.abbreviateList(unlisted, 3)));
+            unlisted.isEmpty()
+                ? "the dependencies of "
+                    + ProblemFormatter.abbreviateList(List.copyOf(unread), 3)
+                    + " could not be downloaded"
+                : "it does not list " + ProblemFormatter.abbreviateList(unlisted, 3)));
   }
 
   private static void addAll(
@@ -183,11 +189,12 @@ public record SkippedRequirementCollector(
         Hint.of("to verify them too, pass `--all-groups`"));
   }
 
-  private List<String> reportUnlistedDependencies(List<DistributionFileId> artifacts) {
+  private List<String> reportUnlistedDependencies(
+      List<DistributionFileId> artifacts, Set<String> unread) {
     List<RequirementLine> lines =
         requirementsFiles().flatMap(input -> input.lines().stream()).toList();
     SortedMap<ProjectName, ProjectName> dependentsByUnlistedName =
-        new UnlistedDependencyFinder(fetcher, python.markers(), listener).find(lines, artifacts);
+        new UnlistedDependencyFinder(fetcher, python.markers()).find(lines, artifacts, unread);
     List<String> workspaceProjects = listWorkspaceProjects();
     dependentsByUnlistedName.keySet().removeIf(name -> workspaceProjects.contains(name.value()));
     if (!dependentsByUnlistedName.isEmpty()) {
@@ -200,7 +207,8 @@ public record SkippedRequirementCollector(
               .withAbbreviatedDetails(details)
               .withHints(
                   Hint.of(
-                      "list all dependencies with `uv pip compile` or `pip-compile --allow-unsafe`")));
+                      "list all dependencies with `uv pip compile` or `pip-compile --allow-unsafe`"),
+                  Hint.of("to leave one out on purpose, give the other requirements hashes")));
     }
     return dependentsByUnlistedName.keySet().stream().map(ProjectName::value).toList();
   }

@@ -9,14 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -27,7 +25,7 @@ import org.asaman.proof.result.DistributionFileId;
 /// Finds dependencies that wheels declare but the requirements files do not list. pip would install
 /// these dependencies although they were not verified.
 public record UnlistedDependencyFinder(
-    PublishedDistributionFetcher fetcher, Map<String, String> markers, ProgressListener listener) {
+    PublishedDistributionFetcher fetcher, Map<String, String> markers) {
   /// Matches a requirement that applies only to an extra, such as `pytest; extra == "test"`. Most
   /// requirements have this form, and can be skipped without parsing when no extra is requested.
   private static final Pattern EXTRA_ONLY_REQUIREMENT =
@@ -37,9 +35,12 @@ public record UnlistedDependencyFinder(
 
   /// Finds the packages that the wheels require but the requirements files do not list.
   ///
+  /// @param unreadReleases receives the releases whose wheel the index has failed to serve
   /// @return a map from each unlisted package to one package that requires it
   SortedMap<ProjectName, ProjectName> find(
-      List<RequirementLine> listedRequirements, List<DistributionFileId> wheels) {
+      List<RequirementLine> listedRequirements,
+      List<DistributionFileId> wheels,
+      Set<String> unreadReleases) {
     Map<String, List<DistributionFileId>> wheelsByProject =
         wheels.stream()
             .collect(Collectors.groupingBy(artifact -> ProjectName.normalize(artifact.name())));
@@ -58,14 +59,12 @@ public record UnlistedDependencyFinder(
     boolean mayDownload = listedRequirements.stream().allMatch(line -> line.hashes().isEmpty());
     SortedMap<ProjectName, ProjectName> dependentsByUnlistedName = new TreeMap<>();
     Set<ProjectWithExtras> seen = new HashSet<>(queue);
-    Set<String> unreadableReleases = new TreeSet<>();
     while (!queue.isEmpty()) {
       ProjectWithExtras project = queue.remove();
       List<Requirement> requirements =
           wheelsByProject.getOrDefault(project.name().value(), List.of()).stream()
               .flatMap(wheel ->
-                  readRequirements(wheel, project.extras(), mayDownload, unreadableReleases)
-                      .stream())
+                  readRequirements(wheel, project.extras(), mayDownload, unreadReleases).stream())
               .toList();
       for (Requirement requirement : requirements) {
         ProjectWithExtras dependency =
@@ -78,11 +77,6 @@ public record UnlistedDependencyFinder(
         }
       }
     }
-    if (!unreadableReleases.isEmpty()) {
-      listener.warn(
-          "cannot read the dependencies of " + String.join(", ", unreadableReleases),
-          Hint.of("check that your requirements list them all, or they will not be verified"));
-    }
     return dependentsByUnlistedName;
   }
 
@@ -90,7 +84,7 @@ public record UnlistedDependencyFinder(
       DistributionFileId wheel,
       Set<String> extras,
       boolean mayDownload,
-      Set<String> unreadableReleases) {
+      Set<String> unreadReleases) {
     if (wheel.sha256().isEmpty() || wheel.wheelName().isEmpty()) {
       return List.of();
     }
@@ -98,11 +92,16 @@ public record UnlistedDependencyFinder(
       return readRequiresDist(wheel, mayDownload)
           .lines()
           .filter(line -> !extras.isEmpty() || !EXTRA_ONLY_REQUIREMENT.matcher(line).matches())
-          .map(Requirement::parse)
-          .filter(requirement -> requirement.appliesTo(markers, extras))
+          .flatMap(line -> Requirement.tryParseLeniently(line).stream())
+          .filter(requirement ->
+              ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
+                  .orElse(true))
           .toList();
-    } catch (AsamanException | IllegalArgumentException _) {
-      unreadableReleases.add(wheel.displayName());
+    } catch (AsamanException e) {
+      // A wheel that is broken or gone has a verdict of its own.
+      if (e.problem().isTransient()) {
+        unreadReleases.add(wheel.displayName());
+      }
       return List.of();
     }
   }

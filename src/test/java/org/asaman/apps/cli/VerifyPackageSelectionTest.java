@@ -90,7 +90,7 @@ final class VerifyPackageSelectionTest {
         Metadata-Version: 2.1
         Name: tool
         Version: 1.0
-        Requires-Dist: needed; extra == 'a'
+        Requires-Dist: needed >=1.*; extra == 'a'
         Requires-Dist: unused; extra == 'b'
         """;
     fixture.publishWheel(

@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitHostAllowlist;
@@ -28,10 +27,6 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 /// Reads the requirements that a resolver may have seen for a release, in the metadata of its sdist
 /// or of any of its wheels.
 record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release release) {
-  /// Matches a requirement up to its marker, with the name and extras as group 1. It is used to
-  /// remove the version specifiers, because resolvers accept some invalid ones, such as `>=1.*`.
-  private static final Pattern SPECIFIERS_PATTERN = Pattern.compile("^([^;@(<>=!~]*+)[^;]*+");
-
   /// Sorts first the file that an uploader is least likely to have added to a release later.
   static final Comparator<DistributionFile> OLDEST_WHEEL_FIRST =
       Comparator.comparing((DistributionFile file) -> !file.isWheel())
@@ -142,12 +137,7 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
   }
 
   /// Parses requirements without their version specifiers.
-  static Stream<Requirement> parse(Stream<String> lines) {
-    return lines
-        .map(line -> SPECIFIERS_PATTERN.matcher(line).replaceFirst("$1"))
-        .flatMap(line ->
-            Requirement.tryParse(line)
-                .or(() -> Requirement.tryParse(line.split(";", 2)[0]))
-                .stream());
+  private static Stream<Requirement> parse(Stream<String> lines) {
+    return lines.flatMap(line -> Requirement.tryParseWithoutSpecifier(line).stream());
   }
 }

@@ -134,10 +134,7 @@ public record UnpinnedRequirementFinder(
 
   private List<Requirement> select(byte[] metadata, Set<String> extras) {
     return WheelDeclarations.parseRequirements(metadata)
-        .flatMap(declared ->
-            Requirement.tryParse(declared.text())
-                .map(Stream::of)
-                .orElseGet(() -> RequirementMetadataReader.parse(Stream.of(declared.text()))))
+        .flatMap(declared -> Requirement.tryParseLeniently(declared.text()).stream())
         .filter(requirement ->
             ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras)).orElse(true))
         .toList();
