@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
@@ -30,7 +29,7 @@ public record UpdateCheckResult(
     boolean sourceDiffers,
     boolean coversQuickCheck,
     UpdateDescription description,
-    Optional<AcceptedFinding.LockedRelease> lockedRelease) {
+    Optional<UpdateIdentity> lockedRelease) {
   /// Creates the result for an update whose files could not be downloaded or read.
   public static UpdateCheckResult ofUnread(Optional<Version> previous) {
     return ofUnread(

@@ -42,6 +42,23 @@ class ReviewReportTest extends ReviewTestBase {
   }
 
   @Test
+  void entryOfASyncCoversOnlyAPublishedWheelThatMatchesTheSdist() throws Exception {
+    project.start();
+    project.lock(demo.release("1.1").commitTo(REAL).withMarker().upload());
+    assertExitCode(0, project.sync("--accept", "--reason", "read it"), "added 1 accepted");
+    assertExitCode(0, runReview(), "accepted");
+
+    project.lock(
+        demo.release("1.2")
+            .commitTo(REAL)
+            .append("module.py", "SEEN = 1\n")
+            .withWheelFile("unseen.pth", "import unseen\n")
+            .upload());
+    assertExitCode(0, project.sync("--accept", "--reason", "read it"), "accepted");
+    assertExitCode(1, runReview(), "unseen.pth");
+  }
+
+  @Test
   void acceptsTheSameFilesForASyncIfTheLockNamesThem() throws Exception {
     project.replace(HostedProjectFixture.SETTINGS, "requirements.txt", "pylock.toml");
     writePylock(demo.publish("1.0"));

@@ -1,5 +1,6 @@
 package org.asaman.proof.check.update;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -11,16 +12,18 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.proof.result.UpdateIdentity;
 
-/// Computes one hash over all the files of a release that the lock file allows, on any platform.
+/// Computes one hash over all the files of a release that the lock file allows, on any platform,
+/// and one over its sdist.
 final class LockedReleaseHasher {
   private LockedReleaseHasher() {}
 
-  /// Users store this hash in `asaman-accepted.toml`, so the formula must never change. It is the
-  /// SHA-256 of the sorted hashes, with one line such as `sha256:0123…` for each.
+  /// Users store these hashes in `asaman-accepted.toml`, so the formula must never change. It is
+  /// the SHA-256 of the sorted hashes, with one line such as `sha256:0123…` for each.
   ///
   /// @param updates the checked files of the release
-  static AcceptedFinding.LockedRelease hash(List<PackageUpdate> updates, PackageIndexClient index) {
+  static UpdateIdentity hash(List<PackageUpdate> updates, PackageIndexClient index) {
     SortedSet<Hash> hashes = new TreeSet<>();
     for (PackageUpdate update : updates) {
       List<Hash> allowed = listAllowedHashes(update, index);
@@ -37,8 +40,22 @@ final class LockedReleaseHasher {
         hashes.addAll(own);
       }
     }
+    PackageUpdate first = updates.getFirst();
+    AcceptedFinding.LockedRelease allFiles = hash(first, hashes);
+    return new UpdateIdentity(
+        allFiles,
+        first
+            .source()
+            .sha256()
+            .filter(_ -> !first.source().isWheel())
+            .map(sha256 -> hash(first, List.of(Hash.sha256(sha256))))
+            .orElse(allFiles),
+        updates.stream().allMatch(update -> update.origin() == PackageUpdate.WheelOrigin.BUILT));
+  }
+
+  private static AcceptedFinding.LockedRelease hash(PackageUpdate update, Collection<Hash> hashes) {
     return new AcceptedFinding.LockedRelease(
-        updates.getFirst().release().withoutLocal().version(),
+        update.release().withoutLocal().version(),
         Digest.ofUtf8(hashes.stream().map(hash -> hash + "\n").collect(Collectors.joining()))
             .hash());
   }

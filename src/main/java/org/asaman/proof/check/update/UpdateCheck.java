@@ -20,7 +20,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
@@ -47,6 +46,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.UpdateIdentity;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.FileTable;
@@ -129,7 +129,7 @@ public final class UpdateCheck {
     List<UpdateCheckResult> results = new ArrayList<>();
     try (ReleaseArchives archives =
         new ReleaseArchives(wheels.getFirst().name().name(), resources)) {
-      Supplier<AcceptedFinding.LockedRelease> lockedRelease =
+      Supplier<UpdateIdentity> lockedRelease =
           new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index()));
       for (PackageUpdate wheel : wheels) {
         results.add(check(wheel, archives, lockedRelease));
@@ -141,9 +141,7 @@ public final class UpdateCheck {
   }
 
   private UpdateCheckResult check(
-      PackageUpdate update,
-      ReleaseArchives archives,
-      Supplier<AcceptedFinding.LockedRelease> lockedRelease)
+      PackageUpdate update, ReleaseArchives archives, Supplier<UpdateIdentity> lockedRelease)
       throws InterruptedException {
     try {
       return compare(update, archives, lockedRelease);
@@ -164,9 +162,7 @@ public final class UpdateCheck {
   }
 
   private UpdateCheckResult compare(
-      PackageUpdate update,
-      ReleaseArchives archives,
-      Supplier<AcceptedFinding.LockedRelease> lockedRelease)
+      PackageUpdate update, ReleaseArchives archives, Supplier<UpdateIdentity> lockedRelease)
       throws InterruptedException {
     PreviousRelease previous = new PreviousRelease(update, archives);
     SdistOrWheelWithGitBlobIds wheel = archives.open(update.fileName(), update.wheel());

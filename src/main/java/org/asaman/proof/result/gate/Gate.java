@@ -42,7 +42,7 @@ public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver>
         key,
         key.flatMap(names ->
             waivers.stream()
-                .filter(waiver -> waiver.covers(names, row, outcome, wheel))
+                .filter(waiver -> waiver.covers(seen, names, row, outcome, wheel))
                 .findFirst()));
   }
 

@@ -15,6 +15,8 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.Observation;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -100,7 +102,12 @@ public record Waiver(
 
   /// Returns true if the waiver covers an observation on `wheel` that fits `row`. A waiver for a
   /// whole update or result covers only what a report shows as a stop.
-  boolean covers(WaiverKey key, Table.Row row, Outcome outcome, WheelVerificationResult wheel) {
+  boolean covers(
+      Observation seen,
+      WaiverKey key,
+      Table.Row row,
+      Outcome outcome,
+      WheelVerificationResult wheel) {
     return row.waivedBy()
             != (allowed.isPresent() ? WaivedBy.ACCEPTED_FINDING : WaivedBy.ALLOW_ENTRY)
         && switch (scope) {
@@ -108,7 +115,14 @@ public record Waiver(
           case Paths(Check check, PathGlob pattern) ->
               appliesTo(check, key) && key.matches(pattern);
           case Update(LockedRelease release) ->
-              row.strictOutcome().fails() && key.release().equals(Optional.of(release));
+              row.strictOutcome().fails()
+                  && key.release().isPresent()
+                  && (key.release().get().equals(release)
+                      || wheel
+                          .update()
+                          .flatMap(UpdateCheckResult::lockedRelease)
+                          .filter(update -> update.isCoveredBy(release, seen, wheel))
+                          .isPresent());
           case Result result -> outcome.fails() && coversResult(result, key, wheel);
         };
   }

@@ -12,6 +12,7 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.Observation;
+import org.asaman.proof.result.UpdateIdentity;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -107,7 +108,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
                         check.release(),
                         seen ->
                             WaiverKeys.ofCommitComparison(
-                                seen, check.comparison(), file, check.lockedRelease()))));
+                                seen,
+                                check.comparison(),
+                                file,
+                                check.lockedRelease().map(UpdateIdentity::toAccept)))));
 
     boolean matchesCommit =
         repository.filter(decision -> decision.remainingResult().isVerified()).isPresent();

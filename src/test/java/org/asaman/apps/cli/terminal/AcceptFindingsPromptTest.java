@@ -29,6 +29,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
+import org.asaman.proof.result.UpdateIdentity;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -64,6 +65,7 @@ final class AcceptFindingsPromptTest {
             List.of(),
             List.of(),
             Optional.of(new GitRepositoryCheckResult.ComparedFile("demo-1.1.tar.gz", HASH)));
+    var release = new AcceptedFinding.LockedRelease(Version.parse("1.1"), HASH);
     UpdateCheckResult update =
         new UpdateCheckResult(
             Optional.of(Version.parse("1.0")),
@@ -78,7 +80,7 @@ final class AcceptFindingsPromptTest {
             /* sourceDiffers= */ true,
             /* coversQuickCheck= */ false,
             UpdateDescription.ofUnread(false),
-            Optional.of(new AcceptedFinding.LockedRelease(Version.parse("1.1"), HASH)));
+            Optional.of(new UpdateIdentity(release, release, /* isSelfBuilt= */ false)));
     return VerificationPolicy.of(
             Optional.empty(), VerificationConfig.NONE.withAcceptedFindings(accepted))
         .evaluate(
