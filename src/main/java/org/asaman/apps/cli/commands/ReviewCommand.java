@@ -252,6 +252,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     if (acceptOptions.enabled) {
       reviews.accept(acceptOptions, console);
     }
+    // `Gate.decideRelease` gives each file of an update its verdict here. Merging drops no stop.
     List<VerificationRunResult> evaluations = reviews.evaluate();
     VerificationRunResult verification =
         UpdateReviewService.merge(

@@ -108,6 +108,8 @@ final class UpdateEvidence {
     return tracer.listPaths().stream().map(this::describe).toList();
   }
 
+  /// Collects the facts on one file, for `Gate.decideRelease`. The trace gives `DIFFERS` if neither
+  /// the commit nor a rule explains the file. Only a fact about the old release can excuse that.
   private Observation describe(String path) {
     FileTracer.Trace trace = tracer.trace(path);
     if (trace.fact() == Fact.DIFFERS && tracer.isBuilt && isMachineCode(path)) {

@@ -18,8 +18,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 ///
 /// @param waivers the user's waivers for the wheel's package
 public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver> waivers) {
-  /// Returns true if no verdict is an error or a stop. Nothing else lets a command exit with 0, a
-  /// sync install a wheel, or the server treat one as verified.
+  /// Returns true if no verdict is an error or an unwaived stop. Nothing else lets a command exit
+  /// with 0, a sync install a wheel, or the server treat one as verified.
   public static boolean passes(Stream<Verdict> verdicts) {
     return verdicts.noneMatch(Verdict::fails);
   }

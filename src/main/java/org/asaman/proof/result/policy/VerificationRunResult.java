@@ -25,7 +25,8 @@ public record VerificationRunResult(
     this(evaluatedWheels, coverage, /* isStrict= */ false);
   }
 
-  /// Returns true if the gate lets the run pass, which means exit code 0.
+  /// Returns true if the gate lets the run pass, which means exit code 0. It asks about every
+  /// verdict: those on wheels, on the files of updates, on releases and on the inputs of the run.
   public boolean passes() {
     return Gate.passes(
         Stream.concat(
