@@ -13,8 +13,15 @@ DEPENDENCIES = {"web-1": "base", "web-2": "", "lint-1": "base", "lint-2": "extra
 LOCK_FILES = {"uv": "uv.lock", "poetry": "poetry.lock", "pdm": "pdm.lock", "pipenv": "Pipfile.lock", "pip": "requirements.txt"}
 LIST_INSTALLED_SCRIPT = """
 import importlib.metadata, json, sys
+def find_origin(name):
+    try:
+        return getattr(__import__(name), "ORIGIN", "ours")
+    except BaseException as error:
+        if "run: asaman sync" not in str(error):
+            raise
+        return "refused"
 found = {one.name: one.version for one in importlib.metadata.distributions() if one.name not in ("pip", "setuptools", "wheel", "packaging")}
-print("\\nINSTALLED", json.dumps([sys.prefix, {f"{name}-{found[name]}": getattr(__import__(name), "ORIGIN", "ours") for name in found}]))
+print("\\nINSTALLED", json.dumps([sys.prefix, {f"{name}-{found[name]}": find_origin(name) for name in found}]))
 """
 
 
@@ -66,13 +73,13 @@ def lock_dependencies(app, tool, main, dev=(), extra_toml=""):
 def read_venv_path_and_packages(app, python=".venv/bin/python"):
     """Returns the path of the virtual environment that `python` runs in, and a dict of the fake packages installed there.
 
-    The dict maps a package such as "web-1" to "published" (a wheel from the index) or "ours" (built from source).
+    The dict maps a package such as "web-1" to "published" (a wheel from the index), "ours" (built from source) or "refused" (by the guard).
     """
     return json.loads(app.run(f"{python} -", input=LIST_INSTALLED_SCRIPT).partition("\nINSTALLED")[2].splitlines()[0])
 
 
 def installed_package_origins(app, python=".venv/bin/python"):
-    """Maps each installed package, such as "web-1", to "published" (a wheel from the index) or "ours" (built from source)."""
+    """Maps each installed package, such as "web-1", to "published", "ours" or "refused"."""
     return read_venv_path_and_packages(app, python)[1]
 
 

@@ -13,8 +13,6 @@ from sync.sample_projects import (
     set_up_project_and_index,
 )
 
-UV_NO_SYNC_HINT = "set UV_NO_SYNC=1"
-
 
 @pytest.fixture
 def uv_project(shared, project, index):
@@ -23,13 +21,13 @@ def uv_project(shared, project, index):
 
 def test_switching_between_dev_and_production_installs_leaves_lock_files_unchanged(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
-    assert UV_NO_SYNC_HINT not in uv_project.run("UV_COMPILE_BYTECODE=1 asaman sync --group dev")
+    uv_project.run("UV_COMPILE_BYTECODE=1 asaman sync --group dev")
     uv_project.find_one(f"{SITE_PACKAGES_GLOB}/web/v2/__pycache__/part0.*.pyc")
     uv_project.commit()
-    asaman("sync --locked --no-dev", " - base==1", " - lint==1", UV_NO_SYNC_HINT)
+    asaman("sync --locked --no-dev", " - base==1", " - lint==1")
     assert installed_package_origins(uv_project) == all_built_from_source("app-1", "web-2")
     uv_project.run("mv backend.py ..; rm -r .venv")
-    uv_project.run("UV_NO_SYNC=1 asaman sync --no-dev --no-install-project; mv ../backend.py .; git diff --exit-code")
+    uv_project.run("asaman sync --no-dev --no-install-project; mv ../backend.py .; git diff --exit-code")
     assert installed_package_origins(uv_project) == all_built_from_source("web-2")
 
 
@@ -78,8 +76,8 @@ def test_uv_workspace_members_with_conflicting_dependencies_share_one_wheel_dire
 def test_sync_keeps_packages_from_other_installers_in_symlinked_venv(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     uv_project.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
-    asaman("sync --extra more", UV_NO_SYNC_HINT, "outdated in .venv: lint 1\n")
-    assert UV_NO_SYNC_HINT not in uv_project.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
+    asaman("sync --extra more", "outdated in .venv: lint 1\n")
+    uv_project.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
     assert installed_package_origins(uv_project) == all_built_from_source("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
     uv_project.run("uv sync --inexact")
     assert "outdated" not in asaman("sync")

@@ -92,12 +92,9 @@ def test_idle_sync_repeats_output_without_jvm_until_date_or_record_changes(app):
     app.run(f"{NO_JVM} {sync}", "cannot start Java", code=2)
 
 
-def test_idle_sync_repeats_notes_but_not_advice_that_is_shown_once(app):
+def test_idle_sync_repeats_notes(app):
     app.write({"pyproject.toml": app.read("pyproject.toml").replace("[project]", '[project]\ndynamic = ["optional-dependencies"]')})
     app.run("asaman sync")
     for _ in range(2):
         app.run("asaman sync --locked", "note: asaman cannot tell")
     assert not is_full_run(app, "asaman sync --locked")
-
-    app.run("echo 'reinstall = true' > uv.toml; asaman sync", "set UV_NO_SYNC=1")
-    assert "UV_NO_SYNC" not in app.run("asaman sync")

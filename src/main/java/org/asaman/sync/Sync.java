@@ -26,6 +26,7 @@ import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.install.ProjectEnvironment;
+import org.asaman.sync.install.StoppedReleases;
 import org.asaman.sync.install.WheelHasher;
 import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
@@ -79,9 +80,15 @@ public record Sync(
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     UpdateStep updates = new UpdateStep(engine, log);
-    plan =
-        new SyncBuilder(engine, log, command, new GateStep(engine, log, updates)::run)
-            .build(plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
+    try {
+      plan =
+          new SyncBuilder(engine, log, command, new GateStep(engine, log, updates)::run)
+              .build(
+                  plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
+    } catch (SyncStoppedException e) {
+      throw e.withWarning(
+          target.flatMap(install -> StoppedReleases.refuse(e.run(), install.environment())));
+    }
     // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);
     new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();

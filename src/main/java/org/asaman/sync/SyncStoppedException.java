@@ -1,5 +1,7 @@
 package org.asaman.sync;
 
+import java.util.Optional;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 
@@ -9,10 +11,21 @@ public final class SyncStoppedException extends RuntimeException {
 
   private final transient VerificationPolicy policy;
   private final transient VerificationRunResult run;
+  private transient Optional<Message> warning = Optional.empty();
 
   SyncStoppedException(VerificationPolicy policy, VerificationRunResult run) {
     this.policy = policy;
     this.run = run;
+  }
+
+  SyncStoppedException withWarning(Optional<Message> newWarning) {
+    warning = newWarning;
+    return this;
+  }
+
+  /// Returns a warning if a stopped release is in the environment.
+  public Optional<Message> warning() {
+    return warning;
   }
 
   public VerificationPolicy policy() {

@@ -57,7 +57,7 @@ public record ConfigReader(Path folder) {
   private static final String TOP_LEVEL_KEYS =
       String.join(
           " ",
-          "packages seed allow-binary only-binary remote verify trust sync python timeout",
+          "packages seed allow-binary only-binary remote verify trust sync python timeout guard",
           STRING_OPTIONS,
           PATH_OPTIONS,
           BOOLEAN_OPTIONS);
@@ -196,7 +196,8 @@ public record ConfigReader(Path folder) {
         table.optionalTable("remote").map(this::parseRemote),
         sync.keys().stream()
             .map(name -> SyncCommandConfig.read(folder, sync, name, this::parseOptions))
-            .toList());
+            .toList(),
+        !table.has("guard") || table.isTrue("guard"));
   }
 
   private List<String> parseOptions(TomlTableReader table) {

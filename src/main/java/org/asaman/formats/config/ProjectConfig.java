@@ -34,7 +34,8 @@ public record ProjectConfig(
     Optional<TrustedBuildersConfig> trust,
     List<String> options,
     Optional<RemoteExecutionConfig> remote,
-    List<SyncCommandConfig> syncConfigs) {
+    List<SyncCommandConfig> syncConfigs,
+    boolean usesGuard) {
 
   private static final String AUTO_BUILD_TAG = "--build-tag=auto";
 
@@ -54,7 +55,8 @@ public record ProjectConfig(
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        List.of());
+        List.of(),
+        /* usesGuard= */ true);
   }
 
   /// Returns the file for which hints suggest new settings.
@@ -122,7 +124,17 @@ public record ProjectConfig(
                     entry.name(), entry.versions(), mapper.apply(entry), entry.runtimeMatches()))
             .toList();
     return new ProjectConfig(
-        file, entries, seeds, allowBinary, onlyBinary, verify, trust, options, remote, syncConfigs);
+        file,
+        entries,
+        seeds,
+        allowBinary,
+        onlyBinary,
+        verify,
+        trust,
+        options,
+        remote,
+        syncConfigs,
+        usesGuard);
   }
 
   /// Returns the build settings for a release.
@@ -135,6 +147,13 @@ public record ProjectConfig(
     return line.map(dependency ->
             packageConfig.withRequirementOptions(dependency).withAutoBuildTag(hasAutoBuildTag()))
         .orElse(packageConfig);
+  }
+
+  /// Whether `guard = false` applies to any sync of the project.
+  public boolean turnsGuardOff() {
+    return syncConfigs.isEmpty()
+        ? !usesGuard
+        : syncConfigs.stream().anyMatch(sync -> !sync.usesGuard().orElse(usesGuard));
   }
 
   public boolean hasAutoBuildTag() {
@@ -221,7 +240,8 @@ public record ProjectConfig(
         trust,
         newOptions,
         remote,
-        newSyncConfigs);
+        newSyncConfigs,
+        usesGuard);
   }
 
   /// Returns the folder to which `asaman build` writes its wheels.
@@ -258,7 +278,8 @@ public record ProjectConfig(
         trust,
         options,
         remote,
-        syncConfigs);
+        syncConfigs,
+        usesGuard);
   }
 
   private static Set<ProjectName> union(Set<ProjectName> first, Set<ProjectName> second) {

@@ -30,6 +30,7 @@ public record SyncCommandConfig(
     boolean inBuildOrder,
     List<String> platforms,
     boolean hermetic,
+    Optional<Boolean> usesGuard,
     long buildRulesRevision,
     List<String> keys,
     List<String> options) {
@@ -52,7 +53,7 @@ public record SyncCommandConfig(
           Hint.of("for a file outside the project, move this table to an asaman.toml next to it"));
     }
     table.rejectUnknownKeys(
-        "python platform groups extras all-groups all-extras only-binary hermetic build-rules check-updates output wheels-from no-hash build-deps source-date-epoch repair plat strip",
+        "python platform groups extras all-groups all-extras only-binary hermetic build-rules check-updates guard output wheels-from no-hash build-deps source-date-epoch repair plat strip",
         Hint.onlyIf(
             !name.contains("."), "put the file's name in quotes, as in `sync.\"uv.lock\"`"));
     Optional<Path> _ = table.parseOptional("output", Path::of);
@@ -73,6 +74,7 @@ public record SyncCommandConfig(
         /* inBuildOrder= */ false,
         table.stringOrStrings("platform"),
         !table.has("hermetic") || table.isTrue("hermetic"),
+        Optional.of("guard").filter(table::has).map(table::isTrue),
         table.optionalNumber("build-rules").orElse(DEFAULT_BUILD_RULES_REVISION),
         table.keys(),
         optionParser.apply(table));
@@ -95,6 +97,7 @@ public record SyncCommandConfig(
         /* inBuildOrder= */ true,
         platforms,
         hermetic,
+        usesGuard,
         buildRulesRevision,
         keys,
         options);

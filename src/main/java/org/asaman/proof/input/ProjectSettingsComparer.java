@@ -86,8 +86,7 @@ public final class ProjectSettingsComparer {
   /// cannot be forgotten here.
   private void compareOtherSettings() {
     if (baselineConfig
-        instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _)) {
-
+        instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _, _)) {
       Stream.concat(
               options.stream()
                   .filter(option -> !HARMLESS_OPTION.matcher(option).lookingAt())
@@ -104,6 +103,9 @@ public final class ProjectSettingsComparer {
           .filter(name -> !seeds.contains(name))
           .sorted()
           .forEach(name -> addLoosenedSetting(Kind.OPTION, "", "", "--seed=" + name));
+      if (currentConfig.turnsGuardOff() && !baselineConfig.turnsGuardOff()) {
+        addLoosenedSetting(Kind.OPTION, "", "", "guard = false");
+      }
       if (currentConfig.remote().isPresent()
           && !toWorkingTreePaths
               .apply(remote.toString())

@@ -177,11 +177,13 @@ public enum Fact {
   /// The wheel can do something risky that the old release could not.
   HAS_NEW_CAPABILITY,
 
-  // A self-built wheel that is new to its project.
+  // A wheel that is new to its project.
   /// The wheel lacks a module or data file of the published wheel.
   LACKS_PUBLISHED_FILES,
   /// A change of the user's patch has not reached the wheel, or the patch had no effect.
   LACKS_PATCH,
+  /// The wheel has a module at the same path as another wheel, with different bytes.
+  OVERWRITES_MODULE,
 
   // The inputs of a run.
   /// A changed dependency file belongs to another project.

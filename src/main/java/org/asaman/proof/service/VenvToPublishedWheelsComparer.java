@@ -23,6 +23,7 @@ import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.check.venv.InstalledWheelComparer;
+import org.asaman.proof.check.venv.OverwrittenFile;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.check.venv.VenvFileVerifier;
 import org.asaman.proof.check.venv.WheelFileHashes;
@@ -181,6 +182,13 @@ record VenvToPublishedWheelsComparer(
         fileVerifier,
         VerificationScope.SkipReason.FILE_MANAGER,
         "a file manager left it, and Python does not load it");
+    List<String> overwritten =
+        fileVerifier.overwrittenFiles().stream().map(OverwrittenFile::describe).toList();
+    if (!overwritten.isEmpty()) {
+      listener.note(
+          "overwritten, as two wheels have the same file: "
+              + ProblemFormatter.abbreviateList(overwritten, 3));
+    }
     return fileVerifier;
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
@@ -59,7 +60,9 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     List<Path> obsolete = new ArrayList<>(drift.staleBytecode());
     for (VerificationFinding stray : drift.strayFiles()) {
       Path file = environment.sitePackages().resolve(stray.path()).normalize();
-      if (manifest.files().contains(stray.path()) || UV_TEMP_FILE.matcher(stray.path()).matches()) {
+      if (manifest.files().contains(stray.path())
+          || AtomicFile.isTemporary(file)
+          || UV_TEMP_FILE.matcher(stray.path()).matches()) {
         obsolete.add(file);
       } else {
         remaining.add(stray);

@@ -3,7 +3,6 @@ package org.asaman.sync.install;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,9 +43,6 @@ final class InstallManifest {
   /// The installed files, and the files that an interrupted run was about to write or remove.
   private final Set<String> files = new TreeSet<>();
 
-  /// The packages for which the user was already warned that uv could reinstall them.
-  private final Set<String> hinted = new TreeSet<>();
-
   /// Maps the directory of each local project to the files that building it wrote into that
   /// directory, such as `_version.py`.
   private final Map<String, Set<String>> generated = new TreeMap<>();
@@ -62,7 +58,6 @@ final class InstallManifest {
       JsonNode root = JsonMapper.shared().readTree(saved);
       root.path("packages").forEachEntry((name, entries) -> packages.put(name, strings(entries)));
       files.addAll(strings(root.path("files")));
-      hinted.addAll(strings(root.path("advised")));
       root.path("generated").forEachEntry((folder, paths) -> generated.put(folder, strings(paths)));
     } catch (JacksonException _) {
       packages.clear();
@@ -80,7 +75,7 @@ final class InstallManifest {
   /// it.
   private static String identity(VirtualEnvironment environment, Release release) {
     Path distInfo = environment.distInfoDirectory(release);
-    String record = ProjectDependencyFiles.readText(distInfo.resolve("RECORD"));
+    String record = InstallerMark.undo(ProjectDependencyFiles.readText(distInfo.resolve("RECORD")));
     // `uv sync` 0.14 removes the `REQUESTED` line from an indirect dependency's `RECORD` without
     // reinstalling the package. Put the line back before hashing, so that the hash stays the same.
     String ownLine = distInfo.getFileName() + "/RECORD,,\n";
@@ -168,17 +163,8 @@ final class InstallManifest {
     save();
   }
 
-  /// Marks these packages as ones that the user has been warned about, and saves the manifest.
-  /// Returns true if any of them was not marked before.
-  boolean markHintShown(Collection<String> names) {
-    boolean changed = hinted.addAll(names);
-    save();
-    return changed;
-  }
-
   private void save() {
-    Map<String, Object> fields =
-        new TreeMap<>(Map.of("packages", packages, "files", files, "advised", hinted));
+    Map<String, Object> fields = new TreeMap<>(Map.of("packages", packages, "files", files));
     if (!generated.isEmpty()) {
       fields.put("generated", generated);
     }

@@ -31,6 +31,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.venv.InstalledWheelComparer;
 import org.asaman.proof.check.venv.VenvDifferences;
 import org.asaman.proof.check.venv.WheelFileHashes;
+import org.asaman.proof.input.venv.GuardFiles;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -46,8 +47,9 @@ import org.asaman.sync.read.WheelFile;
 /// Installs and removes packages until the virtual environment matches the sync plan.
 public final class InstallStep {
   /// Limits how often the install repeats. One pass may not be enough: an update can leave a
-  /// package unused, and uninstalling that package can delete a file that another one shares.
-  private static final int MAX_ROUNDS = 4;
+  /// package unused, and uninstalling that package can delete a file that another one shares. If
+  /// two wheels have a file at one path, a later pass reinstalls the one that must win.
+  private static final int MAX_ROUNDS = 6;
 
   private final BuildPlanner planner;
   private final SyncProject project;
@@ -56,7 +58,6 @@ public final class InstallStep {
   private final PythonInterpreter python;
   private final SyncLog log;
   private final InterpreterFilteredRequirements input;
-  private final List<WheelFile> planned;
   private final WheelsToInstall wanted;
   private final WheelHasher hasher;
   private final ProjectEnvironment venv;
@@ -84,7 +85,6 @@ public final class InstallStep {
     this.python = target.python();
     this.hasher = hasher;
     this.log = log;
-    this.planned = plan.files();
     this.project = plan.project();
     target.requireNoConflict(plan);
     this.input = planner.inputFiles().selectAllowingUnhashed(request.input(), python.markers());
@@ -123,14 +123,11 @@ public final class InstallStep {
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
       }
-      if (!log.isQuiet()) {
-        new UvReinstallHint(uv, planned, wanted)
-            .showOnce(parsed, python.markers(), manifest)
-            .ifPresent(log.console()::onEvent);
-      }
       log.memory()
           .trackChecked(
-              venv.folder(), venv.folder().resolve(VirtualEnvironment.MANIFEST_FILE_NAME));
+              venv.folder(),
+              venv.folder().resolve(VirtualEnvironment.MANIFEST_FILE_NAME),
+              environment.sitePackages().resolve(GuardFiles.TIMES));
       venv.tool().stream()
           .flatMap(tool -> tool.files(venv.folder()))
           .forEach(log.memory()::trackWrite);
@@ -151,6 +148,7 @@ public final class InstallStep {
       environment = readEnvironment();
     }
     Map<Release, WheelFileHashes> expected = hasher.readAll(wanted.files());
+    WheelClaim claim = WheelClaim.of(environment, project, input, wanted, hasher);
     List<LocalProjectInputs> projects =
         local.folders().stream()
             .map(folder ->
@@ -174,7 +172,11 @@ public final class InstallStep {
       List<Release> obsolete =
           unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
       boolean hasWork =
-          round < MAX_ROUNDS && !(obsolete.isEmpty() && wheels.isEmpty() && folders.isEmpty());
+          round < MAX_ROUNDS
+              && !(obsolete.isEmpty()
+                  && wheels.isEmpty()
+                  && folders.isEmpty()
+                  && claim.isCurrent());
       if (hasWork || !undecided.isEmpty()) {
         // Fail on an unexpected symlink: uv would follow it and delete the files that it points to.
         failIfAny(
@@ -184,7 +186,7 @@ public final class InstallStep {
                 .toList());
       }
       if (hasWork) {
-        apply(obsolete, wheels, folders);
+        apply(obsolete, wheels, folders, claim);
       }
       if (installLocal(undecided, EnvironmentInstaller.Rebuild.IF_UV_FINDS_IT_OUTDATED)
           || hasWork) {
@@ -215,6 +217,7 @@ public final class InstallStep {
         inputs.finish(installedFrom(inputs.folder()).anyMatch(added::contains));
       }
       manifest.finish(environment, this::isOurs);
+      claim.guard().saveTimes(claim.state(), environment);
       unplanned.warn(environment, others, planner.listener());
       return report(drift, legacy.links(), strays, unplanned.findMissing(environment, wanted));
     }
@@ -275,6 +278,7 @@ public final class InstallStep {
         venv.folder(),
         Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
         drift.uncheckedStartupFiles(),
+        drift.overwrittenFiles(),
         data.stream().map(stray -> DisplayTextSanitizer.escape(stray.path())).toList(),
         missing.stream()
             .map(ProjectName::value)
@@ -285,7 +289,10 @@ public final class InstallStep {
   }
 
   private void apply(
-      List<Release> obsolete, List<WheelFile> wheels, List<LocalProjectFolder> folders) {
+      List<Release> obsolete,
+      List<WheelFile> wheels,
+      List<LocalProjectFolder> folders,
+      WheelClaim claim) {
     // The package manager runs the environment's Python, which executes any installed `.pth` file.
     // So install the wheels afterwards, unless the manager itself lives in this environment.
     boolean withManager =
@@ -315,6 +322,10 @@ public final class InstallStep {
       installer.install(wheels, hasher);
       added.addAll(incoming);
       wanted.writeDirectUrls(wheels, new Lazy<>(this::readEnvironment));
+    }
+    if (!withManager) {
+      // The build of a local project may import the wheels, so the guard must know them first.
+      claim.write();
     }
     if (!installLocal(folders, EnvironmentInstaller.Rebuild.ALWAYS)) {
       environment = readEnvironment();

@@ -23,6 +23,7 @@ import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.proof.input.venv.GuardFiles;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// A virtual environment whose Python the project no longer uses.
@@ -116,6 +117,7 @@ record OutdatedEnvironment(ProjectEnvironment environment, DependencyFileReader.
             EDITABLE_FILE.matcher(path).matches()
                 ? modificationTime(venv.root().resolve(path)).isAfter(created)
                 : !GENERATED_FILE.matcher(path).matches()
+                    && !GuardFiles.hasPath(venv.relativizeToSitePackages(path))
                     && !installed.contains(venv.relativizeToSitePackages(path)))
         .toList();
   }

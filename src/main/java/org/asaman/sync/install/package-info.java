@@ -6,6 +6,9 @@
 /// starts to read each wheel when it arrives. [InstallManifest] lists each file before it is
 /// installed, so that the next run can finish an interrupted installation.
 ///
+/// A [WheelClaim] then marks the installed packages ([InstallerMark]), and saves them in the
+/// [GuardState] of the environment's [Guard]. After a stop, [StoppedReleases] updates that state.
+///
 /// uv decides whether one of the user's local projects needs a rebuild, and [UvChooser] picks the
 /// uv executable. [LocalProjectInputs] tracks the files that uv looks at, so that a sync need not
 /// run uv while they are unchanged.

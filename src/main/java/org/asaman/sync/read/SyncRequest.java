@@ -24,6 +24,7 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -213,6 +214,15 @@ public record SyncRequest(
   /// option `--check-updates` has no effect on this.
   public boolean writesCheckComments() {
     return layout.rootSettings().verify().isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
+  }
+
+  /// Whether the environment refuses other installers' wheels. `guard = false` turns that off.
+  public boolean usesGuard() {
+    return layout
+        .rootSettings()
+        .findSyncConfig(input())
+        .flatMap(SyncCommandConfig::usesGuard)
+        .orElse(layout.rootSettings().usesGuard());
   }
 
   public Path lockFile() {

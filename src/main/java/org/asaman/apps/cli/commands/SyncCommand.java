@@ -221,6 +221,7 @@ public final class SyncCommand extends AbstractCliCommand {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
           createUpdatePrinter().printStopped(e.run());
+          e.warning().ifPresent(console::warning);
           return ExitCode.FAILED;
         }
         acceptOptions.updateAcceptedFindings(

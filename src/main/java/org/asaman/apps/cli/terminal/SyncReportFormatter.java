@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.asaman.apps.report.LineWrapper;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.check.venv.OverwrittenFile;
 import org.asaman.sync.SyncReport;
 
 /// Formats the summary of `asaman sync`, such as `3 wheels for Python 3.12: 1 built, 2 kept`.
@@ -41,6 +42,11 @@ public final class SyncReportFormatter {
           }
           addDetail(
               lines, "unchecked files that run when Python starts", environment.startup(), 10);
+          addDetail(
+              lines,
+              "overwritten, as two wheels have the same file",
+              environment.overwritten().stream().map(OverwrittenFile::describe).toList(),
+              3);
           addDetail(lines, "data files that belong to no package", environment.dataFiles(), 3);
         });
     return lines.stream()

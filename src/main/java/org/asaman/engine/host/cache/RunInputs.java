@@ -56,16 +56,16 @@ public final class RunInputs {
   /// virtual environment. If a file changed since the previous snapshot, the verification may have
   /// missed the change, so this method disables caching of the command's result.
   ///
-  /// @param ownFile a file whose changes are ignored, because asaman itself writes it
-  public void trackChecked(Path folder, Path ownFile) {
+  /// @param ownFiles the files whose changes are ignored, because asaman itself writes them
+  public void trackChecked(Path folder, Path... ownFiles) {
     Path key = folder.toAbsolutePath().normalize();
     Optional<TreeSnapshot> before = trees.getOrDefault(key, Optional.empty());
     trackWrite(folder);
     Optional<TreeSnapshot> after = trees.getOrDefault(key, Optional.empty());
-    Path expected = PathCanonicalizer.of(ownFile);
+    List<Path> expected = Stream.of(ownFiles).map(PathCanonicalizer::of).toList();
     if (before.isEmpty()
         || after.isEmpty()
-        || !after.get().listChangedFiles(before.get()).allMatch(expected::equals)) {
+        || !after.get().listChangedFiles(before.get()).allMatch(expected::contains)) {
       markUncacheable();
     }
   }

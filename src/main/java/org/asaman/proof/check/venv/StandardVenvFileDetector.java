@@ -6,6 +6,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.input.venv.GuardFiles;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Recognizes files that are normal in a virtual environment but belong to no package, such as
@@ -60,6 +61,8 @@ record StandardVenvFileDetector(VirtualEnvironment environment) {
             .orElse("");
     // virtualenv leaves an empty `.virtualenv` marker file for each seed package, such as pip.
     return TOP_LEVEL_FILES.contains(path)
+        || GuardFiles.isData(name)
+        || (GuardFiles.hasPath(name) && GuardFiles.isCode(name, files.fingerprint(path).sha256()))
         || (name.matches("_virtualenv\\.(py|pth)")
             && VIRTUALENV_HOOK_HASHES.contains(files.fingerprint(path).sha256()))
         || (name.matches("[^/]+\\.virtualenv") && files.readBytes(path, 0).isPresent());

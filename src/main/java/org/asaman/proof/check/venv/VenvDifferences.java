@@ -34,7 +34,8 @@ public record VenvDifferences(
     List<Path> staleBytecode,
     Optional<Message> configProblem,
     boolean hasKnownInterpreter,
-    List<String> uncheckedStartupFiles) {
+    List<String> uncheckedStartupFiles,
+    List<OverwrittenFile> overwrittenFiles) {
   public static VenvDifferences compute(
       VirtualEnvironment environment,
       Map<Release, WheelFileHashes> wheels,
@@ -51,19 +52,6 @@ public record VenvDifferences(
                     new InstalledWheelComparer(
                         environment, release, Objects.requireNonNull(wheels.get(release)))))
         .forEach(entry -> wheelComparers.put(entry.getKey(), entry.getValue()));
-    // If several wheels contain the same path, such as tests/__init__.py, the last one installed
-    // wins. So a match with any wheel is enough.
-    wheelComparers
-        .values()
-        .forEach(wheel ->
-            wheel
-                .findingsByPath()
-                .keySet()
-                .removeIf(path ->
-                    wheelComparers.values().stream()
-                        .anyMatch(otherWheel ->
-                            otherWheel.installPaths().contains(path)
-                                && !otherWheel.findingsByPath().containsKey(path))));
     VenvBaseInterpreter baseInterpreter = new VenvBaseInterpreter(environment, List.of(python));
     VenvFileVerifier verifier =
         new VenvFileVerifier(
@@ -103,7 +91,8 @@ public record VenvDifferences(
         staleBytecode,
         baseInterpreter.findConfigProblem(),
         baseInterpreter.interpreter().isPresent(),
-        verifier.listUncheckedStartupFiles());
+        verifier.listUncheckedStartupFiles(),
+        verifier.overwrittenFiles());
   }
 
   private static boolean isBytecode(VerificationFinding finding) {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -41,6 +42,9 @@ public final class VenvFileVerifier {
   private final Map<String, Release> ownersByPath = new HashMap<>();
   private final Set<String> uncomparedPaths = new HashSet<>();
   private final Set<VerificationScope.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
+
+  /// The differences of wheels from a file at which another wheel wins.
+  private final List<FileFinding> overwritten = new ArrayList<>();
 
   /// The scripts in `bin/` that match a package's original script.
   private final Set<String> intactScripts = new HashSet<>();
@@ -115,7 +119,27 @@ public final class VenvFileVerifier {
     return List.copyOf(uncheckedFiles);
   }
 
+  public List<OverwrittenFile> overwrittenFiles() {
+    return overwritten.stream()
+        .map(lost ->
+            new OverwrittenFile(
+                lost.finding().path(),
+                lost.owner().orElseThrow(),
+                Objects.requireNonNull(ownersByPath.get(lost.path()))))
+        .toList();
+  }
+
+  /// Call this in the order of the packages' names. If a sync has installed several wheels with a
+  /// file at one path, the last one wins. Its gate has stopped those that overwrite a module.
   private void addWheel(Release release, InstalledWheelComparer wheel) {
+    if (environment.distInfo(release).isInstalledByAsaman()) {
+      Set<String> paths = new HashSet<>(wheel.installPaths());
+      wheel.entryPointScripts().forEach(script -> paths.add(script.path()));
+      paths.retainAll(ownersByPath.keySet());
+      intactScripts.removeAll(paths);
+      fileFindings.stream().filter(lost -> paths.contains(lost.path())).forEach(overwritten::add);
+      fileFindings.removeIf(lost -> paths.contains(lost.path()));
+    }
     wheel
         .installPaths()
         .forEach(path ->

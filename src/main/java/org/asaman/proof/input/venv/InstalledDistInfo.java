@@ -1,5 +1,7 @@
 package org.asaman.proof.input.venv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,13 @@ public record InstalledDistInfo(
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  public boolean isInstalledByAsaman() {
+    return files
+        .readBytes(distInfoPath + "INSTALLER")
+        .filter(content -> new String(content, UTF_8).equals(GuardFiles.INSTALLER))
+        .isPresent();
   }
 
   public boolean hasDirectUrl() {

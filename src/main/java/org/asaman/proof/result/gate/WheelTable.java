@@ -25,6 +25,7 @@ import static org.asaman.proof.result.Fact.LACKS_PUBLISHED_FILES;
 import static org.asaman.proof.result.Fact.LACKS_QUORUM;
 import static org.asaman.proof.result.Fact.LOCK_IS_OUTDATED;
 import static org.asaman.proof.result.Fact.NEEDS_UNPINNED_DEPENDENCY;
+import static org.asaman.proof.result.Fact.OVERWRITES_MODULE;
 import static org.asaman.proof.result.Fact.SKIPPED_ONLINE_CHECKS;
 import static org.asaman.proof.result.Fact.VERIFIED_NOTHING;
 import static org.asaman.proof.result.gate.Table.error;
@@ -72,6 +73,7 @@ public final class WheelTable {
           // The wheel may not work as the user expects.
           stop(Reason.MISSING_FILE, LACKS_PUBLISHED_FILES),
           stop(Reason.PATCH, LACKS_PATCH),
+          stop(Reason.HIDES_MODULE, OVERWRITES_MODULE),
 
           // An old pin was on the index when the user locked it.
           unchecked(Reason.WITHDRAWN, IS_WITHDRAWN, IS_OLD_PIN).ifStrict(Outcome.STOPPED),

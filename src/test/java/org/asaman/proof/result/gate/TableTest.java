@@ -117,6 +117,7 @@ final class TableTest {
       unchecked not-reviewed: IS_OTHER_PROJECT
       stopped missing-file: LACKS_PUBLISHED_FILES
       stopped patch: LACKS_PATCH
+      stopped hides-module: OVERWRITES_MODULE
       unchecked withdrawn: IS_WITHDRAWN IS_OLD_PIN
       stopped unexplained: IS_OLD_PIN
       error withdrawn: IS_WITHDRAWN HAS_NOTHING_TO_ACCEPT

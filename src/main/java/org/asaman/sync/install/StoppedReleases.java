@@ -1,0 +1,59 @@
+package org.asaman.sync.install;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.venv.InstalledDistInfo;
+import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.policy.VerificationRunResult;
+
+/// Keeps the releases that the gate has stopped from running in an existing environment. Another
+/// installer may have put them there already, as `uv add` does.
+public final class StoppedReleases {
+  private StoppedReleases() {}
+
+  /// Hands the stopped releases to the guard.
+  ///
+  /// @return a warning if one of them is installed
+  public static Optional<Message> refuse(VerificationRunResult run, ProjectEnvironment venv) {
+    // A stated fact is about the project's own new wheel, and does not accuse the release.
+    Set<Release> stopped =
+        run.evaluatedWheels().stream()
+            .filter(wheel -> wheel.result().statedFact().isEmpty())
+            .filter(
+                wheel -> wheel.verdicts().anyMatch(verdict -> verdict.outcome() == Outcome.STOPPED))
+            .flatMap(wheel -> wheel.result().artifact().release().stream())
+            .map(Release::withoutLocal)
+            .collect(Collectors.toSet());
+    if (stopped.isEmpty() || !venv.exists()) {
+      return Optional.empty();
+    }
+    VirtualEnvironment environment = VirtualEnvironment.of(venv.folder());
+    List<InstalledDistInfo> installed =
+        environment.packages().stream()
+            .filter(info -> stopped.contains(info.release().withoutLocal()))
+            .toList();
+    new Guard(environment.sitePackages(), venv.request()).refuse(stopped, installed);
+    if (installed.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> names = installed.stream().map(info -> info.release().displayName()).toList();
+    return Optional.of(
+        Message.of(
+                "already installed in "
+                    + venv.folder()
+                    + ": "
+                    + ProblemFormatter.abbreviateList(names, 5))
+            .withDetail(
+                venv.request().usesGuard()
+                    ? "Python refuses to import a stopped release, but its code may have run before"
+                    : "with `guard = false`, nothing keeps a stopped release from running")
+            .withHints(Hint.of("undo or accept the change, and then run `asaman sync`")));
+  }
+}
