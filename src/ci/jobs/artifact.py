@@ -1,6 +1,7 @@
 """Writes and reads the artifact in which the job `complete` passes its results to the later jobs.
 
 The artifact has a directory for each lock file, named by its index: 0/build-lock.toml, 0/verified.txt, 0/kept.txt and 0/NAME.whl.
+It also has 0/verified.prod.txt if the sync left a verified file without dependency groups.
 A build may have taken over that job. So a reader never takes a path from the artifact, and ignores all files that it does not expect.
 """
 
@@ -14,7 +15,7 @@ from layout import Lock, Project, require_inside_repository
 from runner import JobError
 from verified_file import decode_utf8, parse_hashes
 
-BUILD_LOCK, VERIFIED_FILE = "build-lock.toml", "verified.txt"
+BUILD_LOCK, VERIFIED_FILE, PRODUCTION_FILE = "build-lock.toml", "verified.txt", "verified.prod.txt"
 # The names of the wheels that are in the wheel directory after the sync. The list is untrusted, so it can only keep a wheel from being deleted.
 KEPT_WHEELS = "kept.txt"
 RECORD_SUFFIX = ".build.json"
@@ -71,6 +72,8 @@ def write_artifact(project: Project, artifact: Path, wanted_files: set[Path]) ->
         directory.mkdir(parents=True)
         shutil.copyfile(lock.build_lock, directory / BUILD_LOCK)
         shutil.copyfile(lock.verified_file, directory / VERIFIED_FILE)
+        if lock.production_file and lock.production_file.exists():
+            shutil.copyfile(lock.production_file, directory / PRODUCTION_FILE)
         (directory / KEPT_WHEELS).write_text("".join(f"{wheel.name}\n" for wheel in lock.output.glob("*.whl")), errors="replace")
         for wheel in find_wheels(lock.output, read_listed_hashes(lock.verified_file)):
             for file in wanted_files & {wheel, get_record_path(wheel)}:

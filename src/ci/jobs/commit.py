@@ -8,6 +8,7 @@ from pathlib import Path
 
 from artifact import (
     BUILD_LOCK,
+    PRODUCTION_FILE,
     RECORD_SUFFIX,
     VERIFIED_FILE,
     copy_into_repository,
@@ -40,6 +41,17 @@ def copy_generated_files(project: Project, artifact: Path) -> list[Path]:
         for lock, directory in list_locks_with_directories(project, artifact)
         for name, destination in ((BUILD_LOCK, lock.build_lock), (VERIFIED_FILE, lock.verified_file))
     ]
+
+
+def update_production_files(project: Project, artifact: Path) -> list[Path]:
+    """Copies the verified files without dependency groups, and returns the copies. Removes those that the sync has removed."""
+    copies = []
+    for lock, directory in list_locks_with_directories(project, artifact):
+        if lock.production_file and (directory / PRODUCTION_FILE).exists():
+            copies.append(copy_into_repository(directory / PRODUCTION_FILE, lock.production_file))
+        elif lock.production_file:
+            run_git("rm", "--quiet", "--force", "--ignore-unmatch", "--", lock.production_file)
+    return copies
 
 
 def copy_new_wheels(project: Project, artifact: Path, own_wheels: set[Path]) -> list[Path]:
@@ -90,7 +102,7 @@ def sign_if_possible(commit: str) -> str:
 def commit_and_push(project: Project, artifact: Path) -> None:
     tip = parent = run_git("rev-parse", "HEAD").strip()
     own_wheels = find_own_wheels(project)
-    files = copy_generated_files(project, artifact)
+    files = copy_generated_files(project, artifact) + update_production_files(project, artifact)
     if not get_input("WHEELHOUSE"):
         files += copy_new_wheels(project, artifact, own_wheels)
         if outdated_files := list_outdated_files(project, artifact, own_wheels):

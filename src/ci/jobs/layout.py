@@ -1,7 +1,7 @@
 """Finds a project's lock files, generated files and wheel directories.
 
 It reads only the committed settings. So the jobs that hold a secret need neither asaman nor a build job's word on which files to touch.
-The names of the generated files must agree with `BuildLockFile.pathFor` and `OutputFormat.nameFor`.
+The names of the generated files must agree with `BuildLockFile.pathFor`, `OutputFormat.nameFor` and `OutputFormat.productionFileOf`.
 """
 
 import importlib
@@ -29,6 +29,14 @@ class Lock(NamedTuple):
     @property
     def verified_file(self) -> Path:
         return self.file.with_name("verified-" + re.sub(r"\.(toml|lock)$", ".txt", self.file.name))
+
+    @property
+    def production_file(self) -> Path | None:
+        """The verified file without dependency groups. It is None for a requirements file, and if another input's verified file has that name."""
+        stem = self.file.stem + ".prod"
+        if self.file.suffix not in (".lock", ".toml") or any(self.file.with_name(stem + suffix).exists() for suffix in (".txt", ".lock", ".toml")):
+            return None
+        return self.file.with_name(f"verified-{stem}.txt")
 
 
 class Project(NamedTuple):

@@ -43,7 +43,6 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.UnsavedOptionCheck;
-import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.update.UpdateStep;
@@ -170,8 +169,7 @@ public record Sync(
                 planner,
                 new Lazy<>(() -> ProjectEnvironment.find(request, planner.resources()).place())));
     project = new CondaDateCheck(project, planner).run();
-    new OutdatedInputCheck(project, UvSettings.of(request.input(), engine.environment()), listener)
-        .run();
+    new OutdatedInputCheck(project, listener).run();
     SyncPlan plan = SyncPlan.of(project);
     PlanRestrictions.requireAllowed(plan);
     Set<ProjectName> outmatched = new BetterWheelFinder(plan, planner, engine.store()).find();

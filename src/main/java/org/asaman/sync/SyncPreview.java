@@ -21,6 +21,8 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.render.ProductionFile;
+import org.asaman.sync.write.ProductionFileUpdate;
 import org.asaman.sync.write.WheelOwnership;
 import org.asaman.sync.write.WriteStep;
 
@@ -32,7 +34,8 @@ import org.asaman.sync.write.WriteStep;
 /// @param fetch the already built wheels that it would download from `--wheels-from`
 /// @param releases how the planned releases differ from those in the verified file
 ///   (`verified-*.txt`)
-/// @param verifiedFile the path of that file, or empty if the sync would certainly not rewrite it
+/// @param verifiedFile the path of that file, or else of the [ProductionFile]; empty if the sync
+///   would certainly rewrite neither
 /// @param environment where the wheels would be installed
 public record SyncPreview(
     List<CratePatch> patches,
@@ -99,7 +102,13 @@ public record SyncPreview(
         build,
         new WheelOwnership(project, engine).outdated(plan).stream().map(WheelFile::file).toList(),
         ReleaseChanges.between(project.listed().hashes().keySet(), plan.releases()),
-        Optional.of(request.verifiedFile()).filter(_ -> rewrites || !patches.isEmpty()),
+        Optional.of(request.verifiedFile())
+            .filter(_ -> rewrites || !patches.isEmpty())
+            .or(() ->
+                ProductionFile.of(plan)
+                    .filter(
+                        file -> plan.hasAllWheels() && new ProductionFileUpdate(file).isNeeded())
+                    .map(ProductionFile::path)),
         target.map(InstallTarget::preview));
   }
 }

@@ -74,6 +74,13 @@ public record DependencyFileReader(
       }
     }
 
+    /// Returns the normalized names of the groups that a plain install takes, as `uv sync` takes
+    /// `dev`.
+    public Set<String> defaultGroups() {
+      return GroupAndExtraSelection.normalize(
+          lock.stream().flatMap(contents -> contents.defaultGroups().stream()));
+    }
+
     /// Returns true for a `uv.lock` that declares conflicting workspace members, extras or groups.
     public boolean hasConflicts() {
       return lock.orElse(null) instanceof UvLock uvLock && uvLock.root().has("conflicts");

@@ -3,6 +3,7 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -18,13 +19,26 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param groups the groups to add to the default dependencies
 /// @param allGroups true to select all groups, even if they conflict with each other
 /// @param allExtras true to select all extras, even if they conflict with each other
+/// @param defaultGroupsExcept if present, also selects each lock's default groups, apart from
+///   these. This is for `asaman verify`, which reads several locks and their earlier versions. A
+///   sync names all its groups in `groups`
 public record GroupAndExtraSelection(
     boolean forInstall,
     Set<String> groups,
     Set<String> extras,
     boolean allGroups,
-    boolean allExtras) {
+    boolean allExtras,
+    Optional<Set<String>> defaultGroupsExcept) {
   public static final GroupAndExtraSelection BUILD_DEFAULTS = toBuild(Set.of(), Set.of());
+
+  public GroupAndExtraSelection(
+      boolean forInstall,
+      Set<String> groups,
+      Set<String> extras,
+      boolean allGroups,
+      boolean allExtras) {
+    this(forInstall, groups, extras, allGroups, allExtras, Optional.empty());
+  }
 
   /// Creates a selection of groups and extras whose packages will be built from source.
   public static GroupAndExtraSelection toBuild(Set<String> groups, Set<String> extras) {
@@ -37,21 +51,65 @@ public record GroupAndExtraSelection(
   }
 
   public GroupAndExtraSelection withAllGroups() {
-    return new GroupAndExtraSelection(forInstall, groups, extras, /* allGroups= */ true, allExtras);
+    return withAll(/* addAllGroups= */ true, /* addAllExtras= */ false);
   }
 
   public GroupAndExtraSelection withAllExtras() {
-    return new GroupAndExtraSelection(forInstall, groups, extras, allGroups, /* allExtras= */ true);
+    return withAll(/* addAllGroups= */ false, /* addAllExtras= */ true);
   }
 
   /// Returns a copy that also selects all groups, all extras or both.
   public GroupAndExtraSelection withAll(boolean addAllGroups, boolean addAllExtras) {
     return new GroupAndExtraSelection(
-        forInstall, groups, extras, allGroups || addAllGroups, allExtras || addAllExtras);
+        forInstall,
+        groups,
+        extras,
+        allGroups || addAllGroups,
+        allExtras || addAllExtras,
+        defaultGroupsExcept);
   }
 
   GroupAndExtraSelection withInstallMode() {
-    return new GroupAndExtraSelection(/* forInstall= */ true, groups, extras, allGroups, allExtras);
+    return new GroupAndExtraSelection(
+        /* forInstall= */ true, groups, extras, allGroups, allExtras, defaultGroupsExcept);
+  }
+
+  /// Returns a copy that also selects each lock's default groups, apart from `excluded`.
+  public GroupAndExtraSelection withDefaultGroupsExcept(Set<String> excluded) {
+    return new GroupAndExtraSelection(
+        forInstall, groups, extras, allGroups, allExtras, Optional.of(excluded));
+  }
+
+  /// Returns a copy that names the default groups that it selects from this lock.
+  GroupAndExtraSelection resolveDefaultGroups(ParsedLockFile lock) {
+    return defaultGroupsExcept
+        .map(excluded ->
+            plusGroups(
+                lock.defaultGroups().stream()
+                    .map(ProjectName::normalize)
+                    .filter(group -> !excluded.contains(group))
+                    .toList()))
+        .orElse(this);
+  }
+
+  /// Returns a copy that also names these groups, unless it already selects them.
+  public GroupAndExtraSelection plusGroups(Collection<String> names) {
+    Set<String> all = new TreeSet<>(groups);
+    names.stream().filter(name -> !hasGroup(name)).forEach(all::add);
+    return new GroupAndExtraSelection(forInstall, all, extras, allGroups, allExtras);
+  }
+
+  /// Returns a copy that does not name these groups.
+  public GroupAndExtraSelection minusGroups(Collection<String> names) {
+    Set<String> rest = new TreeSet<>(groups);
+    rest.removeIf(group -> containsNormalized(names, group));
+    return new GroupAndExtraSelection(forInstall, rest, extras, allGroups, allExtras);
+  }
+
+  /// Returns a copy that selects only the extras.
+  public GroupAndExtraSelection withoutGroups() {
+    return new GroupAndExtraSelection(
+        forInstall, Set.of(), extras, /* allGroups= */ false, allExtras);
   }
 
   /// Returns the equivalent command-line options, such as `--group=dev`.
@@ -129,7 +187,7 @@ public record GroupAndExtraSelection(
     return normalize(knownNames.stream().filter(this::hasExtra));
   }
 
-  private static Set<String> normalize(Stream<String> names) {
+  static Set<String> normalize(Stream<String> names) {
     return names.map(ProjectName::normalize).collect(Collectors.toCollection(TreeSet::new));
   }
 

@@ -42,7 +42,8 @@ record LockedPackageSelector(
   /// report each one.
   RequirementsFile select(GroupAndExtraSelection selection, List<Problem> problems) {
     List<RequirementLine> requirements = new ArrayList<>();
-    for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
+    for (RequirementLine requirement :
+        distinctDependencies(contents.select(selection.resolveDefaultGroups(contents), markers))) {
       if (!selection.forInstall()
           && requirement.target() instanceof RequirementTarget.Invalid invalidEntry) {
         problems.add(invalidEntry.problem());
@@ -78,7 +79,8 @@ record LockedPackageSelector(
   /// Returns the packages in the application's lock file that will be skipped, grouped by reason. A
   /// package is skipped if the user did not request its group or extra, or if its marker is false.
   SkippedDependencyReport findOmissions(
-      GroupAndExtraSelection selection, RequirementsFile selectedRequirements) {
+      GroupAndExtraSelection requested, RequirementsFile selectedRequirements) {
+    GroupAndExtraSelection selection = requested.resolveDefaultGroups(contents);
     Set<String> seenPackages =
         displayNames(
                 selection.forInstall()
@@ -113,9 +115,6 @@ record LockedPackageSelector(
             : findAddedPackages(selection.withAllGroups().withAllExtras(), seenPackages, problems);
     return new SkippedDependencyReport(
         omittedGroups,
-        contents instanceof UvLock && !omittedGroups.isEmpty()
-            ? UvLock.defaultGroups(file, omittedGroups)
-            : List.of(),
         byGroup,
         byExtra,
         allPackages.stream().filter(displayName -> !seenPackages.contains(displayName)).toList(),

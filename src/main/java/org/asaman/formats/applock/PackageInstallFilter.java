@@ -141,20 +141,12 @@ public record PackageInstallFilter(
     Optional<ProjectName> rootMember =
         findEnclosingMember(
             lock.memberFolders(), PathCanonicalizer.of(input.file().resolveSibling("")));
-    Set<String> groups = Set.copyOf(defaultGroups(input));
+    Set<String> groups = input.defaultGroups();
     return of(
             /* noDev= */ false,
             /* noInstallProject= */ false,
             rootMember.map(Set::of).orElse(Set.of()))
         .selectRequirements(input, GroupAndExtraSelection.toBuild(groups, Set.of()), markers);
-  }
-
-  /// Returns the groups that `uv sync` installs by default.
-  public static List<String> defaultGroups(DependencyFileReader.ParsedFile input) {
-    return asUvLock(input).stream()
-        .flatMap(lock -> UvLock.defaultGroups(input.file(), lock.optionalGroups()).stream())
-        .distinct()
-        .toList();
   }
 
   /// Returns the groups and extras to install. Starts with those selected for the build, and
@@ -193,11 +185,9 @@ public record PackageInstallFilter(
       GroupAndExtraSelection explicitSelection,
       DependencyFileReader.ParsedFile input,
       GroupAndExtraSelection buildSelection) {
-    return explicitSelection.groups().isEmpty()
+    return explicitSelection.groups().isEmpty() || asUvLock(input).isEmpty()
         ? explicitSelection
-        : explicitSelection.union(
-            GroupAndExtraSelection.toBuild(
-                buildSelection.filterGroups(defaultGroups(input)), Set.of()));
+        : explicitSelection.plusGroups(buildSelection.filterGroups(input.defaultGroups()));
   }
 
   /// Throws if the project declares a conflict between the extras or groups to install.

@@ -22,6 +22,12 @@ interface ParsedLockFile {
   /// Returns the dependency groups that the user must ask for with `--group`, such as `dev`.
   List<String> optionalGroups();
 
+  /// Returns the groups that the package manager installs unless told otherwise, apart from empty
+  /// ones. Pipenv has none, and [#select] always takes those of a `pylock.toml`.
+  default List<String> defaultGroups() {
+    return List.of();
+  }
+
   Optional<VersionSpecifierSet> requiresPython();
 
   /// Compares the lock with its manifest, such as `pyproject.toml`, and adds the differences to

@@ -112,6 +112,21 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         .toList();
   }
 
+  /// Returns all groups that the lock lists. To PDM, a locked extra is such a group too.
+  @Override
+  public List<String> defaultGroups() {
+    Optional<PyprojectDependencies> project = PyprojectDependencies.readNextTo(file);
+    return (metadata.has("groups") ? lockedGroups(project) : optionalGroups())
+        .stream()
+            .filter(group -> !group.equals(DEFAULT_GROUP))
+            .filter(group ->
+                project.stream()
+                    .allMatch(pyproject ->
+                        !pyproject.groupDependencies(Set.of(group)).isEmpty()
+                            || !pyproject.extraDependencies(group).isEmpty()))
+            .toList();
+  }
+
   /// Returns the names of the groups and extras that the lock covers. Early PDM locks cover all of
   /// them without listing them, so the names are then read from `pyproject.toml`.
   private List<String> lockedGroups(Optional<PyprojectDependencies> project) {

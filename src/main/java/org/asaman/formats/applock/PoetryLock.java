@@ -139,6 +139,16 @@ record PoetryLock(
     return groups.stream().filter(group -> !group.equals(MAIN_GROUP)).toList();
   }
 
+  /// Returns the groups that `pyproject.toml` does not mark as optional.
+  @Override
+  public List<String> defaultGroups() {
+    Optional<PoetryPyprojectSection> section =
+        project.get().map(pyproject -> new PoetryPyprojectSection(pyproject.root()));
+    return optionalGroups().stream()
+        .filter(group -> section.filter(poetry -> poetry.isOptionalGroup(group)).isEmpty())
+        .toList();
+  }
+
   @Override
   public Optional<VersionSpecifierSet> requiresPython() {
     return root.table("metadata")

@@ -73,6 +73,12 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
         .toList();
   }
 
+  boolean isOptionalGroup(String name) {
+    TomlTableReader groups = poetryTable().tableOrEmpty("group");
+    return PyprojectDependencies.matchingKeys(groups, ProjectName.normalize(name)).stream()
+        .anyMatch(key -> groups.table(key).isTrue("optional"));
+  }
+
   private TomlTableReader poetryTable() {
     return pyproject.tableAt("tool.poetry");
   }

@@ -16,11 +16,9 @@ import org.asaman.formats.requirements.RequirementTarget;
 ///
 /// @param unselectedGroups the dependency groups that the user did not request; empty if no package
 ///   was skipped for that reason
-/// @param uvDefaultGroups the unselected groups that `uv sync` installs by default, such as `dev`
 /// @param localProjects the packages that are skipped because they are local folders
 public record SkippedDependencyReport(
     List<String> unselectedGroups,
-    List<String> uvDefaultGroups,
     List<String> byGroup,
     List<String> byExtra,
     List<String> byMarker,
@@ -28,18 +26,12 @@ public record SkippedDependencyReport(
   public static final SkippedDependencyReport NONE = ofMarkers(List.of());
 
   static SkippedDependencyReport ofMarkers(List<String> packages) {
-    return new SkippedDependencyReport(
-        List.of(), List.of(), List.of(), List.of(), packages, List.of());
+    return new SkippedDependencyReport(List.of(), List.of(), List.of(), packages, List.of());
   }
 
-  /// Returns a copy whose notes do not point out uv's default groups. If no other group was
-  /// skipped, the copy has no note about groups.
-  public SkippedDependencyReport withoutUvDefaultGroups() {
-    return uvDefaultGroups.containsAll(unselectedGroups)
-        ? new SkippedDependencyReport(
-            List.of(), List.of(), List.of(), byExtra, byMarker, localProjects)
-        : new SkippedDependencyReport(
-            unselectedGroups, List.of(), byGroup, byExtra, byMarker, localProjects);
+  /// Returns a copy that has no note about groups, for a user who has asked for fewer of them.
+  public SkippedDependencyReport withoutGroups() {
+    return new SkippedDependencyReport(List.of(), List.of(), byExtra, byMarker, localProjects);
   }
 
   /// Returns true if the package was left out because its group or extra was not selected.
@@ -52,19 +44,14 @@ public record SkippedDependencyReport(
   public List<Message> groupAndExtraNotes(Path file) {
     List<Message> notes = new ArrayList<>();
     if (!byGroup.isEmpty()) {
-      Message note =
+      notes.add(
           Message.of(
               "%s: skipped %s in dependency groups (%s)"
                   .formatted(
                       file,
                       ProblemFormatter.pluralize(byGroup.size(), "package"),
                       String.join(", ", unselectedGroups)),
-              Hint.of("to include them, pass `--group` with a group's name, or `--all-groups`"));
-      notes.add(
-          uvDefaultGroups.isEmpty()
-              ? note
-              : note.withDetail(
-                  "`uv sync` installs " + String.join(", ", uvDefaultGroups) + " by default"));
+              Hint.of("to include them, pass `--group` with a group's name, or `--all-groups`")));
     }
     if (!byExtra.isEmpty()) {
       notes.add(

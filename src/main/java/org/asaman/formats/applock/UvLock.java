@@ -307,10 +307,11 @@ record UvLock(
     return TomlLockEntryParser.readHash(file);
   }
 
-  /// Filters `groups` to those that `uv sync` installs by default.
-  static List<String> defaultGroups(Path lock, List<String> groups) {
+  /// Returns the groups that uv's setting `default-groups` names, or else `dev`.
+  @Override
+  public List<String> defaultGroups() {
     List<String> defaults =
-        PyprojectDependencies.readTomlNextTo(lock)
+        PyprojectDependencies.readTomlNextTo(Path.of(root.file()))
             .map(pyproject -> pyproject.tableAt("tool.uv"))
             .filter(uvSettings -> uvSettings.has("default-groups"))
             .map(uvSettings ->
@@ -318,7 +319,9 @@ record UvLock(
                     .map(ProjectName::normalize)
                     .toList())
             .orElse(List.of("dev"));
-    return groups.stream()
+    return Stream.concat(
+            Stream.of(rootGroups), memberEntries().stream().map(UvLock::groupDependencies))
+        .flatMap(groups -> groups.keys().stream().filter(group -> !groups.tables(group).isEmpty()))
         .filter(group -> defaults.contains("all") || defaults.contains(group))
         .toList();
   }

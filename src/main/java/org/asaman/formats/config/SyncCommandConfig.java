@@ -15,6 +15,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// `[tool.asaman.sync."uv.lock"]`.
 ///
 /// @param name the file name in the table header
+/// @param defaultGroups true if the default groups of the lock file are added to `selection`
 /// @param pythons the Python versions to build for, such as `3.12`. Giving `3.12.4` also sets the
 ///   `python_full_version` marker
 /// @param inBuildOrder true if the `pythons` list is already sorted in build order
@@ -25,6 +26,7 @@ public record SyncCommandConfig(
     String name,
     Path input,
     GroupAndExtraSelection selection,
+    boolean defaultGroups,
     Set<OnlyBinaryOptionValue> onlyBinary,
     List<String> pythons,
     boolean inBuildOrder,
@@ -52,7 +54,7 @@ public record SyncCommandConfig(
           Hint.of("for a file outside the project, move this table to an asaman.toml next to it"));
     }
     table.rejectUnknownKeys(
-        "python platform groups extras all-groups all-extras only-binary hermetic build-rules check-updates output wheels-from no-hash build-deps source-date-epoch repair plat strip",
+        "python platform groups default-groups extras all-groups all-extras only-binary hermetic build-rules check-updates output wheels-from no-hash build-deps source-date-epoch repair plat strip",
         Hint.onlyIf(
             !name.contains("."), "put the file's name in quotes, as in `sync.\"uv.lock\"`"));
     Optional<Path> _ = table.parseOptional("output", Path::of);
@@ -65,6 +67,7 @@ public record SyncCommandConfig(
             new TreeSet<>(table.strings("extras")),
             table.isTrue("all-groups"),
             table.isTrue("all-extras")),
+        table.isTrue("default-groups"),
         new TreeSet<>(table.parseEach("only-binary", OnlyBinaryOptionValue::parse)),
         table.stringOrStrings("python").stream()
             .map(text -> table.parseValue("python", text, SyncCommandConfig::validatePython))
@@ -90,6 +93,7 @@ public record SyncCommandConfig(
         name,
         input,
         selection,
+        defaultGroups,
         onlyBinary,
         pythons.stream().sorted(order).toList(),
         /* inBuildOrder= */ true,

@@ -85,4 +85,10 @@ public record RequirementsFile(
           new RequirementTarget.Invalid(line.target().name(), Optional.empty(), e.problem()));
     }
   }
+
+  /// Whether the file lists nothing, and lacks the header of a resolver such as pip-compile, which
+  /// would show that the project has no dependencies.
+  public boolean isUnexpectedlyEmpty() {
+    return lines.isEmpty() && files.stream().noneMatch(RequirementsReader::isGeneratedByResolver);
+  }
 }

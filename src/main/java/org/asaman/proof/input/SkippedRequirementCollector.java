@@ -48,15 +48,11 @@ public record SkippedRequirementCollector(
 
   /// Returns true if every input is a requirements file that seems to be empty by mistake.
   private static boolean areUnexpectedlyEmpty(List<InterpreterFilteredRequirements> inputs) {
-    // A lock file, or a file with the header of a resolver such as pip-compile, is legitimately
-    // empty if the project has no dependencies.
+    // A lock file is legitimately empty if the project has no dependencies.
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->
-                !DependencyFileReader.isLock(input.path())
-                    && input.file().lines().isEmpty()
-                    && input.file().files().stream()
-                        .noneMatch(RequirementsReader::isGeneratedByResolver));
+                !DependencyFileReader.isLock(input.path()) && input.file().isUnexpectedlyEmpty());
   }
 
   /// Returns the user's own projects that the requirements files list, such as `-e .`.
@@ -179,13 +175,9 @@ public record SkippedRequirementCollector(
   }
 
   private void warnOfSkippedGroups(Path file, SkippedDependencyReport omissions) {
-    String uvDefaults =
-        omissions.uvDefaultGroups().isEmpty()
-            ? ""
-            : " (`uv sync` installs " + String.join(", ", omissions.uvDefaultGroups()) + ")";
     listener.warn(
-        "%s: dependency groups not verified: %s%s"
-            .formatted(file, String.join(", ", omissions.unselectedGroups()), uvDefaults),
+        "%s: dependency groups not verified: %s"
+            .formatted(file, String.join(", ", omissions.unselectedGroups())),
         Hint.of("to verify them too, pass `--all-groups`"));
   }
 

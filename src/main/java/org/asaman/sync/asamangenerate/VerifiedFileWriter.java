@@ -48,6 +48,7 @@ import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
 /// @param skipped the packages to leave out
 /// @param python the Python that markers are evaluated for
 /// @param quorum how many trusted signatures each wheel needs
+/// @param notesSkippedGroups false if the user has asked for fewer groups
 public record VerifiedFileWriter(
     OutputFormat format,
     Optional<Path> output,
@@ -55,6 +56,7 @@ public record VerifiedFileWriter(
     Set<ProjectName> skipped,
     Optional<String> python,
     Optional<Integer> quorum,
+    boolean notesSkippedGroups,
     Map<String, String> variables,
     ProgressListener listener) {
   /// The path and the content of a verified file.
@@ -157,7 +159,9 @@ public record VerifiedFileWriter(
           new DependencyFileReader(variables, environment.markers(), selection)
               .selectWithOmissions(source.input(), problems);
       AsamanException.throwIfAny(problems);
-      requirements.omissions().notesForBuild(source.input().file()).forEach(listener::note);
+      (notesSkippedGroups ? requirements.omissions() : requirements.omissions().withoutGroups())
+          .notesForBuild(source.input().file())
+          .forEach(listener::note);
       targets.add(new Selected(environment, requirements.file(), requirements.omissions()));
     }
     return targets;

@@ -97,7 +97,7 @@ public record InstallTarget(
     UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
     Optional<Path> newPython =
         Optional.of(PathCanonicalizer.of(python.binary())).filter(_ -> !environment.exists());
-    uv.warnings(input, part, request.build().packages().selection(), lines, newPython)
+    uv.warnings(request.build().packages().selection(), lines, newPython)
         .forEach(planner.listener()::warn);
     if (!input.supportsEnvironment(python.markers())) {
       planner

@@ -39,6 +39,9 @@ public sealed interface SyncChange {
 
   record Removed(Path wheel) implements SyncChange {}
 
+  /// A generated file that the project does not need.
+  record Deleted(Path file) implements SyncChange {}
+
   /// The virtual environment was deleted, to create it again with another Python.
   record Replaced(Path environment, String oldPython) implements SyncChange {}
 

@@ -48,7 +48,7 @@ public record CommandLineOptions(
       SyncRequest resolved = resolveRequest();
       return new BuildMatrix(resolved, pythons().selector().select(resolved, lock().tryRead()));
     } catch (AsamanException e) {
-      GroupAndExtraSelection stored = request.layout().storedChoice().selection();
+      GroupAndExtraSelection stored = request.layout().statedChoice().selection();
       if (stored.hasNamedGroupsOrExtras()) {
         planner
             .listener()

@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything.
-public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressListener listener) {
+public record OutdatedInputCheck(SyncProject project, ProgressListener listener) {
   public void run() {
     SyncRequest request = project.request();
     checkInput(request);
@@ -148,10 +148,10 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
                   Hint.of("to drop them, run `asaman lock " + request.input() + "` once")));
     }
     if (!inLock.isSynced() || !sameSelection) {
-      // A sync that installs has its own warning about uv's `default-groups` setting.
-      boolean warnsOfDefaultGroups = request.install().isPresent() && uv.setsDefaultGroups();
       SkippedDependencyReport report =
-          warnsOfDefaultGroups ? omissions.withoutUvDefaultGroups() : omissions;
+          request.layout().defaultGroups().isDeclinedBy(request.build().packages().selection())
+              ? omissions.withoutGroups()
+              : omissions;
       report.groupAndExtraNotes(request.input()).forEach(listener::note);
     }
   }

@@ -27,7 +27,11 @@ import org.asaman.sync.verifiedfile.OutputFormat;
 /// @param settings the effective settings for that file
 /// @param rootSettings the settings file that has its `[tool.asaman.sync]` table, or would get it
 public record ProjectLayout(
-    Path input, ProjectConfig settings, ProjectConfig rootSettings, ChoiceSource source) {
+    Path input,
+    ProjectConfig settings,
+    ProjectConfig rootSettings,
+    ChoiceSource source,
+    DefaultGroups defaultGroups) {
   /// Where the project stores its sync options: Python versions, groups and `only-binary`.
   public enum ChoiceSource {
     /// The options are in a `[tool.asaman.sync]` table of the settings.
@@ -52,7 +56,12 @@ public record ProjectLayout(
             || InlineScriptMetadata.readForLock(input).isPresent();
     ProjectConfig settings =
         besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orDefaultIfFileMissing();
-    return new ProjectLayout(input, settings.forInput(input), root, source);
+    return new ProjectLayout(
+        input,
+        settings.forInput(input),
+        root,
+        source,
+        new DefaultGroups(input, root.findSyncConfig(input)));
   }
 
   public static ProjectLayout of(Path input) {
@@ -91,9 +100,7 @@ public record ProjectLayout(
   boolean isNewProject() {
     return Stream.concat(
             Stream.of(input), rootSettings.syncConfigs().stream().map(SyncCommandConfig::input))
-        .allMatch(file ->
-            SyncTableConverter.findSource(file) == ChoiceSource.NONE
-                && !FileAccessTracker.exists(OutputFormat.REQUIREMENTS.beside(file)));
+        .allMatch(SyncTableConverter::isNeverSynced);
   }
 
   /// The folder that holds the project's `.venv`.
@@ -116,8 +123,15 @@ public record ProjectLayout(
         .normalize();
   }
 
-  /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line.
+  /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line. The
+  /// groups include the [DefaultGroups].
   public DependencySelectionOptions storedChoice() {
+    DependencySelectionOptions stated = statedChoice();
+    return stated.with(stated.selection().plusGroups(defaultGroups.names()), stated.onlyBinary());
+  }
+
+  /// Like [#storedChoice], but with only the groups that the project names.
+  DependencySelectionOptions statedChoice() {
     return switch (source) {
       case TABLE ->
           DependencySelectionOptions.of(rootSettings.findSyncConfig(input).orElseThrow(), settings);

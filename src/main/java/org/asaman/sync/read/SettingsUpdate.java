@@ -122,7 +122,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         "platform",
         names(kind.platforms()),
         names(stated.orElse(BuildLockOptions.DEFAULT).platforms()));
-    set("groups", sorted(now.groups()), sorted(before.groups()));
+    compareGroups(request, stored, before);
     set("all-groups", now.allGroups(), before.allGroups());
     set("extras", sorted(now.extras()), sorted(before.extras()));
     set("all-extras", now.allExtras(), before.allExtras());
@@ -144,6 +144,21 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         "build-deps",
         kind.fromSource() ? "source" : "binary",
         settings.option("--build-deps").orElse("binary"));
+  }
+
+  /// Saves whether the project takes its [DefaultGroups], and the names of its other groups.
+  private void compareGroups(
+      SyncRequest request, Optional<SyncCommandConfig> stored, GroupAndExtraSelection before) {
+    GroupAndExtraSelection now = request.build().packages().selection();
+    DefaultGroups defaults = request.layout().defaultGroups();
+    boolean takesDefaults = !defaults.isDeclinedBy(now);
+    boolean isSaved = takesDefaults && stored.filter(SyncCommandConfig::defaultGroups).isPresent();
+    if (defaults.isEnabled() && !isSaved && !request.locked()) {
+      table.values().put(DefaultGroups.KEY, takesDefaults);
+    }
+    List<String> implied =
+        defaults.names().stream().filter(name -> takesDefaults && !before.hasGroup(name)).toList();
+    set("groups", sorted(now.minusGroups(implied).groups()), sorted(before.groups()));
   }
 
   private void compareOptions(SyncRequest request) {

@@ -245,7 +245,10 @@ public record SyncOutputFolder(
         Stream.concat(
                 tables(root).stream().map(SyncCommandConfig::input).filter(Files::isRegularFile),
                 projects.stream().map(ProjectLayout::input))
-            .flatMap(input -> Stream.of(OutputFormat.values()).map(format -> format.beside(input)))
+            .flatMap(input ->
+                Stream.concat(
+                    Stream.of(OutputFormat.values()).map(format -> format.beside(input)),
+                    OutputFormat.productionFileOf(input).stream()))
             .map(PathCanonicalizer::resolveParent)
             .collect(Collectors.toSet());
     return Stream.concat(

@@ -115,6 +115,27 @@ public record SyncRequest(
             sources);
   }
 
+  /// Returns a copy that does not build these groups, if it takes them only as [DefaultGroups].
+  public SyncRequest withoutDefaultGroups(Set<String> names) {
+    DependencySelectionOptions packages = build.packages();
+    GroupAndExtraSelection stated = layout.statedChoice().selection();
+    GroupAndExtraSelection selection =
+        packages
+            .selection()
+            .minusGroups(
+                layout.defaultGroups().names().stream()
+                    .filter(name -> names.contains(name) && !stated.hasGroup(name))
+                    .toList());
+    return new SyncRequest(
+        layout,
+        build.withPackages(packages.with(selection, packages.onlyBinary())),
+        upgrade,
+        kind,
+        mode,
+        install,
+        sources);
+  }
+
   /// Whether failed builds are retried with other settings. `--fix` asks for that. Until a sync has
   /// written the verified file, it does so unasked, as it writes the settings for review anyway.
   public boolean fixesBuilds() {

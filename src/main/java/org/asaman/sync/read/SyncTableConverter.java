@@ -46,6 +46,12 @@ final class SyncTableConverter {
     };
   }
 
+  /// Whether no sync has written files for this lock or requirements file.
+  static boolean isNeverSynced(Path input) {
+    return !FileAccessTracker.exists(OutputFormat.REQUIREMENTS.beside(input))
+        && findSource(input) == ChoiceSource.NONE;
+  }
+
   /// Returns the choices that the project's table would have.
   static DependencySelectionOptions derive(ProjectLayout layout) {
     Path input = layout.input();

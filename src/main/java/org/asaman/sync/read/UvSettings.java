@@ -14,7 +14,6 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.packagemanager.UnsupportedSettingDetector;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
@@ -82,12 +81,10 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      PackageInstallFilter.defaultGroups(
-              new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS)
-                  .parse(input))
-          .stream()
-          .filter(group -> !named.hasGroup(group))
-          .forEach(noGroups::add);
+      new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS)
+          .parse(input).defaultGroups().stream()
+              .filter(group -> !named.hasGroup(group))
+              .forEach(noGroups::add);
     }
     return new PackageInstallFilter(
         part.selectionOverride(),
@@ -112,11 +109,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// @param newPython the Python that this run chooses for a new environment, with symlinks
   ///   resolved
   public List<Message> warnings(
-      DependencyFileReader.ParsedFile lock,
-      PackageInstallFilter part,
-      GroupAndExtraSelection built,
-      List<RequirementLine> lines,
-      Optional<Path> newPython) {
+      GroupAndExtraSelection built, List<RequirementLine> lines, Optional<Path> newPython) {
     UnsupportedSettingDetector unapplied = new UnsupportedSettingDetector();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.warn("the environment", name, Hint.of(instead));
@@ -152,24 +145,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
             file.file(), "managed = false", Hint.of("remove uv.lock if uv no longer updates it"));
       }
     }
-    List<TomlTableReader> naming =
-        files.stream().filter(file -> file.has("default-groups")).toList();
-    List<String> missing =
-        naming.isEmpty()
-            ? List.of()
-            : PackageInstallFilter.defaultGroups(lock).stream()
-                .filter(group -> !built.hasGroup(group) && !part.excludedGroups().contains(group))
-                .toList();
-    if (!missing.isEmpty()) {
-      Hint instead =
-          Hint.of(
-              "to build these groups too, pass `--group "
-                  + String.join(
-                      " --group ",
-                      Stream.concat(built.groups().stream(), missing.stream()).sorted().toList())
-                  + "` once");
-      naming.forEach(file -> unapplied.warn(file.file(), "default-groups", instead));
-    }
     return Stream.concat(unapplied.warnings().stream(), isolationWarning().stream()).toList();
   }
 
@@ -202,10 +177,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
                 .withCause("it then installs the published wheels into a temporary environment")
                 .withHints(Hint.of("unset UV_ISOLATED")))
         .filter(_ -> isOn("UV_ISOLATED"));
-  }
-
-  boolean setsDefaultGroups() {
-    return files.stream().anyMatch(file -> file.has("default-groups"));
   }
 
   public boolean hasPreview() {

@@ -35,7 +35,8 @@ import org.asaman.sync.verifiedfile.WheelSeal;
 /// `--locked` and `asaman verify wheels` compare them with the project's files.
 ///
 /// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
-public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pylock) {
+public record GeneratedFiles(
+    GeneratedFile verified, Optional<ProductionFile> production, Supplier<GeneratedFile> pylock) {
   /// Renders the generated files, reusing the [CheckComment]s (`# checked:` lines) of the existing
   /// verified file (`verified-*.txt`). The plan must have a wheel for each requirement.
   public static GeneratedFiles render(SyncPlan plan) {
@@ -56,6 +57,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   public static GeneratedFiles render(SyncPlan plan, Map<Release, CheckComment> checkComments) {
     return new GeneratedFiles(
         verified(plan, checkComments, OutputFormat.REQUIREMENTS),
+        ProductionFile.of(plan),
         () -> verified(plan, checkComments, OutputFormat.PYLOCK));
   }
 
@@ -63,12 +65,14 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   /// an installer use a wheel that is not in the SBOM or other report made from the plan.
   public static void requireCurrentVerifiedFile(SyncPlan plan) {
     String _ = render(plan).verified().requireSameMeaning("asaman sync", _ -> {});
+    ProductionFile.of(plan).ifPresent(ProductionFile::requireSameMeaning);
   }
 
   /// Returns a copy that accepts only today's form of the verified file.
   public GeneratedFiles withoutOlderForm() {
     return new GeneratedFiles(
         new GeneratedFile(verified.path(), verified.format(), verified.text(), verified::text),
+        production,
         pylock);
   }
 

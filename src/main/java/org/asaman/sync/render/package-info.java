@@ -2,5 +2,6 @@
 ///
 /// Start at [GeneratedFiles].
 ///
-/// The generated files are the build lock, the verified file and `pylock.verified.toml`.
+/// The generated files are the build lock, the verified file, the [ProductionFile] and
+/// `pylock.verified.toml`.
 package org.asaman.sync.render;

@@ -49,6 +49,12 @@ import org.asaman.sync.verifiedfile.WheelComment;
 public final class SyncRevision {
   private static final int MAX_FIRST_SYNCS = 8;
 
+  /// A sync removes such a file with the project's last group, which is no switch of lock files.
+  private static final List<String> PRODUCTION_FILES =
+      Stream.of("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock")
+          .map(OutputFormat::productionNameFor)
+          .toList();
+
   private final LockFileBaseline.FileSnapshot snapshot;
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
@@ -171,6 +177,7 @@ public final class SyncRevision {
     GitRunner git = git().git();
     return git.runForEntries("ls-tree", "-r", "-z", "--name-only", git().commit()).stream()
         .filter(path -> ArchiveMemberPaths.fileName(path).matches("verified-.*\\.txt"))
+        .filter(path -> !PRODUCTION_FILES.contains(ArchiveMemberPaths.fileName(path)))
         .filter(path ->
             ExceptionTranslator.tryParse(() -> git.folder().resolve(path))
                 .filter(Files::exists)
@@ -246,7 +253,8 @@ public final class SyncRevision {
     List<LocalGitRevision> additions =
         git().findAdditions(snapshot.root().relativize(verifiedFile()));
     if (additions.size() > MAX_FIRST_SYNCS
-        || additions.stream().anyMatch(commit -> commit.hasDeleted("verified-*.txt"))) {
+        || additions.stream()
+            .anyMatch(commit -> commit.hasDeleted("verified-*.txt", PRODUCTION_FILES))) {
       return List.of();
     }
     return additions.stream()

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -31,6 +32,7 @@ public enum OutputFormat {
   public static final Pattern PYLOCK_NAME = Pattern.compile("pylock(?:\\.([^.]+))?\\.toml");
 
   private static final String PREFIX = "verified-";
+  private static final String PRODUCTION_SUFFIX = ".prod.txt";
 
   @Override
   public String toString() {
@@ -41,8 +43,17 @@ public enum OutputFormat {
   /// name. Returns `file` itself if there is none.
   public static Path inputOf(Path file) {
     String name = String.valueOf(file.getFileName());
+    return findInput(file, name)
+        .or(() ->
+            findInput(file, name.replace(PRODUCTION_SUFFIX, ".txt"))
+                .filter(DependencyFileReader::isLock))
+        .orElse(file);
+  }
+
+  /// Returns the file beside `file` whose verified file has this name.
+  private static Optional<Path> findInput(Path file, String name) {
     if (!name.startsWith(PREFIX)) {
-      return file;
+      return Optional.empty();
     }
     String input = name.substring(PREFIX.length());
     String stem = input.replaceFirst("\\.txt$", "");
@@ -50,8 +61,21 @@ public enum OutputFormat {
         .filter(candidate -> REQUIREMENTS.nameFor(candidate).equals(name))
         .map(file::resolveSibling)
         .filter(FileAccessTracker::exists)
-        .findFirst()
-        .orElse(file);
+        .findFirst();
+  }
+
+  /// Returns the path of a lock's verified file without dependency groups, such as
+  /// `verified-uv.prod.txt`. Returns empty for a requirements file, which has no groups, and if
+  /// that is the verified file of another input, such as `pylock.prod.toml`.
+  public static Optional<Path> productionFileOf(Path input) {
+    String name = productionNameFor(String.valueOf(input.getFileName()));
+    return Optional.of(input.resolveSibling(name))
+        .filter(file -> DependencyFileReader.isLock(input) && findInput(file, name).isEmpty());
+  }
+
+  /// Returns the name of the verified file without dependency groups for a lock's name.
+  public static String productionNameFor(String lock) {
+    return REQUIREMENTS.nameFor(lock).replaceFirst("\\.txt$", "") + PRODUCTION_SUFFIX;
   }
 
   /// Returns the path of the verified file, which is next to its lock or requirements file.

@@ -47,6 +47,11 @@ public final class VerifiedComments {
     return line.isEmpty() || Stream.of(OPTIONS, INPUTS, WHEEL).anyMatch(line::startsWith);
   }
 
+  /// Returns the text of a verified file without its `# inputs:` and `# wheel:` comments.
+  public static String withoutWheelComments(String text) {
+    return text.replaceAll("(?m)^(" + INPUTS + "|" + WHEEL + ").*\n", "");
+  }
+
   /// Whether a line is an `# inputs:` comment in which at least one digest is unknown.
   public static boolean hasUnknownInputs(String line) {
     return line.contains(UNKNOWN)

@@ -29,6 +29,7 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.render.ProductionFile;
 import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// Compares a project's generated files with the text that a sync would write. It also fails any
@@ -73,6 +74,7 @@ record GeneratedFileComparer(
                 input.storage().isOutsideGit()
                     ? Stream.concat(Stream.of(REVIEW_LINES_HINT), error.hints().stream()).toList()
                     : error.hints());
+        files.production().ifPresent(this::compareProduction);
         Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
         if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
           pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());
@@ -104,6 +106,14 @@ record GeneratedFileComparer(
           .forEach(this::addStray);
     }
     return targets;
+  }
+
+  private void compareProduction(ProductionFile file) {
+    try {
+      file.renderIfPresent().ifPresent(expected -> compare(List.of(expected), Message::hints));
+    } catch (AsamanException e) {
+      errors.add(file.path(), e.problem());
+    }
   }
 
   private static Hint regeneratePylockHint(Path input) {

@@ -32,7 +32,7 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
         Stream.concat(
                 Stream.of(settings, request.lockFile(), request.verifiedFile()),
                 written.stream().filter(file -> !file.equals(request.output())).sorted())
-            .filter(Files::exists)
+            .filter(file -> Files.exists(file) || written.contains(file))
             .distinct()
             .toList();
     if (plan.project().listed().text().isEmpty()) {

@@ -30,6 +30,7 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// Decides which wheels in the output folder asaman itself wrote. A sync deletes or replaces no
 /// others.
@@ -245,7 +246,10 @@ public final class WheelOwnership {
         .flatMap(folders -> folders)
         .flatMap(parent -> ProjectDependencyFiles.glob(parent, "verified-*.txt").stream())
         .filter(file ->
-            !PathCanonicalizer.of(file).equals(PathCanonicalizer.of(request.verifiedFile()))
+            Stream.concat(
+                        Stream.of(request.verifiedFile()),
+                        OutputFormat.productionFileOf(request.input()).stream())
+                    .noneMatch(own -> PathCanonicalizer.of(file).equals(PathCanonicalizer.of(own)))
                 && ProjectDependencyFiles.readText(file).contains(wheel.digest().hash()))
         .findFirst();
   }

@@ -35,6 +35,7 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.render.ProductionFile;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.VerifiedFileConverter;
@@ -75,6 +76,9 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     log.onEvent(new ProgressEvent.Stage("writing " + request.output()));
     requireUniqueNames(wheels);
     boolean rewrites = needsRewrite(plan, verified, log);
+    Optional<ProductionFileUpdate> production =
+        ProductionFile.of(plan).map(ProductionFileUpdate::new);
+    boolean changesProduction = production.filter(ProductionFileUpdate::isNeeded).isPresent();
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
     TrackedFiles tracked = new TrackedFiles(request.output(), engine.environment());
     WheelFolderUpdate folder =
@@ -96,6 +100,10 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       plan.warnOfSharedHashes(log);
       warnOfUploads(plan, wheels.stream().filter(wheel -> !listed.has(wheel)).toList());
     }
+    if (changesProduction) {
+      production.get().write(log);
+    }
+    production.filter(_ -> rewrites).ifPresent(update -> update.warnIfMissing(log));
     folder.warnOfStrays(wheels);
     if (!request.locked() && !log.isQuiet()) {
       OwnPackageCheck.of(request.output(), engine.environment())

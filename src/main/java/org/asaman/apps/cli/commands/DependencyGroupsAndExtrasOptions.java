@@ -60,6 +60,11 @@ final class DependencyGroupsAndExtrasOptions {
         .withAll(groupSelection.allGroups(), extraSelection.allExtras());
   }
 
+  /// Whether `--group :none:` has turned off the groups that the installer takes by default.
+  boolean clearsGroups() {
+    return groups.contains(CLEAR_LIST_VALUE);
+  }
+
   static List<String> dropClearedValues(List<String> values) {
     return values.subList(values.lastIndexOf(CLEAR_LIST_VALUE) + 1, values.size());
   }

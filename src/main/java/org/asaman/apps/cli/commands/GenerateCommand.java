@@ -198,6 +198,7 @@ public final class GenerateCommand extends AbstractCliCommand {
         CommonCommandOptions.parseProjectNames(skippedPackages),
         python,
         quorum,
+        /* notesSkippedGroups= */ !noDev && !selectionOptions.clearsGroups(),
         console.environment(),
         listener);
   }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.platform.LinuxTargetPlatform;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.sync.read.ProjectLayout;
@@ -49,9 +50,19 @@ final class PackageSelectionOptions {
     if (!onlyBinary.contains(DependencyGroupsAndExtrasOptions.CLEAR_LIST_VALUE)) {
       onlyBinaryPackages.addAll(previousSelection.onlyBinary());
     }
-    return previousSelection.with(
-        selectionOptions.overrideSavedSelection(previousSelection.selection(), dependencyFiles),
-        onlyBinaryPackages);
+    GroupAndExtraSelection selection =
+        selectionOptions.overrideSavedSelection(previousSelection.selection(), dependencyFiles);
+    // As in uv, `--group` adds to the default groups that the project takes.
+    if (!selectionOptions.groups.isEmpty()
+        && !selectionOptions.clearsGroups()
+        && dependencyFiles.size() == 1) {
+      selection =
+          selection.plusGroups(
+              ProjectLayout.of(dependencyFiles.getFirst()).defaultGroups().names().stream()
+                  .filter(previousSelection.selection()::hasGroup)
+                  .toList());
+    }
+    return previousSelection.with(selection, onlyBinaryPackages);
   }
 
   private static OnlyBinaryOptionValue parseOnlyBinary(String text) {

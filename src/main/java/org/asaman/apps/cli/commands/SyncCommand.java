@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.Console;
@@ -27,6 +28,7 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -35,6 +37,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
@@ -44,6 +47,7 @@ import org.asaman.sync.SyncReport;
 import org.asaman.sync.SyncResult;
 import org.asaman.sync.SyncStoppedException;
 import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.read.EmptyRequirementsCheck;
 import org.asaman.sync.read.HiddenChanges;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
@@ -114,8 +118,17 @@ public final class SyncCommand extends AbstractCliCommand {
   @Option(names = "--no-install", description = "Lock and build, but do not install anything.")
   boolean noInstall;
 
-  @Option(names = "--no-dev", description = "Do not install the `dev` dependency group.")
+  @Option(
+      names = "--no-dev",
+      description =
+          "Do not install the `dev` dependency group. A first sync also saves that choice, and does not build the group.")
   boolean noDev;
+
+  @Option(
+      names = "--allow-empty-requirements",
+      order = CommandHelpFormatter.ADVANCED_SECTION,
+      description = "Sync a requirements file that lists nothing, which removes all packages.")
+  boolean allowEmptyRequirements;
 
   @Option(names = "--no-install-project", description = "Do not install the project itself.")
   boolean noInstallProject;
@@ -255,7 +268,10 @@ public final class SyncCommand extends AbstractCliCommand {
         "`--no-build` cannot be combined with `--fix` or `--upgrade`",
         Hint.of("remove `--no-build`"));
     throwUsageIf(
-        noInstall && !createInstallFilter().equals(PackageInstallFilter.ALL),
+        noInstall
+            && (noInstallProject
+                || !workspaceMembers.isEmpty()
+                || (noDev && !isFirstSync(projectLayout.get()))),
         "`--no-install` cannot be combined with `--no-dev`, `--no-install-project` or `--package`",
         Hint.of("remove those options, as they select what is installed, not what is built"));
     throwUsageIf(
@@ -263,6 +279,10 @@ public final class SyncCommand extends AbstractCliCommand {
         "`--bundle` cannot be combined with `--fix` or `--upgrade`",
         Hint.of("run that on a machine that is online, and then run `asaman bundle` there"));
     bundle.ifPresent(BundleCommand::requireExists);
+    if (!allowEmptyRequirements) {
+      EmptyRequirementsCheck.run(
+          projectLayout.get(), !noInstall, console.environment(), redactCommandLine());
+    }
     noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
     if (dryRun) {
       DryRun result =
@@ -407,6 +427,10 @@ public final class SyncCommand extends AbstractCliCommand {
     inputOptions.bundle = bundle;
     inputOptions.packageOptions = packageOptions;
     packageOptions.selectionFromSettings = Optional.of(layout.storedChoice());
+    GroupAndExtraSelection named =
+        packageOptions.selectionOptions.toSelection(List.of(layout.input()), false);
+    PackageInstallFilter part =
+        UvSettings.of(layout.input(), console.environment()).narrow(createInstallFilter(), named);
     SyncRequest request =
         new SyncRequest(
             layout,
@@ -421,19 +445,23 @@ public final class SyncCommand extends AbstractCliCommand {
             locked
                 ? SyncRequest.Mode.LOCKED
                 : applySuggestedFixes ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
-            noInstall
-                ? Optional.empty()
-                : Optional.of(
-                    UvSettings.of(layout.input(), console.environment())
-                        .narrow(
-                            createInstallFilter(),
-                            packageOptions.selectionOptions.toSelection(
-                                List.of(layout.input()), false))),
+            noInstall ? Optional.empty() : Optional.of(part),
             new WheelSources(
                 wheelhouses.stream().map(SyncCommand::parseWheelhouseUrl).toList(), !noBuild));
     repairOptions.requireRepairForPlat(
         request.build(), BuildLockOptions.newHermetic(List.of(), List.of()));
+    if (isFirstSync(layout)) {
+      return request.withoutDefaultGroups(
+          part.excludedGroups().stream()
+              .filter(group -> !named.hasGroup(group))
+              .collect(Collectors.toSet()));
+    }
     return locked ? request.withSelectionAsPart() : request;
+  }
+
+  /// Whether this run may write the project's first verified file. Earlier runs may have failed.
+  private boolean isFirstSync(ProjectLayout layout) {
+    return !locked && !FileAccessTracker.exists(layout.verifiedFile());
   }
 
   /// Returns the command line that the user typed, with credentials redacted.

@@ -28,6 +28,8 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
@@ -63,6 +65,7 @@ import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncOutputFolder;
+import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verify.ProjectVerifier;
 import picocli.CommandLine.Command;
@@ -160,6 +163,9 @@ public class VerifyCommand extends AbstractCliCommand {
 
   @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
   @Mixin DependencyGroupsAndExtrasOptions selectionOptions = new DependencyGroupsAndExtrasOptions();
+
+  @Option(names = "--no-dev", description = "Do not verify the `dev` dependency group by default.")
+  boolean noDev;
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
 
@@ -460,7 +466,7 @@ public class VerifyCommand extends AbstractCliCommand {
             commonOptions
                 .createRequest(selectedTargets.dependencyFiles(), RemoteServerOptions.NONE)
                 .withBundle(bundle),
-            selectionOptions.toSelection(selectedTargets.dependencyFiles(), true),
+            selectGroupsAndExtras(selectedTargets.dependencyFiles()),
             wheelFilter.orElse(PublishedDistributionFetcher.WheelFilter.BEST),
             quick,
             allPlatforms,
@@ -479,6 +485,19 @@ public class VerifyCommand extends AbstractCliCommand {
         key,
         acceptedFindings,
         options);
+  }
+
+  /// Selects what the command line names, and the groups that the installer takes by default.
+  private GroupAndExtraSelection selectGroupsAndExtras(List<Path> dependencyFiles) {
+    GroupAndExtraSelection named = selectionOptions.toSelection(dependencyFiles, true);
+    PackageInstallFilter part = noDev ? PackageInstallFilter.WITHOUT_DEV : PackageInstallFilter.ALL;
+    // uv's variables must not take a group out of another installer's lock.
+    if (dependencyFiles.size() == 1) {
+      part = UvSettings.of(dependencyFiles.getFirst(), console.environment()).narrow(part, named);
+    }
+    return selectionOptions.clearsGroups()
+        ? named
+        : named.withDefaultGroupsExcept(part.excludedGroups());
   }
 
   private Optional<LockFileBaseline> resolveBaseline(VerifyTargets parsedTargets) {

@@ -100,6 +100,7 @@ public final class SyncChangeFormatter {
           addHeading.accept("updated " + environment);
           lines.addAll(formatReleases(removed, added, "reinstalled", printed));
         }
+        case SyncChange.Deleted(Path file) -> addHeading.accept("removed " + file);
         case SyncChange.Removed(Path wheel) -> {
           if (!outgoing.contains(WheelName.of(wheel).release())) {
             lines.add("removed " + wheel);

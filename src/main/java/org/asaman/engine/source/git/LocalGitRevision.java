@@ -181,15 +181,16 @@ public record LocalGitRevision(GitRunner git, String commit) {
     return isShallow(git) ? List.of() : findCommits("A", toPathspec(file));
   }
 
-  private List<LocalGitRevision> findCommits(String changeType, String pathspec) {
-    return log(
-        "--full-history",
-        "--no-merges",
-        "--no-renames",
-        "--diff-filter=" + changeType,
-        commit,
-        "--",
-        pathspec);
+  private List<LocalGitRevision> findCommits(String changeType, String... pathspecs) {
+    Stream<String> options =
+        Stream.of(
+            "--full-history",
+            "--no-merges",
+            "--no-renames",
+            "--diff-filter=" + changeType,
+            commit,
+            "--");
+    return log(Stream.concat(options, Stream.of(pathspecs)).toArray(String[]::new));
   }
 
   public Optional<LocalGitRevision> findParent() {
@@ -197,8 +198,13 @@ public record LocalGitRevision(GitRunner git, String commit) {
   }
 
   /// Whether this commit or an earlier one has deleted or moved a file whose name matches a glob.
-  public boolean hasDeleted(String glob) {
-    return !findCommits("D", ":(glob)**/" + glob).isEmpty();
+  ///
+  /// @param exceptNames the names of files that do not count
+  public boolean hasDeleted(String glob, List<String> exceptNames) {
+    Stream<String> pathspecs =
+        Stream.concat(
+            Stream.of(":(glob)**/" + glob), exceptNames.stream().map(":(glob,exclude)**/"::concat));
+    return !findCommits("D", pathspecs.toArray(String[]::new)).isEmpty();
   }
 
   private static String toPathspec(Path file) {
