@@ -17,6 +17,8 @@ def suggest_settings(directory: Path) -> Hint:
     file, prefix = ("pyproject.toml", "tool.asaman.") if uses_pyproject else ("asaman.toml", "")
     lock_file = next((name for name in LOCK_FILES if (directory / name).is_file()), "LOCK_FILE")
     lines = [f'[{prefix}sync."{lock_file}"]', 'python = ["3.13"]  # your version', f"build-rules = {NEWEST_BUILD_RULES}", "check-updates = true"]
+    if lock_file in ("uv.lock", "poetry.lock", "pdm.lock"):
+        lines.append("default-groups = true")
     if get_input("WHEELHOUSE"):
         lines = ["[tool.asaman]"] * uses_pyproject + ['build-tag = "auto"', *lines]
     return Hint(f"to let CI do the first sync, add this to {directory / file} in a pull request", *lines)

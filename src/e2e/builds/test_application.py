@@ -95,7 +95,9 @@ def test_pip_and_documented_dockerfile_can_install_source_built_wheels(app_proje
     app_project.run(install_command)
     assert_built_wheels_replace_published(app_project, "requirements.txt", install_command)
     dockerfile = (CHECKOUT / "docs/guides/deploy.md").read_text().partition("```dockerfile")[2].partition("```")[0]
-    app_project.run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "image").replace("verified-uv", "verified-requirements"))
+    script = "\n".join(re.findall(r"(?m)^RUN (?:--mount=\S+ )?(.*)", dockerfile.replace("\\\n", "")))
+    app_project.run(script.replace("/opt/venv", "image").replace("/wheels", "wheels").replace("verified-uv", "verified-requirements"))
+    app_project.run("rm verified-requirements.prod.txt")
     asaman("verify image --wheels wheels", "2 of 2")
     app_project.run("echo '# marker' >> image/lib/*/site-packages/pip/__init__.py")
     asaman("verify image --wheels wheels", "pip", code=1)
@@ -118,7 +120,7 @@ def test_build_command_applies_tool_uv_build_settings_the_same_way_as_uv(app_pro
 def test_packages_in_dependency_groups_or_extras_are_built_only_on_request(app_project, asaman):
     write_pyproject(app_project, ["helper==1"], '[project.optional-dependencies]\nmore = ["web"]\n[dependency-groups]\ndev = ["lint"]\n')
     app_project.run("uv lock; asaman lock --all-groups --all-extras", "3 packages")
-    asaman("build", "1 package in dependency groups (dev)", "`uv sync` installs dev", "in extras (web 1)")
+    asaman("build", "1 package in dependency groups (dev)", "in extras (web 1)")
     asaman("bundle --group dev")
     app_project.run(extract_install_commands(asaman("build --group dev --bundle bundle.tar")), "+ lint==1")
     app_project.run("git init")

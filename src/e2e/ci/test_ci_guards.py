@@ -96,6 +96,15 @@ def test_commit_keeps_wheel_that_a_sync_keeps(pull_request, committed, results):
     pull_request.run("git ls-tree -r HEAD", OLD_WHEEL)
 
 
+def test_commit_adds_and_removes_verified_file_without_groups(pull_request):
+    push_files(pull_request, {"asaman.toml": '[sync."uv.lock"]\n', "uv.lock": ""})
+    results = pull_request.at("../results").write(RESULTS | {"0/verified.prod.txt": OLD_PIN})
+    commit_results(pull_request, "A\tverified-uv.prod.txt")
+    assert pull_request.run("git show HEAD:verified-uv.prod.txt") == OLD_PIN
+    results.run("rm 0/verified.prod.txt")
+    commit_results(pull_request, "D\tverified-uv.prod.txt")
+
+
 def test_commit_keeps_copies_and_links_of_outdated_wheel(pull_request):
     pull_request.run(f"ln -s {OLD_WHEEL} wheels/link.whl")
     push_files(pull_request, {"wheels/backup": "old", f"wheels/archive/{OLD_WHEEL}": "old"})

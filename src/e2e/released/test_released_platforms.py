@@ -112,6 +112,8 @@ def test_sync_preserves_wheel_hashes_recorded_by_earlier_asaman_version(project,
     assert find_sha256_hashes(project.read("verified-uv.txt")) == set(file_hashes(stored_project_dir / "wheels").values())
     assert each_platform_allows_only_its_own_hashes(project, stored_project_dir)
     assert MIXED_HASHES_WARNING not in asaman("sync --locked --no-install", "5 kept")
+    assert set(re.findall(r"(?m)^\w+", project.read("verified-uv.prod.txt"))) == {"fast", "mixed"}
+    project.run("rm verified-uv.prod.txt")
     if stored_project_dir == OLDEST_PROJECT:
         project.commit()
         project.run("git checkout -q HEAD~ verified-uv.txt; asaman verify wheels --since HEAD", wrapped_text("is not up to date"), code=1)

@@ -23,7 +23,7 @@ def uv_project(shared, project, index):
 
 def test_switching_between_dev_and_production_installs_leaves_lock_files_unchanged(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
-    assert UV_NO_SYNC_HINT not in uv_project.run("UV_COMPILE_BYTECODE=1 asaman sync --group dev")
+    assert UV_NO_SYNC_HINT not in uv_project.run("UV_COMPILE_BYTECODE=1 asaman sync")
     uv_project.find_one(f"{SITE_PACKAGES_GLOB}/web/v2/__pycache__/part0.*.pyc")
     uv_project.commit()
     asaman("sync --locked --no-dev", " - base==1", " - lint==1", UV_NO_SYNC_HINT)
@@ -53,7 +53,7 @@ def test_sync_detects_outdated_uv_lock_file_even_without_metadata_tables(uv_proj
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     assert "metadata" not in uv_project.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
     # The test's published wheels differ from their source on purpose, which is the only warning.
-    assert asaman("sync --no-install", "warning: a built wheel differs from the published wheel").count("warning") == 1
+    assert asaman("sync --no-install --no-dev", "warning: a built wheel differs from the published wheel").count("warning") == 1
     changes = {"s/web==2/web==1/": "requires of web", "s/'web==2'/&, 'large'/": "requires of large", "s/'web==2'//": "contains web"}
     for sed_script, error in changes.items():
         uv_project.run(f'cp pyproject.toml ..; sed -i "{sed_script}" pyproject.toml')
@@ -78,7 +78,7 @@ def test_uv_workspace_members_with_conflicting_dependencies_share_one_wheel_dire
 def test_sync_keeps_packages_from_other_installers_in_symlinked_venv(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     uv_project.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
-    asaman("sync --extra more", UV_NO_SYNC_HINT, "outdated in .venv: lint 1\n")
+    asaman("sync --extra more --group :none:", UV_NO_SYNC_HINT, "outdated in .venv: lint 1\n")
     assert UV_NO_SYNC_HINT not in uv_project.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
     assert installed_package_origins(uv_project) == all_built_from_source("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
     uv_project.run("uv sync --inexact")

@@ -75,6 +75,7 @@ def test_each_mutually_exclusive_extra_installs_its_own_package_version(cpu_gpu_
         assert installed_package_origins(cpu_gpu_project) == all_built_from_source("base-1", "lint-1", f"tensor-{version}")
         cpu_gpu_project.run(f"asaman-generate --extra {extra} --no-dev -o ../part.txt; {PIP_INSTALL_COMMAND}")
         assert installed_package_origins(cpu_gpu_project, "../image/bin/python") == all_built_from_source("base-1", f"tensor-{version}")
+    assert "dependency groups" not in cpu_gpu_project.run("asaman-generate --no-dev -o ../part.txt")
     asaman("sync --locked --extra :none: --group :none:")
     assert installed_package_origins(cpu_gpu_project) == all_built_from_source("base-1")
     asaman("sync --no-install", "4 kept")

@@ -18,7 +18,7 @@ PATCH = "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-safe = False\n+safe = T
 def synced_project(shared, project, index):
     set_up_project_and_index(shared, project, index, "uv")
     lock_dependencies(project, "uv", ["web==2"], ["base==1"])
-    project.run("uv sync; asaman sync")
+    project.run("uv sync; asaman sync --group :none:")
     return project
 
 

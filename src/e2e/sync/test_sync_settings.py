@@ -48,12 +48,12 @@ def test_asaman_docs_cover_every_relevant_setting_of_uv_sync(project):
 
 
 def test_sync_warns_about_each_unsupported_uv_setting(uv_project):
-    keys = {"default-groups": '["dev"]', "upgrade": "true", "upgrade-package": '["web"]'}
+    keys = {"upgrade": "true", "upgrade-package": '["web"]'}
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"], "[tool.uv]\n" + "".join(f"{name} = {value}\n" for name, value in keys.items()))
     switches = "NO_INSTALL_WORKSPACE NO_INSTALL_LOCAL ONLY_INSTALL_PROJECT MALWARE_CHECK DEV PROJECT WORKING_DIR"
     variables = {f"UV_{name}": "1" for name in switches.split()}
     warnings = [f"asaman does not apply `{name}`\nhint: " for name in [*variables, *keys]]
-    uv_project.at(**variables).run("asaman sync --no-install-project", *warnings)
+    uv_project.at(**variables).run("asaman sync --no-install-project --group :none:", *warnings)
     uv_project.run("sed -i '/^upgrade/d' pyproject.toml")
     assert not re.search("does not apply|ignoring UV_PYTHON", uv_project.run("asaman sync --group dev"))
 

@@ -28,9 +28,9 @@ def application(shared, project, index):
 def test_sync_updates_wheels_and_venv_when_uv_lock_file_changes(application, asaman):
     extra_toml = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
     write_pyproject(application, ["web"], extra_toml)
-    application.run("uv sync; asaman lock --extra more")
+    application.run("uv sync; asaman lock --extra more --group :none:")
     site = application.at(application.find_one(SITE_PACKAGES_GLOB))
-    asaman("sync", " ~ web==1", " + helper==1", "unchecked: tool", "installed and verified in .venv")
+    asaman("sync --group :none:", " ~ web==1", " + helper==1", "unchecked: tool", "installed and verified in .venv")
     unchecked = "  unchecked: tool (not from your wheels; to check one, add it or its group)"
     assert asaman("sync").splitlines()[1:] == ["installed and verified in .venv", unchecked]
     application.run(f"uv run {PRINT_ORIGIN_COMMAND}; asaman-generate --check", "ours")

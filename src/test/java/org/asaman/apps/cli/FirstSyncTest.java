@@ -286,24 +286,16 @@ final class FirstSyncTest {
   }
 
   @Test
-  void printsHintAboutUvDefaultGroupsOnlyOnce() {
-    fixture.writeFile("app/asaman.toml", "[sync.\"uv.lock\"]\nhermetic = false\n");
-    fixture.writeFile("app/pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
-    fixture.writeFile(
-        "app/uv.lock",
-        """
-        version = 1
-        [[package]]
-        name = "app"
-        source = { virtual = "." }
-        dev-dependencies = { docs = [{ name = "lint" }] }
-        [[package]]
-        name = "lint"
-        source = { git = "x" }
-        """);
-    assertThat(assertExitCode(0, fixture.run("sync", tempDir.resolve("app").toString())))
-        .containsOnlyOnce("--group")
-        .containsOnlyOnce("docs");
+  void removesAllWheelsForAnEmptyRequirementsFileOnlyOnRequest() throws IOException {
+    writeRequirements(publishRelease("demo", ""));
+    assertExitCode(0, sync());
+    writeRequirements("\n");
+    assertExitCode(2, sync(), "the file lists no package", "--allow-empty-requirements");
+    assertThat(tempDir.resolve("app/wheels/demo-1.0-py3-none-any.whl")).exists();
+
+    assertExitCode(0, sync("--allow-empty-requirements"));
+    assertThat(readProjectFile("verified-requirements.txt")).doesNotContain("demo");
+    assertExitCode(0, sync("--locked"));
   }
 
   @Test

@@ -102,7 +102,7 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
           "uv sync",
           dependencyFile.resolveSibling(
               ".venv/lib/python3." + releaseFixture.pythonMinorVersion + "/site-packages"));
-      command.addAll(List.of("sync", "--frozen", "--no-default-groups"));
+      command.addAll(List.of("sync", "--frozen"));
       command.addAll(groupOptions);
     } else {
       targets.put("uv pip", dependencyFile.resolveSibling("uv"));

@@ -54,13 +54,14 @@ final class VerifyPackageSelectionTest {
                 + Stream.of("win", "speed", "lint")
                     .map(name -> "[[package]]\nname = '" + name + "'\nsource = { git = 'x' }\n")
                     .collect(Collectors.joining()));
-    write("pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
-    var defaultResult = fixture.verify(lock);
+    assertThat(fixture.verify(lock).out()).contains("; 1 unknown");
+    var defaultResult = fixture.verify(lock, "--no-dev");
     assertThat(defaultResult.exitCode()).as(defaultResult.err()).isOne();
     assertThat(defaultResult.out()).contains("no wheel was verified");
-    assertThat(defaultResult.err()).contains("not verified: dev, docs (`uv sync` installs docs)");
+    assertThat(defaultResult.err()).contains("not verified: dev, docs");
     assertThat(defaultResult.out())
         .contains("for Python 3.", "markers\n  win", "(dev, docs)\n  lint", "extras\n  speed");
+    write("pyproject.toml", "[tool.uv]\ndefault-groups = []\n");
     assertThat(fixture.verify(lock, "--all-groups").out()).contains("; 1 unknown");
     write("pyproject.toml", "[tool.asaman.verify]\nall-groups = true\nall-extras = true\n");
     assertThat(fixture.verify(lock).out()).contains("; 2 unknown");

@@ -108,6 +108,42 @@ final class LockFileParsingTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          uv.lock     | ""                                         | dev
+          uv.lock     | tool.uv.default-groups = ['Docs', 'empty'] | docs
+          uv.lock     | tool.uv.default-groups = 'all'             | dev docs
+          uv.lock     | tool.uv.default-groups = []                | ""
+          poetry.lock | ""                                         | dev docs
+          poetry.lock | tool.poetry.group.Docs.optional = true     | dev
+          pdm.lock    | ""                                         | dev more
+          """)
+  void findsTheGroupsOfAPlainInstall(String fileName, String settings, String expected)
+      throws IOException {
+    Map<String, String> locks =
+        Map.of(
+            "uv.lock",
+            "version = 1\npackage = [{name='app', source={virtual='.'}, dev-dependencies={dev=[{name='a'}], docs=[{name='a'}], empty=[]}}]",
+            "poetry.lock",
+            "metadata = {lock-version='2.1'}\npackage = [{name='a', groups=['main', 'dev', 'docs']}]",
+            "pdm.lock",
+            "metadata = {lock_version='4.5.0', groups=['default', 'dev', 'empty', 'more']}");
+    write(
+        "pyproject.toml",
+        """
+        project = {name='app', optional-dependencies={more=['a']}}
+        dependency-groups = {dev=['a'], docs=['a'], empty=[]}
+        """
+            + settings);
+    DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, INSTALL_SELECTION);
+    Set<String> groups = reader.parse(write(fileName, locks.get(fileName))).defaultGroups();
+    assertThat(String.join(" ", groups)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
   @MethodSource("lockFileNames")
   void listsLockedPackagesExceptWorkspaceProjects(String fileName) throws IOException {
     Path lock = write(fileName, LOCKS_BY_FILE_NAME.get(fileName));

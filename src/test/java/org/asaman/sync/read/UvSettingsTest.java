@@ -96,11 +96,7 @@ final class UvSettingsTest {
     PackageInstallFilter part = PackageInstallFilter.ALL;
     return UvSettings.of(lock, variables)
         .warnings(
-            input,
-            part,
-            selection,
-            part.selectRequirements(input, selection, Map.of()),
-            Optional.of(python))
+            selection, part.selectRequirements(input, selection, Map.of()), Optional.of(python))
         .stream()
         .map(Message::summary)
         .toList();
