@@ -15,11 +15,3 @@
   entry: asaman verify --quick
   pass_filenames: false
   files: *dependency-files
-- id: asaman-sync
-  name: environment has your own wheels
-  language: script
-  entry: asaman sync --locked
-  pass_filenames: false
-  always_run: true
-  verbose: true  # The hook passes even if the sync fails, so pre-commit would otherwise hide its warning.
-  stages: [post-checkout, post-merge, post-rewrite]

@@ -61,7 +61,7 @@ def read_version() -> str:
 
 
 def main(program: str, arguments: "list[str]") -> None:
-    with launcher.StartupErrorHandler(program, arguments):
+    with launcher.StartupErrorHandler(program):
         setup = read_paths_of_asaman_jars_uv_and_java()
         if not setup or not is_asaman_build_up_to_date(setup[2]):
             import first_start

@@ -1,12 +1,8 @@
-"""Tests `asaman sync` in a git repository: which files get committed, cleanup after a pull, git hooks, and hints."""
+"""Tests `asaman sync` in a git repository: which files get committed, cleanup after a pull, and hints."""
 
-import json
-import shutil
 import sys
 
 import pytest
-from ci.runners import install_ci_tool
-from harness import CHECKOUT
 from sync.sample_projects import (
     LOCK_FILES,
     all_built_from_source,
@@ -72,68 +68,6 @@ def test_verify_rejects_unverified_wheel_hidden_by_gitignore(synced_git_project)
         {"wheels/.gitignore": "*\n", "wheels/extra-1-py3-none-any.whl": (synced_git_project / "wheels/base-1-py3-none-any.whl").read_bytes()}
     )
     synced_git_project.run("asaman verify wheels", "pip or uv could install this unverified file", code=1)
-
-
-def clone_project_and_install_git_hook(shared, app, repository):
-    hooks = repository("hooks")
-    shutil.copy(CHECKOUT / ".pre-commit-hooks.yaml", hooks)
-    (hooks / "asaman").symlink_to(CHECKOUT / "asaman")  # Link to this checkout's launcher, so the hook need not compile asaman.
-    hooks.commit("v1.0")
-    config = {"default_install_hook_types": ["post-checkout", "post-merge", "post-rewrite"],
-              "repos": [{"repo": str(hooks), "rev": "v1.0", "hooks": [{"id": "asaman-sync"}]}]}
-    app.write({".pre-commit-config.yaml": json.dumps(config)}).commit()
-    clone = clone_project(app)
-    clone.run([install_ci_tool(shared, "pre-commit"), "install"])
-    return clone
-
-
-@pytest.mark.heavy
-def test_git_hook_updates_venv_after_pull_checkout_or_amend(shared, synced_git_project, repository):
-    clone = clone_project_and_install_git_hook(shared, synced_git_project, repository)
-    lock_dependencies(synced_git_project, "uv", ["web==2"])
-    synced_git_project.run("asaman sync --no-install")
-    synced_git_project.commit()
-    clone.run("git pull -q --ff-only", "Passed")
-    assert installed_package_origins(clone) == all_built_from_source("app-1", "web-2")
-    clone.run("git checkout -q HEAD^", "Passed")
-    assert installed_package_origins(clone) == all_built_from_source("app-1", "web-1", "base-1")
-    clone.run("rm -r .venv; git commit -q --amend -m other", "Passed")
-    assert installed_package_origins(clone) == all_built_from_source("app-1", "web-1", "base-1")
-
-
-def test_git_hook_never_fails_checkout_or_syncs_lock_that_has_stashed_changes(shared, synced_git_project, repository):
-    clone = clone_project_and_install_git_hook(shared, synced_git_project, repository)
-    lock_dependencies(clone, "uv", ["web==2"])
-    clone.run("git commit -qam unsynced; git checkout -qb bot", "Passed", "is not up to date", "warning: the sync failed")
-    clone.run("ulimit -v 1000000; git checkout -q main", "Passed", "cannot start Java", "warning: the sync failed")
-    clone.run("PRE_COMMIT=1 asaman sync --locked", "is not up to date", code=1)
-
-    clone.run("git reset -q --hard HEAD^")
-    lock_dependencies(clone, "uv", ["web==2"])
-    clone.run("asaman sync")
-    skipped = "skipped the sync, because uv.lock has uncommitted changes"
-    clone.run("git checkout -qb next", "Passed", skipped)
-    synced_git_project.write({"notes.txt": "new\n"}).commit()
-    clone.run("git pull -q --autostash --no-rebase --no-edit origin main", "Passed", skipped)
-    assert installed_package_origins(clone) == all_built_from_source("app-1", "web-2")
-
-    clone.run("git add -A; git commit -qm update")
-    synced_git_project.write({"notes.txt": "newer\n"}).commit()
-    clone.run("git pull -q --rebase origin main", "skipped the sync until the rebase has finished", "1 kept")
-
-    clone.run("git reset -q --hard HEAD^; echo more >> notes.txt; git checkout -qb last", "Passed")
-    assert installed_package_origins(clone) == all_built_from_source("app-1", "web-1", "base-1")
-
-
-@pytest.mark.heavy
-def test_git_hook_skips_sync_with_warning_when_locked_python_is_missing(shared, synced_git_project, repository):
-    synced_git_project.write(
-        {name: synced_git_project.read(name).replace(f'"{PYTHON_VERSION}', '"3.29') for name in ("asaman.toml", "uv.lock.build.toml")}
-    )
-    clone = clone_project_and_install_git_hook(shared, synced_git_project, repository)
-    clone.run("git checkout -qb next", "Passed", "warning: skipped the sync", "Python 3.29")
-    assert not (clone / ".venv").exists()
-    clone.run("asaman sync --locked", "no matching interpreter", code=2)
 
 
 def test_sync_warns_that_isolated_mode_of_uv_bypasses_built_wheels(synced_git_project):

@@ -7,7 +7,7 @@ import os
 import sys
 from collections.abc import Callable, Sequence
 
-from asaman import git_hook, java
+from asaman import java
 from asaman.messages import Hint, Message
 
 MODULE = "org.asaman"  # In a wheel that bundles Java, this Java module contains asaman and its libraries.
@@ -167,8 +167,6 @@ def build_java_command_and_check_that_jvm_starts(
     import subprocess  # This import is slow, and a run without a JVM does not need it.
 
     properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}", f"-Dasaman.python={sys.executable}", *jvm_options]
-    if git_hook.is_sync_in_hook(arguments):
-        properties.append("-Dasaman.hook=true")
     if os.name == "nt":
         from asaman import windows
 
@@ -267,18 +265,14 @@ def command(*arguments: str, program: str = "asaman", jvm_options: Sequence[str]
 
 
 def exec_jvm(command_line: list[str], arguments: list[str]) -> None:
-    """Replaces this process with the JVM, so that signals reach the JVM directly. On Windows and in the git hook, the JVM is a child process."""
+    """Replaces this process with the JVM, so that signals reach the JVM directly. On Windows, the JVM is a child process."""
     if os.name == "nt":
         from asaman import windows
 
-        exit_code = windows.run_jvm(command_line, create_jvm_environment())
-    elif git_hook.is_sync_in_hook(arguments):
-        exit_code = os.spawnve(os.P_WAIT, command_line[0], command_line, create_jvm_environment())
-    else:
-        # Fewer malloc arenas reduce the memory of a long review. Other commands must not get this variable, as builds could inherit it.
-        defaults = {"MALLOC_ARENA_MAX": "2"} if arguments[:1] == ["review"] else {}
-        os.execve(command_line[0], command_line, {**defaults, **create_jvm_environment()})
-    sys.exit(git_hook.adjust_exit_code(arguments, exit_code))
+        sys.exit(windows.run_jvm(command_line, create_jvm_environment()))
+    # Fewer malloc arenas reduce the memory of a long review. Other commands must not get this variable, as builds could inherit it.
+    defaults = {"MALLOC_ARENA_MAX": "2"} if arguments[:1] == ["review"] else {}
+    os.execve(command_line[0], command_line, {**defaults, **create_jvm_environment()})
 
 
 class StartupErrorHandler:
@@ -287,8 +281,8 @@ class StartupErrorHandler:
     An uncaught exception would exit with 1 instead. asaman reserves that code for results such as a wheel that fails verification.
     """
 
-    def __init__(self, program: str, arguments: Sequence[str] = ()) -> None:
-        self.program, self.arguments = program, list(arguments)
+    def __init__(self, program: str) -> None:
+        self.program = program
 
     def __enter__(self) -> None:
         pass
@@ -298,7 +292,7 @@ class StartupErrorHandler:
             sys.exit(130)
         if isinstance(error, Exception):
             print(error if isinstance(error, CannotStart) else unexpected_error(self.program, error), file=sys.stderr)
-            sys.exit(git_hook.adjust_exit_code(self.arguments, STARTUP_ERROR_EXIT_CODE))
+            sys.exit(STARTUP_ERROR_EXIT_CODE)
 
 
 def put_activated_venv_first_on_path() -> None:
@@ -313,7 +307,7 @@ def put_activated_venv_first_on_path() -> None:
 
 def main(program: str) -> None:
     arguments = sys.argv[1:]
-    with StartupErrorHandler(program, arguments):
+    with StartupErrorHandler(program):
         exit_if_version_is_requested(arguments, find_installed_version)
         put_activated_venv_first_on_path()
         jvm_options = replay_sync_or_get_jvm_options(program, arguments, __file__)

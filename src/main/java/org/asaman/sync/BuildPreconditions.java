@@ -19,11 +19,10 @@ final class BuildPreconditions {
   static void requireBuildHost(SyncRequest request) {
     if (request.kind().hermetic() && !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       throw AsamanException.usage(
-              Message.of(
-                  LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
-                  WheelsToInstall.installPublishedHint(request.installer()),
-                  LinuxTargetPlatform.BUILD_IN_CI_HINT))
-          .asIncompatibleMachine();
+          Message.of(
+              LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
+              WheelsToInstall.installPublishedHint(request.installer()),
+              LinuxTargetPlatform.BUILD_IN_CI_HINT));
     }
   }
 

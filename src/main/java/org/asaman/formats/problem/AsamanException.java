@@ -143,12 +143,6 @@ public final class AsamanException extends RuntimeException {
         : this;
   }
 
-  /// Returns a copy that says that the project's wheels do not fit this machine. Its message and
-  /// exit code stay the same.
-  public AsamanException asIncompatibleMachine() {
-    return new AsamanException(new Problem.IncompatibleMachine(problem), this);
-  }
-
   /// Throws a command-line usage error if `condition` is true.
   public static void throwUsageIf(boolean condition, String message, Hint... hints) {
     if (condition) {

@@ -343,8 +343,4 @@ public sealed interface Problem {
 
   /// Several problems, reported together.
   record Multiple(List<Problem> problems) implements Problem {}
-
-  /// The project's wheels are for another platform or Python than this machine has. The project
-  /// itself may be in order.
-  record IncompatibleMachine(Problem problem) implements Problem {}
 }

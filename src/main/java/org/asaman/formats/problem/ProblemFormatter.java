@@ -169,7 +169,6 @@ public final class ProblemFormatter {
           formatUnescaped(p.problem()).withDetail("required by " + p.file() + ":" + p.line());
       case Problem.AtLine p -> formatUnescaped(p.problem()).at(p.file() + ":" + p.line());
       case Problem.BuildDependencyFailed p -> asBuildDependency(p, formatUnescaped(p.problem()));
-      case Problem.IncompatibleMachine p -> formatUnescaped(p.problem());
       case Problem.PackagesFailed p -> p.errors().getFirst();
       case Problem.Multiple p -> formatUnescaped(p.problems().getFirst());
     };

@@ -96,21 +96,19 @@ record EnvironmentPython(PythonInterpreter python, boolean replacesEnvironment) 
     // The project asks for the Python version that the environment already has. So do not replace
     // the environment: it is the wheels that must be built for this version.
     if (requested.contains(minor)) {
-      throw AsamanException.badFile(environment.folder(), mismatch.withHints(addPython))
-          .asIncompatibleMachine();
+      throw AsamanException.badFile(environment.folder(), mismatch.withHints(addPython));
     }
     Optional<String> obstacle = outdated.findObstacle();
     if (obstacle.isPresent()) {
       throw AsamanException.badFile(
-              environment.folder(),
-              mismatch
-                  .withDetail(describeKept(obstacle.get()))
-                  .withHints(
-                      Hint.of(
-                          (environment.isProjectLocal() ? "delete" : "deactivate")
-                              + " the environment, and sync again"))
-                  .withHints(request.locked() ? List.of() : List.of(addPython)))
-          .asIncompatibleMachine();
+          environment.folder(),
+          mismatch
+              .withDetail(describeKept(obstacle.get()))
+              .withHints(
+                  Hint.of(
+                      (environment.isProjectLocal() ? "delete" : "deactivate")
+                          + " the environment, and sync again"))
+              .withHints(request.locked() ? List.of() : List.of(addPython)));
     }
     return new EnvironmentPython(
         forNewEnvironment(finder, pythons), /* replacesEnvironment= */ true);

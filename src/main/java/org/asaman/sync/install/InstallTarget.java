@@ -83,14 +83,13 @@ public record InstallTarget(
     if (LinuxTargetPlatform.BUILD_HOST.isCurrent()
         && !platforms.contains(LinuxTargetPlatform.BUILD_HOST)) {
       throw AsamanException.usage(
-              Message.of(
-                  "this machine cannot install wheels for " + platforms.getFirst(),
-                  Hint.of("to only build the wheels, pass `--no-install`"),
-                  request.syncHint(
-                      "to build for this machine too, run",
-                      "--platform",
-                      List.of(LinuxTargetPlatform.BUILD_HOST, platforms.getFirst()))))
-          .asIncompatibleMachine();
+          Message.of(
+              "this machine cannot install wheels for " + platforms.getFirst(),
+              Hint.of("to only build the wheels, pass `--no-install`"),
+              request.syncHint(
+                  "to build for this machine too, run",
+                  "--platform",
+                  List.of(LinuxTargetPlatform.BUILD_HOST, platforms.getFirst()))));
     }
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());

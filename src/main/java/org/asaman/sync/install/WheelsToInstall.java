@@ -95,20 +95,19 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     }
     if (!missing.isEmpty()) {
       throw AsamanException.usage(
-              Message.of(
-                      "the environment is incompatible with the wheels of "
-                          + ProblemFormatter.abbreviateList(
-                              missing.stream().map(line -> line.target().toString()).toList(), 5))
-                  .withDetail("wheels: " + lock.interpreter())
-                  .withDetail(
-                      "environment: "
-                          + LockedInterpreter.of(python)
-                          + (python.libc().isEmpty() ? "" : " with " + python.libc()))
-                  .withHints(
-                      python.platform().equals(lock.interpreter().platform())
-                          ? List.of(samePlatformHint(missing, lock, python))
-                          : otherPlatformHints(lock, python, tool)))
-          .asIncompatibleMachine();
+          Message.of(
+                  "the environment is incompatible with the wheels of "
+                      + ProblemFormatter.abbreviateList(
+                          missing.stream().map(line -> line.target().toString()).toList(), 5))
+              .withDetail("wheels: " + lock.interpreter())
+              .withDetail(
+                  "environment: "
+                      + LockedInterpreter.of(python)
+                      + (python.libc().isEmpty() ? "" : " with " + python.libc()))
+              .withHints(
+                  python.platform().equals(lock.interpreter().platform())
+                      ? List.of(samePlatformHint(missing, lock, python))
+                      : otherPlatformHints(lock, python, tool)));
     }
     return new WheelsToInstall(byName);
   }

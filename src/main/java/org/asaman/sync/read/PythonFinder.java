@@ -169,8 +169,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
     Message message =
         Message.of("no matching interpreter was found", install).withHints(alternatives);
     throw new AsamanException(
-            new Problem.BadInterpreter("Python " + String.join(" or ", minors), message))
-        .asIncompatibleMachine();
+        new Problem.BadInterpreter("Python " + String.join(" or ", minors), message));
   }
 
   private Optional<PythonInterpreter> findInstalled(

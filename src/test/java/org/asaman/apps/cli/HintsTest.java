@@ -41,7 +41,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> COMMANDS_BY_FILE_PATTERN =
       List.of(
           mapFilesToCommands(
-              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|ReasonCode|CpuSpecificCodeDetector|PatchParser|HiddenChanges|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|CommandLineRunner",
+              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|ReasonCode|CpuSpecificCodeDetector|PatchParser|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|CommandLineRunner",
               ""),
           mapFilesToCommands("sync/(asamangenerate|verifiedfile)/\\w+|GenerateCommand", "generate"),
           mapFilesToCommands("apps/serve/\\w+|PackageIndexServerRunner|ServeCommand", "serve"),

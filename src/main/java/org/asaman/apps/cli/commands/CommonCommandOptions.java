@@ -186,8 +186,7 @@ public final class CommonCommandOptions {
 
     if (rootfs.isPresent() && system != OperatingSystem.LINUX) {
       throw AsamanException.usage(
-              "`--root` is only supported on Linux, not on " + system, Hint.of("remove `--root`"))
-          .asIncompatibleMachine();
+          "`--root` is only supported on Linux, not on " + system, Hint.of("remove `--root`"));
     }
     throwUsageIf(jobs < 1, "`--jobs` must be at least 1, but is " + jobs);
     long seconds = timeoutSeconds.orElse(1L);

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,12 +27,9 @@ import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.PackageInstallFilter;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -44,7 +40,6 @@ import org.asaman.sync.SyncReport;
 import org.asaman.sync.SyncResult;
 import org.asaman.sync.SyncStoppedException;
 import org.asaman.sync.log.SyncChange;
-import org.asaman.sync.read.HiddenChanges;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
@@ -172,48 +167,10 @@ public final class SyncCommand extends AbstractCliCommand {
         .toList();
   }
 
-  @Override
-  public Integer call() throws InterruptedException {
-    if (Boolean.getBoolean("asaman.hook") && reportHiddenChanges()) {
-      return ExitCode.OK;
-    }
-    try {
-      return syncAndReview();
-    } catch (AsamanException e) {
-      if (!(isPreCommitHook() && e.problem() instanceof Problem.IncompatibleMachine)) {
-        throw e;
-      }
-      console.warning(
-          Message.of("skipped the sync, because the project's wheels do not fit this machine")
-              .withCause(ProblemFormatter.message(e.problem())));
-      return ExitCode.OK;
-    }
-  }
-
-  /// Returns true, after printing why, if a sync that was started by a git hook must be skipped.
-  /// During a rebase, or while changes are stashed, the lock file on disk may be outdated.
-  private boolean reportHiddenChanges() {
-    HiddenChanges changes =
-        HiddenChanges.of(projectLayout.get(), Map.copyOf(console.environment()));
-    if (changes.hasCommitsToRebase()) {
-      console.note(Message.of("skipped the sync until the rebase has finished"));
-      return true;
-    }
-    Optional<Path> lockFile = changes.findLockFile();
-    List<String> command =
-        redactCommandLine().stream().filter(argument -> !argument.equals("--locked")).toList();
-    lockFile.ifPresent(file ->
-        console.warning(
-            Message.of("skipped the sync, because " + file + " has uncommitted changes")
-                .withCause(
-                    "they are stashed while git's hooks run, so it would install older versions")
-                .withHints(Hint.command("to update the environment, run", command))));
-    return lockFile.isPresent();
-  }
-
   /// Runs the sync. If it stops and `--accept` is set, saves the user's decision and syncs once
   /// more.
-  private int syncAndReview() throws InterruptedException {
+  @Override
+  public Integer call() throws InterruptedException {
     for (boolean mayAccept = acceptOptions.enabled; ; mayAccept = false) {
       try {
         return sync();
@@ -360,15 +317,6 @@ public final class SyncCommand extends AbstractCliCommand {
       run.messages().forEach(message -> ProgressDisplay.print(message, output));
       SyncReportFormatter.formatLines(run.report()).forEach(output::printWrapped);
     }
-  }
-
-  /// Returns true if the pre-commit tool is running `asaman sync --locked`. In that case, wheels
-  /// that do not fit this machine cause only a warning, while an outdated file is still an error.
-  ///
-  /// This applies to every hook stage. For the stages that follow a checkout, asaman's Python
-  /// launcher also turns all other errors into warnings.
-  private boolean isPreCommitHook() {
-    return locked && "1".equals(console.environment().get("PRE_COMMIT"));
   }
 
   /// Prints a change to the project's settings immediately, and collects any other change in

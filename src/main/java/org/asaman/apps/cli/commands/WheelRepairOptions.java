@@ -104,9 +104,8 @@ final class WheelRepairOptions {
     String option = repair ? "`--repair`" : strip ? "`--strip`" : "`--plat`";
     if (!isDisabled && system != OperatingSystem.LINUX) {
       throw AsamanException.usage(
-              option + " is only supported on Linux",
-              Hint.of("run this command on Linux, or remove the option"))
-          .asIncompatibleMachine();
+          option + " is only supported on Linux",
+          Hint.of("run this command on Linux, or remove the option"));
     }
     throwUsageIf(
         !isDisabled && keepRawWheels,

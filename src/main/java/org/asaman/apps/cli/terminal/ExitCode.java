@@ -32,7 +32,6 @@ public final class ExitCode {
       case Problem.BuildDependencyFailed dependencyFailure ->
           forProblem(dependencyFailure.problem());
       case Problem.AtLine problemAtLine -> forProblem(problemAtLine.problem());
-      case Problem.IncompatibleMachine mismatch -> forProblem(mismatch.problem());
       case Problem.PackagesFailed packageFailures ->
           forProblem(new Problem.Multiple(packageFailures.problems()));
       case Problem.Multiple multipleProblems ->
