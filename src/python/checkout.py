@@ -77,7 +77,7 @@ def main(program: str, arguments: "list[str]") -> None:
         if not java_home:
             raise launcher.CannotStart(launcher.NO_JAVA_MESSAGE, launcher.INSTALL_JAVA_HINT)
         command_line = launcher.build_java_command_and_check_that_jvm_starts(program, arguments, java_home, app_directory, uv, *jvm_options)
-        launcher.exec_jvm(command_line, arguments)
+        launcher.exec_jvm(program, command_line, arguments)
 
 
 main(sys.argv[1], sys.argv[2:])

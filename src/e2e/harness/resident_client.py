@@ -68,9 +68,26 @@ def try_connect_to_running_jvm(server_folder, arguments):
 def run_command_in_running_jvm(server, server_folder, program, arguments):
     """Runs the command in the JVM that the tests share, and returns the exit code. `server` is the socket to that JVM."""
     sys.path.insert(0, f"{CHECKOUT}/src/python")
+    from asaman import launcher, run
+
+    with launcher.StartupErrorHandler(program):
+        jvm_options = launcher.replay_sync_or_get_jvm_options(program, list(arguments), f"{CHECKOUT}/.tools/current")
+        if (program, *arguments[:1]) != ("asaman", "run"):
+            return send_request(server, server_folder, program, arguments, jvm_options)
+        # Like the launcher, read the JVM's stdout, and keep the real one for the command.
+        stdout = os.dup(1)
+        with open(os.memfd_create("stdout"), "rb") as captured:
+            os.dup2(captured.fileno(), 1)
+            exit_code = send_request(server, server_folder, program, arguments, jvm_options)
+            os.dup2(stdout, 1)
+            captured.seek(0)
+            return run.finish(list(arguments), exit_code, captured.read())
+
+
+def send_request(server, server_folder, program, arguments, jvm_options):
+    """Has the shared JVM run the command on this process's streams, and returns the exit code."""
     from asaman import launcher
 
-    jvm_options = launcher.replay_sync_or_get_jvm_options(program, list(arguments), f"{CHECKOUT}/.tools/current")
     properties = dict(option[len("-D") :].split("=", 1) for option in [*jvm_options, f"-Dasaman.python={sys.executable}"])
     request = {"pid": os.getpid(), "program": program, "arguments": arguments, "environment": launcher.create_jvm_environment()}
     # Create the marker file `busy` for the duration of the command. If this process is killed, the marker stays behind,

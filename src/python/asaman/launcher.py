@@ -45,6 +45,7 @@ NO_PROFILING_JIT_OPTIONS = [
 ]
 # These options make the JIT compiler optimise only ciphers, hashes and zip compression. That leaves more CPU time for building wheels.
 BUILD_JIT_OPTIONS = [*SHORT_RUN_JIT_OPTIONS, *QUICK_VERIFY_JIT_OPTIONS, "-XX:CompileCommand=MaxNodeLimit,com.jcraft.jzlib.*::*,80000"]
+SYNC_JIT_OPTIONS = BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS
 # `asaman review` has a fixed young generation, and returns memory to the system at once. Otherwise one large package sets the size for the run.
 SMALL_HEAP_JVM_OPTIONS = ["-Xmn24m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=30", "-XX:-ShrinkHeapInSteps"]
 REVIEW_JVM_OPTIONS = [*QUICK_VERIFY_JIT_OPTIONS, *NO_PROFILING_JIT_OPTIONS, *SMALL_HEAP_JVM_OPTIONS]
@@ -124,7 +125,7 @@ def get_jvm_class_data_sharing_archive_path(app_directory: str) -> str:
 def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[str]:
     if "--quick" in arguments:
         return QUICK_VERIFY_JIT_OPTIONS
-    options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS,
+    options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": SYNC_JIT_OPTIONS, "run": SYNC_JIT_OPTIONS,
                           "review": REVIEW_JVM_OPTIONS}
     return options_by_command.get(arguments[0], SHORT_RUN_JIT_OPTIONS) if arguments else SHORT_RUN_JIT_OPTIONS
 
@@ -241,19 +242,31 @@ def exit_if_version_is_requested(arguments: list[str], find_version: Callable[[]
 
 
 def replay_sync_or_get_jvm_options(program: str, arguments: list[str], program_file: str) -> list[str]:
-    """Repeats the output of the last sync and exits, if nothing has changed since. Otherwise returns the JVM options for a full run.
+    """Returns the JVM options for a full run. If nothing has changed since the last sync, repeats its output or starts the command instead.
 
     `program_file` is a file that changes with asaman itself.
     """
-    # Windows has no ctimes. An argument such as @FILE makes the JVM read further arguments from that file.
-    if program != "asaman" or arguments[:1] != ["sync"] or os.name == "nt" or any(argument.startswith("@") for argument in arguments):
+    if program != "asaman" or arguments[:1] not in (["sync"], ["run"]) or os.name == "nt":  # Windows has no ctimes.
         return []
-    from asaman.replay import SyncReplay
+    from asaman.replay import SyncReplay, split_run_arguments
 
-    replay = SyncReplay(arguments, create_jvm_environment(), program_file)
+    if arguments[0] == "run":
+        from asaman import run
+
+        jvm_options = []
+        for options, user_command in split_run_arguments(arguments[1:]):
+            replay = SyncReplay(options, create_jvm_environment(), program_file)
+            venv = replay.find_synced_venv()
+            if venv:
+                run.exec_command(user_command, venv)
+            jvm_options += replay.jvm_options(len(user_command))
+        return jvm_options
+    if any(argument.startswith("@") for argument in arguments):  # The JVM reads further arguments from @FILE.
+        return []
+    replay = SyncReplay(arguments[1:], create_jvm_environment(), program_file)
     if replay.repeat_output():
         sys.exit(0)
-    return replay.jvm_options()
+    return replay.jvm_options(command_length=0)
 
 
 def command(*arguments: str, program: str = "asaman", jvm_options: Sequence[str] = ()) -> tuple[list[str], dict[str, str]]:
@@ -264,12 +277,16 @@ def command(*arguments: str, program: str = "asaman", jvm_options: Sequence[str]
             create_jvm_environment())
 
 
-def exec_jvm(command_line: list[str], arguments: list[str]) -> None:
-    """Replaces this process with the JVM, so that signals reach the JVM directly. On Windows, the JVM is a child process."""
+def exec_jvm(program: str, command_line: list[str], arguments: list[str]) -> None:
+    """Replaces this process with the JVM, so that signals reach the JVM directly. On Windows and for `asaman run`, the JVM is a child process."""
+    if program == "asaman" and arguments[:1] == ["run"]:
+        from asaman import run
+
+        run.finish(arguments, *run.sync_in_child(command_line, create_jvm_environment()))
     if os.name == "nt":
         from asaman import windows
 
-        sys.exit(windows.run_jvm(command_line, create_jvm_environment()))
+        sys.exit(windows.run_jvm(command_line, create_jvm_environment()).returncode)
     # Fewer malloc arenas reduce the memory of a long review. Other commands must not get this variable, as builds could inherit it.
     defaults = {"MALLOC_ARENA_MAX": "2"} if arguments[:1] == ["review"] else {}
     os.execve(command_line[0], command_line, {**defaults, **create_jvm_environment()})
@@ -311,4 +328,4 @@ def main(program: str) -> None:
         exit_if_version_is_requested(arguments, find_installed_version)
         put_activated_venv_first_on_path()
         jvm_options = replay_sync_or_get_jvm_options(program, arguments, __file__)
-        exec_jvm(command(*arguments, program=program, jvm_options=jvm_options)[0], arguments)
+        exec_jvm(program, command(*arguments, program=program, jvm_options=jvm_options)[0], arguments)

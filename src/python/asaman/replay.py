@@ -1,7 +1,7 @@
-"""Answers an `asaman sync` that has nothing to do, without starting a JVM.
+"""Finds out that `asaman sync` or `asaman run` has nothing to sync, without starting a JVM.
 
 After a sync, SyncReplay.java saves in the cache what the run depended on, and what the next run would print.
-This module compares that snapshot with the present state, and repeats the output. Any difference or doubt leads to a full run.
+This module compares that snapshot with the present state. Any difference or doubt leads to a full run.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import os
 import re
 import sys
 import time
+from collections.abc import Iterator
 
 CHECKSUM_BYTES = 32
 SECONDS_PER_DAY = 86400
@@ -75,27 +76,46 @@ def is_private(path: str) -> bool:
     return status.st_uid == os.getuid() and not status.st_mode & 0o022
 
 
-class SyncReplay:
-    """The snapshot of the last successful run of one command line in one directory."""
+def split_run_arguments(arguments: list[str]) -> Iterator[tuple[list[str], list[str]]]:
+    """Yields each way to split the arguments after `asaman run` into options and a command. Only the JVM knows which options take a value.
 
-    def __init__(self, arguments: list[str], environment: dict[str, str], program_file: str) -> None:
+    The JVM saves a snapshot only for a complete list of options, so a wrong split has none.
+    """
+    for index, argument in enumerate(arguments):
+        if argument == "--":
+            if arguments[index + 1 :]:
+                yield arguments[:index], arguments[index + 1 :]
+            return
+        if not argument.startswith("-"):
+            yield arguments[:index], arguments[index:]
+            if index == 0 or not arguments[index - 1].startswith("-"):
+                return
+
+
+class SyncReplay:
+    """The snapshots of the last successful sync with one list of options in one directory."""
+
+    def __init__(self, options: list[str], environment: dict[str, str], program_file: str) -> None:
         """`environment` has the variables that the JVM would get. `program_file` is a file that each installation of asaman writes."""
-        self.arguments, self.environment = arguments, environment
+        self.options, self.environment = options, environment
         program = os.stat(program_file)
         # Each command line has one key, so a new snapshot replaces the outdated one.
-        self.key = hash_values("sync", os.getcwd(), arguments, describe_terminal(1), describe_terminal(2))
+        self.sync_key = hash_values("sync", os.getcwd(), options, describe_terminal(1), describe_terminal(2))
+        # `asaman run` repeats no output, so the terminal does not matter. A nested run has other variables, and keeps a snapshot of its own.
+        self.run_key = hash_values("run", os.getcwd(), options, environment.get("VIRTUAL_ENV"))
         # Cooldowns such as `exclude-newer = "7 days"` count from the start of the day in UTC, and markers can test the kernel's version.
         day = time.time() // SECONDS_PER_DAY
         self.context = hash_values(day, tuple(os.uname()), os.getuid(), sys.executable, program_file, program.st_ino, program.st_ctime_ns)
 
-    def jvm_options(self) -> list[str]:
-        """Returns the options that make a full run save a new snapshot."""
-        return [f"-Dasaman.replay.key={self.key}", f"-Dasaman.replay.context={self.context}"]
+    def jvm_options(self, command_length: int) -> list[str]:
+        """Returns the options that make a full run save new snapshots. `command_length` counts the words of the command, or is 0 for a sync."""
+        options = [f"-Dasaman.replay.run.{command_length}={self.run_key}", f"-Dasaman.replay.context={self.context}"]
+        return options if command_length else [*options, f"-Dasaman.replay.key={self.sync_key}"]
 
-    def read_snapshot(self) -> bytes:
+    def read_snapshot(self, key: str) -> bytes:
         """Reads the snapshot as DiskCacheStore.java stores a value. Raises ValueError if it is corrupt, or if another user could have written it."""
-        cache = find_cache_directory(self.arguments)
-        name = hashlib.sha256(self.key.encode()).hexdigest()
+        cache = find_cache_directory(self.options)
+        name = hashlib.sha256(key.encode()).hexdigest()
         with open(os.path.join(cache, "ac", name[:2], name), "rb") as file:
             checksum, snapshot = file.read(CHECKSUM_BYTES), file.read()
             is_trusted = is_private(cache) and os.fstat(file.fileno()).st_uid == os.getuid()
@@ -103,10 +123,10 @@ class SyncReplay:
             raise ValueError("the snapshot cannot be trusted")
         return snapshot
 
-    def find_output(self) -> tuple[str, str] | None:
-        """Returns the text for stdout and stderr, or None if the sync must run."""
+    def find_result(self, key: str, *fields: str) -> list[str] | None:
+        """Returns these fields of the snapshot, or None if the sync must run."""
         try:
-            snapshot = json.loads(self.read_snapshot())
+            snapshot = json.loads(self.read_snapshot(key))
             is_current = (
                 snapshot["context"] == self.context
                 and snapshot["variableHash"] == hash_variables(self.environment, snapshot["variablePattern"])
@@ -114,13 +134,18 @@ class SyncReplay:
                 and all(list_matching(listing["folder"], listing["glob"]) == listing["entries"] for listing in snapshot["listings"])
                 and all(os.stat(path).st_ctime_ns == time_ns for path, time_ns in snapshot["changeTimes"].items())
             )
-            return (snapshot["stdout"], snapshot["stderr"]) if is_current else None
+            return [snapshot[field] for field in fields] if is_current else None
         except (OSError, ValueError, LookupError, TypeError, re.error):
             return None
 
+    def find_synced_venv(self) -> str | None:
+        """Returns the path of the virtual environment, or None if the sync must run."""
+        result = self.find_result(self.run_key, "environment")
+        return result[0] if result else None
+
     def repeat_output(self) -> bool:
         """Prints the output of a sync that has nothing to do, and returns true. Returns false if the sync must run."""
-        output = self.find_output()
+        output = self.find_result(self.sync_key, "stdout", "stderr")
         if output is None:
             return False
         summary, warnings = output

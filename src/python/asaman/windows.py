@@ -1,10 +1,11 @@
-"""Runs the JVM on Windows, where a process cannot replace itself with exec()."""
+"""Runs the JVM, and the command of `asaman run`, on Windows, where a process cannot replace itself with exec()."""
 
 from __future__ import annotations
 
 import ctypes
 import glob
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -27,12 +28,16 @@ def expand_globs_and_percent_encode_cli_arguments(arguments: list[str]) -> list[
 
     Without the encoding, Java would lose every character that is missing from the Windows code page.
     """
-    expanded = [match for argument in arguments for match in (set(argument) & set("*?") and sorted(glob.glob(argument))) or [argument]]
+    # The command of `asaman run` gets its arguments as they are, and the JVM must count the same ones.
+    wildcards = set() if arguments[:1] == ["run"] else set("*?")
+    expanded = [match for argument in arguments for match in (set(argument) & wildcards and sorted(glob.glob(argument))) or [argument]]
     return ["".join(chr(byte) if 32 < byte < 127 and byte not in b'%+*?"' else f"%{byte:02x}" for byte in os.fsencode(text)) for text in expanded]
 
 
-def run_jvm(command_line: list[str], environment: dict[str, str]) -> int:
-    """Runs the JVM as a child process, with UTF-8 and colours enabled in the console, and returns its exit code.
+def run_jvm(
+    command_line: list[str], environment: dict[str, str], stdin: int | None = None, stdout: int | None = None
+) -> subprocess.CompletedProcess[bytes]:
+    """Runs the JVM as a child process, with UTF-8 and colours enabled in the console.
 
     This process ignores Ctrl-C, because the JVM also receives it and then exits.
     """
@@ -57,6 +62,16 @@ def run_jvm(command_line: list[str], environment: dict[str, str]) -> int:
     kernel32.SetConsoleOutputCP(UTF_8_CODE_PAGE)
     signal.signal(signal.SIGINT, lambda *_: None)
     try:
-        return subprocess.call(command_line, env=environment)
+        return subprocess.run(command_line, env=environment, stdin=stdin, stdout=stdout)
     finally:
         kernel32.SetConsoleOutputCP(original_code_page)
+
+
+def run_command(command: list[str], environment: dict[str, str]) -> int:
+    """Runs the command of `asaman run`, and returns its exit code. It inherits the job object and the handling of Ctrl-C from run_jvm()."""
+    # Windows would search the PATH of this process, and the current directory before that.
+    os.environ["NoDefaultCurrentDirectoryInExePath"] = "1"
+    program = shutil.which(command[0], path=environment["PATH"])
+    if not program:
+        raise FileNotFoundError(command[0])
+    return subprocess.call([program, *command[1:]], env=environment)

@@ -106,10 +106,15 @@ public record Sync(
   }
 
   /// Syncs a project. Waits first if another asaman run is working in the project.
-  public SyncResult run(ProjectLayout layout) throws InterruptedException {
+  ///
+  /// @param silentIfIdle whether to show notes and warnings only if the sync does work or fails
+  public SyncResult run(ProjectLayout layout, boolean silentIfIdle) throws InterruptedException {
     listener.onEvent(new ProgressEvent.Stage("reading " + layout.input()));
     SyncLog log =
         new SyncLog(new RunInputs(engine.store(), engine.environment()), listener, changes, quiet);
+    if (silentIfIdle) {
+      log.holdMessages();
+    }
     return FileAccessTracker.runWithChildThreads(() -> {
       SyncReport report;
       try (FolderLock _ =
@@ -119,6 +124,9 @@ public record Sync(
           WheelHasher hasher = new WheelHasher()) {
         // Read the settings again, as another sync may have changed them while this one waited.
         report = sync(ProjectLayout.of(layout.input()), hasher, log);
+      } catch (RuntimeException e) {
+        log.releaseMessages();
+        throw e;
       }
       log.memory().requireMissing(FolderLock.lockFileIn(layout.root()));
       return new SyncResult(

@@ -58,6 +58,16 @@ public record SyncReport(
     return new SyncReport(counts, pythons, platforms, publishedPackages, environment);
   }
 
+  /// Returns true if every wheel was already up to date.
+  public boolean isAllKept() {
+    return equals(withAllKept());
+  }
+
+  /// Returns the absolute path of the environment, if the sync used one.
+  public Optional<String> environmentPath() {
+    return environment.map(report -> report.folder().toAbsolutePath().normalize().toString());
+  }
+
   public int totalWheels() {
     return wheelCounts.values().stream().mapToInt(Integer::intValue).sum();
   }

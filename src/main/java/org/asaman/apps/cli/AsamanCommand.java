@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
     exitCodeList = "0:success",
     footer = {
       "asaman sync                  build your locked dependencies, and install them",
+      "asaman run pytest            sync if needed, and run a command",
       "asaman verify wheels         rebuild your own wheels, and compare the results",
       "asaman review                check what an update of your lock file changes",
       "asaman verify --quick        compare published wheels with their source",

@@ -31,6 +31,7 @@ import org.asaman.apps.cli.commands.GenerateCommand;
 import org.asaman.apps.cli.commands.KeyCommand;
 import org.asaman.apps.cli.commands.LockCommand;
 import org.asaman.apps.cli.commands.ReviewCommand;
+import org.asaman.apps.cli.commands.RunCommand;
 import org.asaman.apps.cli.commands.SbomCommand;
 import org.asaman.apps.cli.commands.ServeCommand;
 import org.asaman.apps.cli.commands.StressCommand;
@@ -71,6 +72,7 @@ public final class CommandLineRunner {
 
   static {
     SUBCOMMANDS.put("sync", SyncCommand::new);
+    SUBCOMMANDS.put("run", RunCommand::new);
     SUBCOMMANDS.put("review", ReviewCommand::new);
     SUBCOMMANDS.put("verify", VerifyCommand::new);
     SUBCOMMANDS.put("build", BuildCommand::new);
@@ -142,6 +144,8 @@ public final class CommandLineRunner {
           isGenerateProgram
               ? createGenerateCommandLine(console)
               : createAsamanCommandLine(console, arguments.stream().limit(1).toList());
+      // An argument such as `@FILE` belongs to the command that `asaman run` starts.
+      commandLine.setExpandAtFiles(arguments.indexOf("run") != 0);
       installHelpFormatter(commandLine, arguments.contains(HELP_ALL_OPTION));
       commandLine.setParameterExceptionHandler((e, _) -> reportUsageError(e));
       commandLine.setExecutionExceptionHandler((e, _, _) -> reportFailure(e));

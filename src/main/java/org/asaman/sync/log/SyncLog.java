@@ -32,6 +32,7 @@ public final class SyncLog implements ProgressListener {
   private volatile ProgressListener observer = _ -> {};
   private volatile UnaryOperator<Message> adapter = UnaryOperator.identity();
   private volatile boolean worked;
+  private boolean isHolding;
 
   public SyncLog(
       RunInputs memory, ProgressListener console, Consumer<SyncChange> changes, boolean quiet) {
@@ -51,7 +52,27 @@ public final class SyncLog implements ProgressListener {
     return memory;
   }
 
+  /// Holds back notes and warnings until the sync starts to build or to change something.
+  public synchronized void holdMessages() {
+    isHolding = true;
+  }
+
+  /// Shows the messages that [#holdMessages] has held back, and all later ones at once.
+  public synchronized void releaseMessages() {
+    if (isHolding) {
+      isHolding = false;
+      messages.forEach(console::onEvent);
+    }
+  }
+
+  /// Saves a note or warning, and returns true if it is held back.
+  private synchronized boolean addMessage(ProgressEvent message) {
+    messages.add(message);
+    return isHolding;
+  }
+
   public void report(SyncChange change) {
+    releaseMessages();
     worked = true;
     changes.accept(change);
   }
@@ -112,9 +133,13 @@ public final class SyncLog implements ProgressListener {
   }
 
   private void show(ProgressEvent event) {
+    if (event instanceof ProgressEvent.BuildStarting || event instanceof ProgressEvent.Finished) {
+      releaseMessages();
+    }
     observer.onEvent(event);
-    if (event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.Note) {
-      messages.add(event);
+    if ((event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.Note)
+        && addMessage(event)) {
+      return;
     }
     if (event instanceof ProgressEvent.UncacheableRun) {
       memory.markUncacheable();

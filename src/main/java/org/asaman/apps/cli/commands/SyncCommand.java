@@ -72,7 +72,7 @@ import picocli.CommandLine.Option;
       "asaman sync --no-install   update the wheels and hashes only",
       "asaman verify wheels       rebuild your wheels, and compare the results"
     })
-public final class SyncCommand extends AbstractCliCommand {
+public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
 
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
@@ -167,6 +167,19 @@ public final class SyncCommand extends AbstractCliCommand {
         .toList();
   }
 
+  /// Returns the command that `asaman run` starts after the sync. It is empty for `asaman sync`.
+  List<String> commandToRun() {
+    return List.of();
+  }
+
+  /// Returns the arguments of the `asaman sync` command that hints start from.
+  Stream<String> syncArguments() {
+    return parseResult().originalArgs().stream();
+  }
+
+  /// Runs after a successful sync.
+  void onSynced(SyncReport report) {}
+
   /// Runs the sync. If it stops and `--accept` is set, saves the user's decision and syncs once
   /// more.
   @Override
@@ -220,7 +233,9 @@ public final class SyncCommand extends AbstractCliCommand {
         "`--bundle` cannot be combined with `--fix` or `--upgrade`",
         Hint.of("run that on a machine that is online, and then run `asaman bundle` there"));
     bundle.ifPresent(BundleCommand::requireExists);
-    noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
+    if (commandToRun().isEmpty()) {
+      noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
+    }
     if (dryRun) {
       DryRun result =
           runWithBuildService(
@@ -249,10 +264,12 @@ public final class SyncCommand extends AbstractCliCommand {
                   commonOptions,
                   keepFailedOption.wrap((service, progress) -> run(service, progress, changes))));
     } finally {
-      if (!commonOptions.quiet) {
+      boolean isIdle = changes.isEmpty() && report.filter(SyncReport::isAllKept).isPresent();
+      if (!commonOptions.quiet && (commandToRun().isEmpty() || !isIdle)) {
         printSummary(changes, report);
       }
     }
+    report.ifPresent(this::onSynced);
     return ExitCode.OK;
   }
 
@@ -293,11 +310,15 @@ public final class SyncCommand extends AbstractCliCommand {
                 commonOptions.quiet,
                 this::createSyncRequest,
                 redactCommandLine())
-            .run(projectLayout.get());
+            .run(projectLayout.get(), /* silentIfIdle= */ !commandToRun().isEmpty());
     if (result.nextRun().isPresent()) {
       SyncResult.NextRun next = result.nextRun().get();
-      SyncReplay.save(
-          next.inputs(), service.store(), console, output -> printNextRun(next, output));
+      SyncReplay replay = SyncReplay.of(next, console, output -> printNextRun(next, output));
+      replay.saveForSync(service.store());
+      // `asaman run` would read the FILE of `asaman sync FILE` as its command.
+      if (!noInstall && (inputFileOption.isEmpty() || !commandToRun().isEmpty())) {
+        replay.saveForRun(service.store(), commandToRun().size());
+      }
     }
     if (!skippedChecks.isEmpty()) {
       progress.warn(
@@ -388,7 +409,7 @@ public final class SyncCommand extends AbstractCliCommand {
   private List<String> redactCommandLine() {
     return Stream.concat(
             Stream.of("asaman"),
-            parseResult().originalArgs().stream()
+            syncArguments()
                 .filter(argument -> !readDefaultArguments().contains(argument))
                 .map(SecretRedactor::redact))
         .toList();

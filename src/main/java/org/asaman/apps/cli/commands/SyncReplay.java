@@ -17,13 +17,15 @@ import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.engine.host.cache.TreeSnapshot;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileChangeProbe;
+import org.asaman.sync.SyncResult;
 
 /// The cached output of a sync that has nothing to do. While the inputs are unchanged, the Python
-/// launcher prints this output instead of starting a JVM.
+/// launcher prints this output, or starts the command of `asaman run`, instead of starting a JVM.
 ///
 /// `src/python/asaman/replay.py` reads these fields as JSON, so change both together.
 ///
 /// @param context a hash of the inputs that only the launcher checks, such as the date
+/// @param environment the absolute path of the virtual environment; empty with `--no-install`
 /// @param variablePattern a regular expression for the names of the hashed environment variables
 /// @param changeTimes the ctime of each path, in nanoseconds
 /// @param types the result of a [FileChangeProbe.FileType] for each path
@@ -31,6 +33,7 @@ record SyncReplay(
     String context,
     String stdout,
     String stderr,
+    String environment,
     String variablePattern,
     String variableHash,
     Map<String, Long> changeTimes,
@@ -39,25 +42,36 @@ record SyncReplay(
   /// The result of a [FileChangeProbe.Listing].
   record Listing(String folder, String glob, Map<String, String> entries) {}
 
-  /// Caches the output that the next sync would print if nothing changes. Does nothing unless
-  /// asaman's Python launcher has passed a cache key.
+  /// Caches this for the same `asaman sync` command.
+  void saveForSync(DiskCacheStore store) {
+    save(store, "asaman.replay.key");
+  }
+
+  /// Caches this for every `asaman run` with the same options.
   ///
-  /// @param printer prints that output to the given console
-  static void save(
-      RunInputs.Snapshot inputs, DiskCacheStore store, Console console, Consumer<Console> printer) {
-    String key = System.getProperty("asaman.replay.key", "");
+  /// @param commandLength the number of arguments after the options. The launcher does not know
+  ///   which options take a value, so it passes a key for each possible number
+  void saveForRun(DiskCacheStore store, int commandLength) {
+    save(store, "asaman.replay.run." + commandLength);
+  }
+
+  /// Does nothing unless asaman's Python launcher has passed a cache key in this system property.
+  private void save(DiskCacheStore store, String keyProperty) {
+    String key = System.getProperty(keyProperty, "");
     if (!key.isEmpty()) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      ByteArrayOutputStream err = new ByteArrayOutputStream();
-      printer.accept(
-          console.redirectTo(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8)));
-      var _ =
-          JsonCache.put(
-              store, Digest.ofUtf8(key), of(inputs, out.toString(UTF_8), err.toString(UTF_8)));
+      var _ = JsonCache.put(store, Digest.ofUtf8(key), this);
     }
   }
 
-  private static SyncReplay of(RunInputs.Snapshot inputs, String stdout, String stderr) {
+  /// Describes what the next sync would do if nothing changes.
+  ///
+  /// @param printer prints the output of that sync to the given console
+  static SyncReplay of(SyncResult.NextRun next, Console console, Consumer<Console> printer) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    printer.accept(
+        console.redirectTo(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8)));
+    RunInputs.Snapshot inputs = next.inputs();
     Map<String, Long> changeTimes = new LinkedHashMap<>();
     Map<String, String> types = new LinkedHashMap<>();
     List<Listing> listings = new ArrayList<>();
@@ -81,8 +95,9 @@ record SyncReplay(
     }
     return new SyncReplay(
         System.getProperty("asaman.replay.context", ""),
-        stdout,
-        stderr,
+        out.toString(UTF_8),
+        err.toString(UTF_8),
+        next.report().environmentPath().orElse(""),
         inputs.variablePattern(),
         inputs.variableDigest().hash(),
         changeTimes,

@@ -59,6 +59,8 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
               "--python",
               "--jobs",
               "--quiet"),
+          "run",
+          Set.of("--requirement", "--locked", "--no-dev", "--group", "--extra", "--quiet"),
           "build",
           Set.of(
               "--output",
