@@ -4,6 +4,7 @@ import signal
 import subprocess
 
 import pytest
+from harness import CHECKOUT
 from sync.sample_projects import LOCK_FILES, lock_dependencies, set_up_project_and_index
 from sync.test_sync_replay import NO_JVM, is_full_run
 
@@ -58,9 +59,10 @@ def test_run_becomes_the_command_and_needs_no_jvm_when_idle(app):
 
     app = app.at(JAVA_TOOL_OPTIONS="-Dfor.the=command")
     expected = describe_process(f"VIRTUAL_ENV={app}/.venv PATH={app}/.venv/bin:$PATH")
-    assert describe_process("asaman run --quiet") == expected
-    assert describe_process("asaman run --quiet") == expected
-    assert describe_process(f"{NO_JVM} asaman run --quiet") == expected
+    # The tests' own `asaman` command is a Python script, which would add LC_CTYPE before the launcher starts.
+    run = f"'{CHECKOUT}/asaman' run --quiet"
+    for prefix in (run, run, f"{NO_JVM} {run}"):
+        assert describe_process(prefix) == expected
 
     with app.start("exec asaman run sh -c 'echo $$; exec sleep 60'", stdout=subprocess.PIPE) as process:
         assert int(process.stdout.readline()) == process.pid

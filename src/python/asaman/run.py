@@ -15,14 +15,13 @@ def sync_in_child(command_line: list[str], environment: dict[str, str]) -> tuple
     """Runs the JVM, and returns its exit code and its stdout. A signal that ends a process is passed on, and makes the exit code non-zero."""
     import subprocess  # This import is slow, and a run without a JVM does not need it.
 
-    # Piped input belongs to the command. The JVM gets a terminal, because it shows no live progress without one.
-    stdin = None if os.isatty(0) else subprocess.DEVNULL
+    # stdin belongs to the command, even if it is a terminal: the live progress display would read what the user has typed ahead.
     if os.name == "nt":
         from asaman import windows
 
-        result = windows.run_jvm(command_line, environment, stdin=stdin, stdout=subprocess.PIPE)
+        result = windows.run_jvm(command_line, environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
         return result.returncode, result.stdout
-    jvm = subprocess.Popen(command_line, env=environment, stdin=stdin, stdout=subprocess.PIPE)
+    jvm = subprocess.Popen(command_line, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
     received: list[int] = []
 
     def forward(number: int, _frame: object) -> None:
