@@ -125,7 +125,7 @@ def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[st
     if "--quick" in arguments:
         return QUICK_VERIFY_JIT_OPTIONS
     options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS,
-                          "review": REVIEW_JVM_OPTIONS}
+                          "review": REVIEW_JVM_OPTIONS, "status": QUICK_VERIFY_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS}
     return options_by_command.get(arguments[0], SHORT_RUN_JIT_OPTIONS) if arguments else SHORT_RUN_JIT_OPTIONS
 
 

@@ -33,6 +33,7 @@ import org.asaman.apps.cli.commands.LockCommand;
 import org.asaman.apps.cli.commands.ReviewCommand;
 import org.asaman.apps.cli.commands.SbomCommand;
 import org.asaman.apps.cli.commands.ServeCommand;
+import org.asaman.apps.cli.commands.StatusCommand;
 import org.asaman.apps.cli.commands.StressCommand;
 import org.asaman.apps.cli.commands.SyncCommand;
 import org.asaman.apps.cli.commands.VerifyCommand;
@@ -71,6 +72,7 @@ public final class CommandLineRunner {
 
   static {
     SUBCOMMANDS.put("sync", SyncCommand::new);
+    SUBCOMMANDS.put("status", StatusCommand::new);
     SUBCOMMANDS.put("review", ReviewCommand::new);
     SUBCOMMANDS.put("verify", VerifyCommand::new);
     SUBCOMMANDS.put("build", BuildCommand::new);

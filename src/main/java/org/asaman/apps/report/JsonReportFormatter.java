@@ -34,7 +34,7 @@ public final class JsonReportFormatter {
 
   private JsonReportFormatter() {}
 
-  static Map<String, Object> createDocument(String schema, String programVersion) {
+  public static Map<String, Object> createDocument(String schema, String programVersion) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("schema", schema);
     document.put("program", programVersion);

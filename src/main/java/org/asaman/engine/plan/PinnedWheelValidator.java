@@ -89,6 +89,13 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .isPresent();
   }
 
+  /// Like [#hasBetterMatch], but looks only at the files that the application's lock names.
+  public boolean hasBetterMatchInLock(Supplier<List<PythonInterpreter>> pythons) {
+    return hasAlternatives()
+        && !line.files().isEmpty()
+        && findBetter(createSelectors(pythons), listLockedFiles()).isPresent();
+  }
+
   private List<BestWheelSelector> createSelectors(Supplier<List<PythonInterpreter>> pythons) {
     return candidateTagSets(pythons)
         .map(tags -> BestWheelSelector.forPlatform(tags, lock.publishedPlatform()))

@@ -59,7 +59,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     List<Path> obsolete = new ArrayList<>(drift.staleBytecode());
     for (VerificationFinding stray : drift.strayFiles()) {
       Path file = environment.sitePackages().resolve(stray.path()).normalize();
-      if (manifest.files().contains(stray.path()) || UV_TEMP_FILE.matcher(stray.path()).matches()) {
+      if (isLeftover(stray)) {
         obsolete.add(file);
       } else {
         remaining.add(stray);
@@ -68,6 +68,11 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     obsolete.forEach(EnvironmentCleanup::delete);
     obsolete.forEach(this::removeEmptyParents);
     return remaining;
+  }
+
+  /// Whether asaman or uv wrote this file, which belongs to no installed package.
+  boolean isLeftover(VerificationFinding stray) {
+    return manifest.files().contains(stray.path()) || UV_TEMP_FILE.matcher(stray.path()).matches();
   }
 
   /// Deletes empty package folders, which Python would import as namespace packages.

@@ -130,16 +130,29 @@ public record InstallTarget(
   /// Selects one of the plan's wheels for each package to install. Throws if a package has no
   /// compatible wheel.
   public WheelsToInstall selectWheels(SyncPlan plan) {
+    return selectWheels(plan, selectLines(plan));
+  }
+
+  /// Like [#selectWheels(SyncPlan)], for only some of the requirements.
+  WheelsToInstall selectWheels(SyncPlan plan, List<RequirementLine> selected) {
     SyncProject project = plan.project();
-    List<RequirementLine> built =
-        project.files().selectAllowingUnhashed(plan.request().input(), python.markers()).lines();
     return WheelsToInstall.of(
-        built.stream().filter(part.toPredicate(lines)).toList(),
+        selected,
         new MultiTargetBuildLock(project.targets().stream().map(SyncTarget::lock).toList())
             .bestMatch(python.target()),
         plan.files(),
         python,
         plan.request().installer());
+  }
+
+  /// Returns the requirements that are installed from wheels.
+  List<RequirementLine> selectLines(SyncPlan plan) {
+    List<RequirementLine> built =
+        plan.project()
+            .files()
+            .selectAllowingUnhashed(plan.request().input(), python.markers())
+            .lines();
+    return built.stream().filter(part.toPredicate(lines)).toList();
   }
 
   /// Returns which virtual environment a sync would create or update, for `--dry-run`.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -74,6 +75,18 @@ final class LocalProjectInputs {
         || (!isInstalledByUv(environment, release)
             && (keys.usesGitOrVariables()
                 || keys.times().values().stream().anyMatch(installed::isBefore)));
+  }
+
+  /// Predicts without running uv whether it would rebuild the project: a file or the git commit in
+  /// `cache-keys` has changed since the installation. It misses changed tags and variables.
+  boolean hasChangedCacheKeys(VirtualEnvironment environment, Release release) {
+    Path distInfo = environment.distInfoDirectory(release);
+    return keys.times().values().stream().anyMatch(installTime(distInfo)::isBefore)
+        || keys.findCommit()
+            .filter(commit ->
+                !ProjectDependencyFiles.readPrefix(distInfo.resolve("uv_cache.json"), 1 << 20)
+                    .contains(commit))
+            .isPresent();
   }
 
   /// Returns when a local project was installed, from the timestamp of its `direct_url.json`. The

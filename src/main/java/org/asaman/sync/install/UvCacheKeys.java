@@ -83,12 +83,15 @@ final class UvCacheKeys {
     return usesGit || usesTags || !variables.isEmpty();
   }
 
+  /// Returns the project's git commit, if `cache-keys` refers to it.
+  Optional<String> findCommit() {
+    return usesGit ? GitHeadReader.findCommit(project) : Optional.empty();
+  }
+
   /// Reads the git commit, tags and environment variables that `cache-keys` refers to. Reading them
   /// is enough to register them as inputs of this command.
   void trackGitAndVariables(Map<String, String> environment) {
-    if (usesGit) {
-      Optional<String> _ = GitHeadReader.findCommit(project);
-    }
+    Optional<String> _ = findCommit();
     if (usesTags) {
       GitHeadReader.trackTags(project);
     }

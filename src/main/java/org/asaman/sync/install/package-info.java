@@ -12,4 +12,6 @@
 ///
 /// [EnvironmentPython] chooses the Python to install into. If the existing environment has another
 /// Python, [OutdatedEnvironment] decides whether asaman may delete it.
+///
+/// [EnvironmentStatus] says what an install would change, for `asaman status`.
 package org.asaman.sync.install;

@@ -47,6 +47,19 @@ public record BetterWheelFinder(SyncPlan plan, BuildPlanner planner, DiskCacheSt
     return names;
   }
 
+  /// Whether the application's lock names a better wheel of any package. It asks no index.
+  public boolean findsAnyInLock() {
+    Supplier<List<PythonInterpreter>> pythons =
+        new Lazy<>(() -> planner.findVerificationPythons(plan.request().build()));
+    return plan.wheels().stream()
+        .filter(planned ->
+            planned.published().isPresent() && store.findText(confirmationKey(planned)).isEmpty())
+        .anyMatch(planned ->
+            new PinnedWheelValidator(
+                    planned.target().lock(), planned.line(), planned.published().orElseThrow())
+                .hasBetterMatchInLock(pythons));
+  }
+
   /// Remembers a pin that is the best one, so that only a changed requirement costs a request.
   /// Keeps the pin if the index does not answer, as the requirement still allows it.
   private boolean hasBetterWheel(
@@ -54,12 +67,7 @@ public record BetterWheelFinder(SyncPlan plan, BuildPlanner planner, DiskCacheSt
       Supplier<List<PythonInterpreter>> pythons,
       Supplier<PackageIndexClient> index) {
     DistributionFile wheel = planned.published().orElseThrow();
-    Digest key =
-        Digest.ofLines(
-            "best published wheel",
-            planned.target().key().toString(),
-            wheel.filename(),
-            planned.line().allHashes().toString());
+    Digest key = confirmationKey(planned);
     if (planned.line().wheelHashes().size() < 2 || store.findText(key).isPresent()) {
       return false;
     }
@@ -71,5 +79,13 @@ public record BetterWheelFinder(SyncPlan plan, BuildPlanner planner, DiskCacheSt
       store.putValue(key, "confirmed");
     }
     return hasBetter.orElse(false);
+  }
+
+  private static Digest confirmationKey(PlannedWheel planned) {
+    return Digest.ofLines(
+        "best published wheel",
+        planned.target().key().toString(),
+        planned.published().orElseThrow().filename(),
+        planned.line().allHashes().toString());
   }
 }

@@ -59,13 +59,17 @@ final class OwnProjectSyncTest {
   }
 
   private CliTestRunner.Result sync() {
+    return run("sync");
+  }
+
+  private CliTestRunner.Result run(String command) {
     CliTestRunner.EntryPoint withoutUv =
         (environment, out, err, arguments) -> {
           environment.put("PATH", tempDir.resolve("bin") + ":/usr/bin:/bin");
           environment.put("UV_CACHE_DIR", tempDir.resolve("uv-cache").toString());
           return new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments);
         };
-    return new CliTestRunner(tempDir, Optional.empty(), withoutUv).run("sync", app.toString());
+    return new CliTestRunner(tempDir, Optional.empty(), withoutUv).run(command, app.toString());
   }
 
   @Test
@@ -89,6 +93,9 @@ final class OwnProjectSyncTest {
     GitTestCommands.git(app, "init", "-q");
     GitTestCommands.commitAll(app);
     assertExitCode(0, sync(), "+ app==1");
+    assertExitCode(0, run("status"), "your own project: app");
+    GitTestCommands.git(app, "commit", "-q", "--amend", "-m", "another commit");
+    assertExitCode(1, run("status"), "out of date: app 1");
     // Only uv writes this file.
     Path cacheInfo;
     try (Stream<Path> files = Files.walk(app.resolve(".venv"))) {

@@ -160,7 +160,7 @@ public final class SyncCommand extends AbstractCliCommand {
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
-  private final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
+  final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
 
   /// Returns the project's settings as command-line arguments.
   @Override
@@ -400,7 +400,7 @@ public final class SyncCommand extends AbstractCliCommand {
             folder -> ProjectFinder.findWithHashes(folder, console.environment()));
   }
 
-  private SyncRequest createSyncRequest(ProjectLayout layout) {
+  SyncRequest createSyncRequest(ProjectLayout layout) {
     BuildInputOptions inputOptions = new BuildInputOptions();
     inputOptions.requirementsFiles = List.of(layout.input());
     inputOptions.toolchainOptions = toolchainOptions;
