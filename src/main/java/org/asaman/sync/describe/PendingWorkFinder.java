@@ -137,7 +137,8 @@ final class PendingWorkFinder {
 
   /// @param text continues a sentence that starts with the path
   private void add(Kind kind, Path path, String text) {
-    work.add(new PendingWork(kind, path, Message.of(path + " " + text)));
+    work.add(
+        new PendingWork(kind, path, Message.of(path + (kind == Kind.WHEELS ? "/ " : " ") + text)));
   }
 
   private void addList(Kind kind, Path path, String text, List<String> items) {
