@@ -168,7 +168,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
-  private final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
+  final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
 
   /// Returns the project's settings as command-line arguments.
   @Override
@@ -390,7 +390,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
             folder -> ProjectFinder.findWithHashes(folder, console.environment()));
   }
 
-  private SyncRequest createSyncRequest(ProjectLayout layout) {
+  SyncRequest createSyncRequest(ProjectLayout layout) {
     BuildInputOptions inputOptions = new BuildInputOptions();
     inputOptions.requirementsFiles = List.of(layout.input());
     inputOptions.toolchainOptions = toolchainOptions;
