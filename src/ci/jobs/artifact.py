@@ -1,6 +1,6 @@
 """Writes and reads the artifact in which the job `complete` passes its results to the later jobs.
 
-The artifact has a directory for each lock file, named by its index: 0/build-lock.toml, 0/verified.txt, 0/kept.txt and 0/NAME.whl.
+The artifact has a directory for each lock file, named by its index: 0/build-lock.toml, 0/verified.txt, 0/kept.txt, 0/uv-settings.toml and 0/NAME.whl.
 A build may have taken over that job. So a reader never takes a path from the artifact, and ignores all files that it does not expect.
 """
 

@@ -9,6 +9,7 @@ from baseline import find_base
 from first_sync import require_unchanged_settings
 from layout import Project
 from runner import ASAMAN, CHECKOUT, SECRETS, TEMP_DIRECTORY, JobError, Secret, asaman_environment, get_input, list_git_files, run_asaman
+from uv_settings import add_to_artifact, find_changed_files, save_originals
 from variables import ORIGINALS
 
 
@@ -42,15 +43,18 @@ def complete(project: Project, artifact: Path) -> None:
     else:
         require_committable_wheels(project)
     is_first_sync = not all(lock.verified_file.exists() for lock in project.locks)
+    originals = save_originals(project, TEMP_DIRECTORY)
     for lock in project.locks:
         run_asaman(project.directory, "sync", project.format_argument(lock.file), *options)
+    uv_settings = find_changed_files(originals)
     if is_first_sync:
-        require_unchanged_settings(project.directory)
+        require_unchanged_settings(project.directory, uv_settings)
     if get_input("WHEELHOUSE"):
         files = {wheel for output in project.outputs for wheel in output.glob("*.whl")}
     else:
         files = {file for output in project.outputs for file in list_git_files(output, "--others", "--modified", "--exclude-standard")}
     write_artifact(project, artifact, {file for file in files if file.exists()})
+    add_to_artifact(project, artifact, uv_settings)
 
 
 def verify_wheels(project: Project, since: str) -> None:

@@ -24,6 +24,7 @@ from ownership import find_own_wheels
 from remote import push_to_branch
 from runner import JobError, get_input, list_git_files, run_git, set_output
 from signing import create_signed_copy
+from uv_settings import copy_uv_settings
 
 from asaman.messages import Hint, Message
 
@@ -90,7 +91,7 @@ def sign_if_possible(commit: str) -> str:
 def commit_and_push(project: Project, artifact: Path) -> None:
     tip = parent = run_git("rev-parse", "HEAD").strip()
     own_wheels = find_own_wheels(project)
-    files = copy_generated_files(project, artifact)
+    files = copy_generated_files(project, artifact) + copy_uv_settings(project, artifact)
     if not get_input("WHEELHOUSE"):
         files += copy_new_wheels(project, artifact, own_wheels)
         if outdated_files := list_outdated_files(project, artifact, own_wheels):

@@ -1,4 +1,4 @@
-"""Lets the workflow do a project's first sync. The user commits the settings, because the job `commit` never takes them from a build."""
+"""Lets the workflow do a project's first sync. The user commits asaman's settings, because the job `commit` never takes them from a build."""
 
 from pathlib import Path
 
@@ -22,12 +22,12 @@ def suggest_settings(directory: Path) -> Hint:
     return Hint(f"to let CI do the first sync, add this to {directory / file} in a pull request", *lines)
 
 
-def require_unchanged_settings(directory: Path) -> None:
+def require_unchanged_settings(directory: Path, exempt_files: set[Path]) -> None:
     """Fails if a first sync has saved a setting, such as the fix for a build. The job `prove` would fail without that setting."""
     files = [folder / name for folder in (directory, directory / "requirements") for name in ("asaman.toml", "pyproject.toml")]
-    if changes := run_git("diff", "--no-color", "--", *files):
+    if changes := run_git("diff", "--no-color", "--", *(file for file in files if file not in exempt_files)):
         raise JobError(
             "the first sync needs settings that the pull request lacks",
             Hint("review this change, and commit it", *changes.splitlines()[2:]),
-            cause="the job `commit` pushes no settings, because a build could have changed them",
+            cause="the job `commit` pushes no such settings, because a build could have changed them",
         )

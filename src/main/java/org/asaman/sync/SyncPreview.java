@@ -21,6 +21,7 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.write.PatchedPackageBlocker;
 import org.asaman.sync.write.WheelOwnership;
 import org.asaman.sync.write.WriteStep;
 
@@ -37,6 +38,7 @@ import org.asaman.sync.write.WriteStep;
 public record SyncPreview(
     List<CratePatch> patches,
     Optional<SyncChange.Chosen> settings,
+    List<SyncChange.Blocked> blocks,
     Path lockFile,
     List<BuildLockStalenessReport.Difference> lock,
     Optional<BuildLockDiff> upgrade,
@@ -87,6 +89,8 @@ public record SyncPreview(
         patches,
         SettingsUpdate.pending(project, request)
             .map(update -> new SyncChange.Chosen(update.file(), update.edits())),
+        new PatchedPackageBlocker(plan, engine.newPlanner(project.files(), listener), listener)
+            .findChanges(),
         request.lockFile(),
         project.outdated(),
         upgrade,

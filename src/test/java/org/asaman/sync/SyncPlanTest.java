@@ -123,6 +123,7 @@ final class SyncPlanTest {
             new SyncPreview(
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 projectDirectory.resolve(BUILD_LOCK_FILE),
                 List.of(),
                 Optional.empty(),

@@ -11,4 +11,7 @@
 /// A TOML formatter may sort the lists in the settings, and that must not change the digests in the
 /// requirements file that `asaman sync` generates. So [SettingsListSorter] restores the order that
 /// the build lock has.
+///
+/// [UvInstallBlock] tells the entries that a sync writes into uv's settings from the user's own.
+/// Every reader of `no-binary-package` or `extra-build-dependencies` must leave those entries out.
 package org.asaman.formats.config;

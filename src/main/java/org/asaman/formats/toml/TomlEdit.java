@@ -18,9 +18,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.tomlj.MutableTomlArray;
 import org.tomlj.MutableTomlTable;
 import org.tomlj.Toml;
+import org.tomlj.TomlArray;
 import org.tomlj.TomlComment;
 import org.tomlj.TomlComment.Placement;
 import org.tomlj.TomlParseResult;
+import org.tomlj.TomlTable;
 import org.tomlj.TomlVersion;
 import org.tomlj.TomlWriteOptions;
 import org.tomlj.internal.TomlLexer;
@@ -29,12 +31,13 @@ import org.tomlj.internal.TomlLexer;
 /// for byte.
 ///
 /// @param tablePath the key path of the table, which is created if missing
-/// @param values the new value of each key: a string, number, boolean, list of strings or [Change]
+/// @param values the new value of each key: a string, number, boolean, list of strings, [Change] or
+///   [Removal]
 public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   private static final Pattern LEADING_COMMA_PATTERN = Pattern.compile("\n[ \t]*,");
 
   /// An edit that sets a value or adds entries to an array or table, with a comment on the line
-  /// above the changed key.
+  /// above the changed key unless the comment is empty.
   public sealed interface Change {
     String comment();
 
@@ -44,6 +47,10 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
 
     record SetValue(String value, String comment) implements Change {}
   }
+
+  /// An edit that removes the last occurrence of a string from an array. An array or table that is
+  /// left empty goes too, unless it has a comment.
+  public record Removal(String element) {}
 
   public boolean isEmpty() {
     return values.isEmpty();
@@ -130,6 +137,13 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
                       root.getOrCreateTable(keyPath).set(List.of(entryKey), entryValue));
                 }
                 case Change.SetValue(String newValue, _) -> root.set(keyPath, newValue);
+                case Removal(String element) -> {
+                  MutableTomlArray array = root.getOrCreateArray(keyPath);
+                  int index = array.toList().lastIndexOf(element);
+                  if (index >= 0) {
+                    removeElement(array, index);
+                  }
+                }
                 case List<?> newElements when root.isArray(keyPath) ->
                     replaceElements(root.getOrCreateArray(keyPath), newElements);
                 default -> root.set(keyPath, value);
@@ -138,11 +152,11 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
     // Comments inside the old value may have been dropped by the edit. Re-add them above the key.
     Set<String> commentLines = new LinkedHashSet<>(TomlCommentCollapser.findPlaceholders(text));
     TomlCommentCollapser.findPlaceholders(editedText).forEach(commentLines::remove);
-    if (value instanceof Change change) {
+    if (value instanceof Change change && !change.comment().isEmpty()) {
       commentLines.add(change.comment());
     }
     if (commentLines.isEmpty()) {
-      return editedText;
+      return value instanceof Removal ? removeIfEmpty(editedText, keyPath) : editedText;
     }
     for (; commentPath.size() > 1; commentPath.removeLast()) {
       try {
@@ -164,12 +178,7 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
         i++;
         continue;
       }
-      List<String> commentLines =
-          array.entry(i).comments().stream().flatMap(comment -> comment.lines().stream()).toList();
-      if (!commentLines.isEmpty()) {
-        array.insertCommentBefore(i, commentLines);
-      }
-      array.remove(i);
+      removeElement(array, i);
     }
     for (int i = 0; i < newElements.size(); i++) {
       Object value = newElements.get(i);
@@ -188,6 +197,33 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
         array.remove(i + offset + 1);
       }
     }
+  }
+
+  /// Removes an element, and leaves its comments in its place.
+  private static void removeElement(MutableTomlArray array, int index) {
+    List<String> commentLines =
+        array.entry(index).comments().stream()
+            .flatMap(comment -> comment.lines().stream())
+            .toList();
+    if (!commentLines.isEmpty()) {
+      array.insertCommentBefore(index, commentLines);
+    }
+    array.remove(index);
+  }
+
+  /// Removes an empty array or table, and then each parent that is left empty. Stops where a
+  /// comment would be lost.
+  private static String removeIfEmpty(String text, List<String> keyPath) {
+    Object value = keyPath.isEmpty() ? null : Toml.parse(text, TomlVersion.V1_1_0).get(keyPath);
+    if (!((value instanceof TomlArray array && array.isEmpty())
+        || (value instanceof TomlTable table && table.isEmpty()))) {
+      return text;
+    }
+    String editedText = rewrite(text, root -> root.remove(keyPath));
+    return TomlCommentCollapser.findPlaceholders(editedText)
+            .containsAll(TomlCommentCollapser.findPlaceholders(text))
+        ? removeIfEmpty(editedText, keyPath.subList(0, keyPath.size() - 1))
+        : text;
   }
 
   private static List<String> normalizeAll(List<?> values) {

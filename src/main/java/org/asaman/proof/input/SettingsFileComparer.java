@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.config.UvInstallBlock;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.toml.TomlTableReader;
@@ -74,6 +75,7 @@ final class SettingsFileComparer {
     ExceptionTranslator.tryGet(() -> TomlTableReader.parse(name, text).flatten())
         .orElse(Map.of())
         .forEach((path, value) -> values.put(prefix + String.join(".", path), value));
+    UvInstallBlock.removeRequirement(values);
     return values;
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -13,6 +14,14 @@ import org.asaman.proof.result.policy.VerificationRunResult;
 /// A change that `asaman sync` made to the project's files or environment.
 public sealed interface SyncChange {
   record Chosen(Path settings, List<TomlEdit> edits) implements SyncChange {}
+
+  /// The edits to uv's settings that change which packages uv refuses to install.
+  ///
+  /// @param packages all packages that the file blocks after the edits
+  /// @param standIn the one of `packages` that is blocked in place of a patched package
+  record Blocked(
+      Path file, List<TomlEdit> edits, Set<ProjectName> packages, Optional<ProjectName> standIn)
+      implements SyncChange {}
 
   record Locked(Path file, BuildLockDiff changes) implements SyncChange {}
 

@@ -58,6 +58,11 @@ public final class SettingsWriter {
     return ConfigReader.parse(settings, text);
   }
 
+  static void save(SyncChange.Blocked block, SyncLog log) {
+    SyncChange _ = save(block.file(), block.edits());
+    log.wrote(block.file(), block);
+  }
+
   public static void save(Path file, List<TomlEdit> edits, SyncLog log) {
     log.wrote(file, save(file, edits));
   }

@@ -96,6 +96,9 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       plan.warnOfSharedHashes(log);
       warnOfUploads(plan, wheels.stream().filter(wheel -> !listed.has(wheel)).toList());
     }
+    new PatchedPackageBlocker(plan, engine.newPlanner(plan.project().files(), log), log)
+        .findChanges()
+        .forEach(block -> SettingsWriter.save(block, log));
     folder.warnOfStrays(wheels);
     if (!request.locked() && !log.isQuiet()) {
       OwnPackageCheck.of(request.output(), engine.environment())

@@ -8,4 +8,7 @@
 /// [UntrackedBuildRecords] keeps build records out of git, and deletes those that a pull has made
 /// stale. [OwnPackageCheck] warns if the project's own sdist would contain the wheels, and gets its
 /// advice from `BuildBackendSimulator.hintsToExclude`.
+///
+/// [PatchedPackageBlocker] chooses the entries in uv's settings that keep a fresh clone from
+/// running a package without its patches. It spares what [UvBuildDependencyFinder] finds.
 package org.asaman.sync.write;

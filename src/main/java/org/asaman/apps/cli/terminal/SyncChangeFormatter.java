@@ -106,10 +106,27 @@ public final class SyncChangeFormatter {
           }
         }
         case SyncChange.Patched(CratePatch patch) -> lines.addAll(formatPatch("wrote ", patch));
+        case SyncChange.Blocked block -> lines.addAll(formatBlock("wrote to ", block));
         case SyncChange.Replaced(Path environment, String oldPython) ->
             lines.add("removed " + environment + ", which had Python " + oldPython);
         case SyncChange.ToCommit _, SyncChange.Checked _ -> {}
       }
+    }
+    return lines;
+  }
+
+  private static List<String> formatBlock(String verb, SyncChange.Blocked block) {
+    List<String> lines = new ArrayList<>(List.of(verb + block.file()));
+    for (ProjectName name : block.packages()) {
+      lines.add(
+          "   uv refuses to install "
+              + name
+              + (block.standIn().equals(Optional.of(name))
+                  ? ", in place of a patched package that it cannot refuse"
+                  : ", because the published package lacks your patches"));
+    }
+    if (block.packages().isEmpty()) {
+      lines.add("   removed the settings that made uv refuse patched packages");
     }
     return lines;
   }
@@ -229,6 +246,7 @@ public final class SyncChangeFormatter {
       SyncChange.Chosen change = preview.settings().get();
       addSection(lines, "would write to " + change.settings(), "   ", formatSettingsLines(change));
     }
+    preview.blocks().forEach(block -> lines.addAll(formatBlock("would write to ", block)));
     // An added or removed package gets a single `+` or `-` line. So do not also print the change to
     // its build lock entry, or the deletion of its old wheels.
     ReleaseChanges releases = preview.releases();

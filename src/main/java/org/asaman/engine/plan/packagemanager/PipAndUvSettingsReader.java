@@ -23,6 +23,7 @@ import org.asaman.formats.config.InstallerBuildSettings.Constraint;
 import org.asaman.formats.config.InstallerBuildSettings.Kind;
 import org.asaman.formats.config.InstallerBuildSettings.Setting;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.UvInstallBlock;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -328,11 +329,14 @@ public final class PipAndUvSettingsReader {
         file,
         Kind.EXTRA_BUILD_DEPENDENCIES,
         (table, name) ->
-            table.mapStringsAndTables(
-                name, text -> text, entry -> resolveMatchRuntime(entry, name)));
+            table
+                .mapStringsAndTables(name, text -> text, entry -> resolveMatchRuntime(entry, name))
+                .stream()
+                .filter(text -> !text.equals(UvInstallBlock.REQUIREMENT))
+                .toList());
     if (!file.isBoolean("no-binary")) {
-      Stream.of("no-binary", "no-binary-package")
-          .flatMap(key -> file.strings(key).stream())
+      Stream.of(file.strings("no-binary"), new UvInstallBlock(file).ownNoBinaryPackages())
+          .flatMap(List::stream)
           .forEach(name -> addNoBinary(name, location));
     } else if (file.isTrue("no-binary")) {
       addNoBinary(":all:", location);

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.config.UvInstallBlock;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
@@ -32,7 +33,11 @@ final class UvSettingsAdapter implements PackageManagerSettingsAdapter {
     TomlTableReader uvSettings =
         new UvConfigFiles(PackageManagerConfigReader.forInputFile(file.path(), Map.of(), Map.of()))
             .readProjectSettings();
-    List<ProjectName> noBinaryPackages = uvSettings.parseEach("no-binary-package", ProjectName::of);
+    List<ProjectName> noBinaryPackages =
+        new UvInstallBlock(uvSettings)
+            .ownNoBinaryPackages().stream()
+                .map(name -> uvSettings.parseValue("no-binary-package", name, ProjectName::of))
+                .toList();
     List<ProjectName> noBuildPackages = uvSettings.parseEach("no-build-package", ProjectName::of);
     // In uv, an explicit `no-binary = false` also disables `no-binary-package`.
     return name ->

@@ -25,7 +25,7 @@ import org.asaman.formats.toml.TomlTableReader;
 public record PyprojectBuildSystem(
     List<String> requires, String backend, List<String> backendPath, boolean canonical) {
   /// The setuptools fallback for a project without a `[build-system]` table.
-  static final PyprojectBuildSystem LEGACY =
+  public static final PyprojectBuildSystem LEGACY =
       new PyprojectBuildSystem(
           List.of("setuptools >= 40.8.0"),
           "setuptools.build_meta:__legacy__",
