@@ -1,7 +1,7 @@
 """Passes the entries that make uv refuse a patched package from the job `complete` to the job `commit`.
 
-They are in the user's `uv.toml` or `pyproject.toml`. A build can forge the artifact, so `commit` takes such a file only if nothing else in it has changed.
-`UvInstallBlock` defines the entries.
+`UvInstallBlock` defines the entries, which are in the user's `uv.toml` or `pyproject.toml`.
+A build can forge the artifact, so `commit` takes such a file only if nothing else in it has changed.
 """
 
 import json

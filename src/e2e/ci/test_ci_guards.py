@@ -78,6 +78,20 @@ def test_commit_takes_only_generated_files_and_listed_wheels(pull_request):
     commit_results(pull_request, "up to date")
 
 
+def test_commit_takes_uv_settings_only_if_nothing_but_the_blocked_packages_changed(pull_request):
+    original = '[tool.uv]\nno-binary-package = ["lxml"]\n'
+    blocked = '[tool.uv]\nno-binary-package = ["lxml", "web"]\nextra-build-dependencies.web = ["run-asaman-sync-first<0"]\n'
+    push_files(pull_request, {"asaman.toml": '[sync."uv.lock"]\n', "uv.lock": "", "verified-uv.txt": OLD_PIN, "pyproject.toml": original})
+    results = pull_request.at("../results").write(RESULTS)
+    for forged in (blocked + "offline = true\n", blocked + "# forged\n", blocked.replace('"lxml", ', ""), blocked.replace('<0"', '<0", "extra"')):
+        results.write({"0/uv-settings.toml": forged})
+        commit_results(pull_request, "refusing to commit pyproject.toml", code=1)
+    for text in (blocked, original):
+        results.write({"0/uv-settings.toml": text})
+        commit_results(pull_request)
+        assert pull_request.run("git -C ../origin.git show update:pyproject.toml") == text
+
+
 @pytest.mark.parametrize(
     "committed, results",
     [

@@ -116,6 +116,7 @@ def test_workflow_uploads_patched_wheel_to_index_without_replacing_unpatched_whe
         assert workflow.open_pull_request(ADD_PATCH_SCRIPT) == {"complete": ["web-2"], "prove": ["web-2"]}
         assert workflow.install_and_run_web_package("main") == ["ours", "ours"]
         assert workflow.install_and_run_web_package("update") == ["patched", "patched"]
+        project.run(f"git --git-dir {workflow.origin} show update:pyproject.toml", "run-asaman-sync-first")
 
 
 @pytest.mark.heavy

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.toml.TomlEdit.Change;
@@ -55,10 +56,34 @@ public record UvInstallBlock(TomlTableReader settings) {
             .noneMatch(key -> settings.parseEach(key, ProjectName::of).contains(name));
   }
 
-  /// Returns the edits after which exactly the `wanted` packages are blocked.
-  public List<TomlEdit> editsFor(Set<ProjectName> wanted) {
-    List<String> root =
-        Path.of(settings.file()).endsWith("uv.toml") ? List.of() : List.of("tool", "uv");
+  /// Returns true if exactly the `wanted` packages are blocked.
+  public boolean blocksExactly(Set<ProjectName> wanted) {
+    return editsFor(wanted).isEmpty();
+  }
+
+  /// Edits the text of the settings file, so that it blocks exactly the `wanted` packages.
+  public String edit(String text, Set<ProjectName> wanted) {
+    // If the file has only tables such as `[[tool.uv.index]]`, tomlj would add a dotted key at its
+    // top. The user could then never add a `[tool.uv]` header, so add that header first.
+    String header = "\n[tool.uv]\n".replace("\n", text.contains("\r\n") ? "\r\n" : "\n");
+    boolean lacksHeader =
+        !isUvToml()
+            && ExceptionTranslator.tryGet(() -> TomlTableReader.parse("", text + header))
+                .isPresent();
+    String edited =
+        TomlEdit.applyAll(
+            editsFor(wanted), Path.of(settings.file()), lacksHeader ? text + header : text);
+    return edited.endsWith(header)
+        ? edited.substring(0, edited.length() - header.length())
+        : edited;
+  }
+
+  private boolean isUvToml() {
+    return Path.of(settings.file()).endsWith("uv.toml");
+  }
+
+  private List<TomlEdit> editsFor(Set<ProjectName> wanted) {
+    List<String> root = isUvToml() ? List.of() : List.of("tool", "uv");
     List<String> extrasPath = Stream.concat(root.stream(), Stream.of(EXTRA_DEPENDENCIES)).toList();
     Set<ProjectName> blocked = packages();
     List<TomlEdit> edits = new ArrayList<>();

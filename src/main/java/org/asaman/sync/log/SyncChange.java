@@ -15,12 +15,12 @@ import org.asaman.proof.result.policy.VerificationRunResult;
 public sealed interface SyncChange {
   record Chosen(Path settings, List<TomlEdit> edits) implements SyncChange {}
 
-  /// The edits to uv's settings that change which packages uv refuses to install.
+  /// An edit of uv's settings that changes which packages uv refuses to install.
   ///
-  /// @param packages all packages that the file blocks after the edits
+  /// @param text the new content of the file
+  /// @param packages all packages that the file blocks after the edit
   /// @param standIn the one of `packages` that is blocked in place of a patched package
-  record Blocked(
-      Path file, List<TomlEdit> edits, Set<ProjectName> packages, Optional<ProjectName> standIn)
+  record Blocked(Path file, String text, Set<ProjectName> packages, Optional<ProjectName> standIn)
       implements SyncChange {}
 
   record Locked(Path file, BuildLockDiff changes) implements SyncChange {}

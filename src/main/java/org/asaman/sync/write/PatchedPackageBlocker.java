@@ -23,11 +23,11 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.formats.toml.TomlEdit;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SettingsUpdate;
 
 /// Decides which packages get a [UvInstallBlock], so that `uv run` in a fresh clone fails instead
 /// of running a package without its patches.
@@ -68,11 +68,14 @@ public record PatchedPackageBlocker(
 
   private static Optional<SyncChange.Blocked> compare(
       Path file, UvInstallBlock block, Choice choice) {
-    List<TomlEdit> edits = block.editsFor(choice.names());
-    return edits.isEmpty()
+    return block.blocksExactly(choice.names())
         ? Optional.empty()
         : Optional.of(
-            new SyncChange.Blocked(file, edits, new TreeSet<>(choice.names()), choice.standIn()));
+            new SyncChange.Blocked(
+                file,
+                block.edit(SettingsUpdate.edited(file, List.of()), choice.names()),
+                new TreeSet<>(choice.names()),
+                choice.standIn()));
   }
 
   /// Chooses the packages to block. With [Choice#NONE], a sync removes all its entries.

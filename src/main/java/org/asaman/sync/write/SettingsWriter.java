@@ -59,7 +59,7 @@ public final class SettingsWriter {
   }
 
   static void save(SyncChange.Blocked block, SyncLog log) {
-    SyncChange _ = save(block.file(), block.edits());
+    AtomicFile.writeFollowingSymlink(block.file(), block.text());
     log.wrote(block.file(), block);
   }
 

@@ -2,13 +2,11 @@ package org.asaman.formats.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.toml.TomlTableReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +23,7 @@ class UvInstallBlockTest {
 
   private static String block(String file, String text, String... names) {
     Set<ProjectName> wanted = Stream.of(names).map(ProjectName::of).collect(Collectors.toSet());
-    return TomlEdit.applyAll(read(file, text).editsFor(wanted), Path.of(file), text);
+    return read(file, text).edit(text, wanted);
   }
 
   @ParameterizedTest
@@ -49,7 +47,9 @@ class UvInstallBlockTest {
     assertThat(read(PYPROJECT, blocked).ownNoBinaryPackages())
         .containsExactlyInAnyOrderElementsOf(read(PYPROJECT, original).ownNoBinaryPackages());
     assertThat(blocked.replace("\r\n", "").contains("\n")).isEqualTo(!original.contains("\r"));
-    assertThat(block(PYPROJECT, blocked, "demo", "other")).isEqualTo(blocked);
+    assertThat(blocked).startsWith("[");
+    assertThat(read(PYPROJECT, blocked).blocksExactly(Set.of(DEMO, ProjectName.of("other"))))
+        .isTrue();
     assertThat(block(PYPROJECT, block(PYPROJECT, blocked, "other"))).isEqualTo(original);
   }
 
