@@ -85,7 +85,7 @@ def test_commit_takes_uv_settings_only_if_nothing_but_the_blocked_packages_chang
     results = pull_request.at("../results").write(RESULTS)
     for forged in (blocked + "offline = true\n", blocked + "# forged\n", blocked.replace('"lxml", ', ""), blocked.replace('<0"', '<0", "extra"')):
         results.write({"0/uv-settings.toml": forged})
-        commit_results(pull_request, "refusing to commit pyproject.toml", code=1)
+        commit_results(pull_request, "refusing to commit pyproject.toml", code=2)
     for text in (blocked, original):
         results.write({"0/uv-settings.toml": text})
         commit_results(pull_request)
