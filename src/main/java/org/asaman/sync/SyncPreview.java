@@ -22,6 +22,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.render.ProductionFile;
+import org.asaman.sync.write.PatchedPackageBlocker;
 import org.asaman.sync.write.ProductionFileUpdate;
 import org.asaman.sync.write.WheelOwnership;
 import org.asaman.sync.write.WriteStep;
@@ -40,6 +41,7 @@ import org.asaman.sync.write.WriteStep;
 public record SyncPreview(
     List<CratePatch> patches,
     Optional<SyncChange.Chosen> settings,
+    List<SyncChange.Blocked> blocks,
     Path lockFile,
     List<BuildLockStalenessReport.Difference> lock,
     Optional<BuildLockDiff> upgrade,
@@ -90,6 +92,8 @@ public record SyncPreview(
         patches,
         SettingsUpdate.pending(project, request)
             .map(update -> new SyncChange.Chosen(update.file(), update.edits())),
+        new PatchedPackageBlocker(plan, engine.newPlanner(project.files(), listener), listener)
+            .findChanges(),
         request.lockFile(),
         project.outdated(),
         upgrade,

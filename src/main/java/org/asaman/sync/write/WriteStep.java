@@ -104,6 +104,9 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       production.get().write(log);
     }
     production.filter(_ -> rewrites).ifPresent(update -> update.warnIfMissing(log));
+    new PatchedPackageBlocker(plan, engine.newPlanner(plan.project().files(), log), log)
+        .findChanges()
+        .forEach(block -> SettingsWriter.save(block, log));
     folder.warnOfStrays(wheels);
     if (!request.locked() && !log.isQuiet()) {
       OwnPackageCheck.of(request.output(), engine.environment())
