@@ -44,7 +44,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     }
     VerificationRunResult run = new VerificationRunResult(verdicts, VerificationScope.NONE);
     if (!run.passes()) {
-      throw new SyncStoppedException(policy, run);
+      throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.CHANGES);
     }
     updates.report(checkedUpdates);
   }

@@ -57,13 +57,15 @@ import org.asaman.sync.write.WriteStep;
 /// @param changes receives each change of a file or of the environment
 /// @param requests combines the command-line options with a project's settings
 /// @param command the command line, for hints that add an option to it
+/// @param checksAll whether to check the releases that were never compared with their commits
 public record Sync(
     WheelBuildService engine,
     ProgressListener listener,
     Consumer<SyncChange> changes,
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
-    List<String> command) {
+    List<String> command,
+    boolean checksAll) {
   /// Runs every step of a sync: read, plan, build, ask the gate, render, write, install.
   private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
@@ -87,6 +89,11 @@ public record Sync(
     new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
     new WriteStep(engine, log)
         .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
+    if (checksAll) {
+      new BacklogStep(engine, log).run(plan, updates.checkComments());
+    } else {
+      updates.reportTrusted(plan.request());
+    }
     Optional<EnvironmentReport> environment = Optional.empty();
     if (target.isPresent()) {
       BuildPlanner planner = engine.newPlanner(plan.project().files(), log);

@@ -3,16 +3,30 @@ package org.asaman.sync;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 
-/// Ends a sync before it writes or installs a wheel, because the gate has not let it pass.
+/// Ends a sync before it installs a wheel, because the gate has not let it pass.
 public final class SyncStoppedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /// What the gate has judged.
+  public enum Subject {
+    /// The updates and wheels that the sync was about to write.
+    CHANGES,
+    /// The releases that `--check-all` compared, which the verified file already lists.
+    BACKLOG
+  }
+
+  private final Subject subject;
   private final transient VerificationPolicy policy;
   private final transient VerificationRunResult run;
 
-  SyncStoppedException(VerificationPolicy policy, VerificationRunResult run) {
+  SyncStoppedException(VerificationPolicy policy, VerificationRunResult run, Subject subject) {
+    this.subject = subject;
     this.policy = policy;
     this.run = run;
+  }
+
+  public Subject subject() {
+    return subject;
   }
 
   public VerificationPolicy policy() {

@@ -56,7 +56,11 @@ public record InterpreterFilteredRequirements(
           config.file(),
           Message.of(
                   "cannot apply the patch for " + line.project().orElseThrow(),
-                  Hint.of("remove the patch, or remove the package from `only-binary`"))
+                  new Hint.Advice(
+                      "remove the patch, or remove the package from `only-binary`",
+                      "remove the patch, or run `asaman sync --no-binary "
+                          + line.project().orElseThrow()
+                          + "`"))
               .withCause(
                   "`only-binary` selects its published wheel, so it is not built from source"));
     }

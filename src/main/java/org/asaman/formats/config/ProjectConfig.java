@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.ProjectName;
@@ -254,6 +255,23 @@ public record ProjectConfig(
         union(seeds, extraSeeds),
         union(allowBinary, extraAllowBinary),
         onlyBinary,
+        verify,
+        trust,
+        options,
+        remote,
+        syncConfigs);
+  }
+
+  /// Returns a copy whose general `only-binary` list lacks the names that `filter` matches.
+  public ProjectConfig withoutOnlyBinary(Predicate<ProjectName> filter) {
+    Set<ProjectName> names = new TreeSet<>(onlyBinary);
+    names.removeIf(filter);
+    return new ProjectConfig(
+        file,
+        packageEntries,
+        seeds,
+        allowBinary,
+        names,
         verify,
         trust,
         options,

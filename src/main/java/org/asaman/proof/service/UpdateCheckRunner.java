@@ -2,6 +2,7 @@ package org.asaman.proof.service;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
@@ -33,6 +34,13 @@ public record UpdateCheckRunner(
   /// the keys, so `1.0+cpu` becomes `1.0`.
   public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
       throws InterruptedException {
+    return run(updates, (_, _) -> {});
+  }
+
+  /// Like [#run(List)], and passes each result to `onResult` as soon as it is known, on any thread.
+  public Map<Release, UpdateCheckResult> run(
+      List<PackageUpdate> updates, BiConsumer<Release, UpdateCheckResult> onResult)
+      throws InterruptedException {
     if (updates.isEmpty()) {
       return Map.of();
     }
@@ -51,7 +59,7 @@ public record UpdateCheckRunner(
                 builders,
                 config,
                 verifyConfig.repository()))
-        .run(updates, listener);
+        .run(updates, listener, onResult);
   }
 
   UpdateCheckRunner withIndex(PackageIndexClient newIndex) {

@@ -87,7 +87,9 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
                     .withCause("you use the published wheel of this package")
                     .withHints(
                         Hint.of(
-                            "to build it from source, remove it from `only-binary`, and run this command again"))));
+                            "to build it from source, run this command again with `--no-binary "
+                                + planned.lockedRelease().name()
+                                + "`"))));
   }
 
   /// Returns the plan that builds only this package, as its Rust must be the one of that build.

@@ -235,17 +235,21 @@ final class PublishedWheelFinder {
                     all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
           throw noWheelError(
-              planned, name, stored.contains(name) ? "only-binary" : "--only-binary");
+              planned,
+              name,
+              stored.contains(name)
+                  ? plan.request().noBinaryHint("to build it from source, run", name.name())
+                  : Hint.of("to build it from source, remove " + name + " from `--only-binary`"));
         }
       }
     }
   }
 
   private AsamanException noWheelError(
-      PlannedWheel planned, OnlyBinaryOptionValue name, String origin) {
+      PlannedWheel planned, OnlyBinaryOptionValue name, Hint buildHint) {
     Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
     List<Hint> hints = new ArrayList<>(lockWheelHints(name));
-    hints.add(Hint.of("to build it from source, remove " + name + " from `" + origin + "`"));
+    hints.add(buildHint);
     platform.ifPresent(tag -> hints.add(tag.noWheelHint(planned.target().python().platform())));
     Hint[] all = hints.toArray(Hint[]::new);
     return AsamanException.notFound(

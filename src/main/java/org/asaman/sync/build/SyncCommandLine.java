@@ -1,10 +1,12 @@
 package org.asaman.sync.build;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.ProjectName;
 
 /// The command that the user typed, from which hints make the next one to run.
 record SyncCommandLine(List<String> arguments) {
@@ -27,10 +29,29 @@ record SyncCommandLine(List<String> arguments) {
   }
 
   SyncCommandLine withOnlyBinary(List<OnlyBinaryOptionValue> entries) {
-    return with(
-        OnlyBinaryOptionValue.formatOptions(entries).stream()
-            .flatMap(option -> Stream.of(option.split(" ", 2)))
-            .toList());
+    return withoutNoBinary(entries)
+        .with(
+            OnlyBinaryOptionValue.formatOptions(entries).stream()
+                .flatMap(option -> Stream.of(option.split(" ", 2)))
+                .toList());
+  }
+
+  /// Returns a copy whose `--no-binary` options do not contradict these entries.
+  private SyncCommandLine withoutNoBinary(List<OnlyBinaryOptionValue> entries) {
+    List<String> names = entries.stream().map(OnlyBinaryOptionValue::toString).toList();
+    List<String> command = new ArrayList<>();
+    for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+      String argument = rest.next();
+      String[] parts = argument.split("=", 2);
+      if (!parts[0].equals("--no-binary")) {
+        command.add(argument);
+        continue;
+      }
+      Stream.of((parts.length == 2 ? parts[1] : rest.next()).split(",", -1))
+          .filter(name -> !names.contains(ProjectName.normalize(name)))
+          .forEach(name -> command.addAll(List.of(parts[0], name)));
+    }
+    return new SyncCommandLine(command);
   }
 
   /// Suggests this command with `--only-binary` for each entry. Omits `--locked` and `--dry-run`,

@@ -169,11 +169,9 @@ public record CommandLineOptions(
             .listener()
             .warn(
                 "ignoring `only-binary` for '" + name + "', which is not in " + request.input(),
-                Hint.of(
-                    inTable.contains(name)
-                        ? "remove it from `only-binary` in "
-                            + request.layout().rootSettings().file()
-                        : "check the spelling of the package name"));
+                inTable.contains(name)
+                    ? request.noBinaryHint("to remove it from your settings, run", name.name())
+                    : Hint.of("check the spelling of the package name"));
       }
     }
     names.removeIf(name -> !known.contains(name.name()) && !inTable.contains(name));

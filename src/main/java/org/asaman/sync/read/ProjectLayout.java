@@ -70,6 +70,11 @@ public record ProjectLayout(
     return source == ChoiceSource.TABLE;
   }
 
+  /// Whether the effective settings come from the file to which a sync saves its options.
+  public boolean savesToOwnSettings() {
+    return isSame(Path.of(settings.file()), Path.of(rootSettings.file()));
+  }
+
   /// Whether `asaman sync` has ever run for this lock or requirements file.
   public boolean isSynced() {
     return source != ChoiceSource.NONE;

@@ -66,6 +66,10 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     update.comparePackages(request, stored);
     update.compareOptions(request);
     update.topLevel.values().putAll(overriddenLimits(request));
+    Set<ProjectName> onlyBinary = request.layout().settings().onlyBinary();
+    if (!onlyBinary.equals(root.onlyBinary()) && request.layout().savesToOwnSettings()) {
+      update.topLevel.values().put("only-binary", sorted(onlyBinary));
+    }
     if (request.addsAutoBuildTag()) {
       update.topLevel.values().put("build-tag", "auto");
     }

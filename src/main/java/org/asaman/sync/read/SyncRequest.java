@@ -255,6 +255,11 @@ public record SyncRequest(
         text, values.stream().flatMap(value -> Stream.of(option, value.toString())).toList());
   }
 
+  /// Suggests a sync that removes a package from the saved `only-binary` lists.
+  public Hint noBinaryHint(String text, ProjectName name) {
+    return syncHint(text, "--no-binary", List.of(name));
+  }
+
   /// Suggests running `asaman verify` on the folder of the wheels.
   public Hint verifyHint(String text) {
     return Hint.command(text, "asaman", "verify", output());

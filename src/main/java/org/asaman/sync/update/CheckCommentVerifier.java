@@ -43,7 +43,12 @@ public record CheckCommentVerifier(
         check.run(
             releases,
             baseline,
-            release -> hasResultComment(release) || baseline.history().wasCommitted(release));
+            release ->
+                findComment(release).filter(CheckComment::hasResult).isPresent()
+                    ? baseline.describeForResult(Objects.requireNonNull(releases.get(release)))
+                    : baseline.describe(
+                        release,
+                        hasResultComment(release) || baseline.history().wasCommitted(release)));
     releases.values().removeIf(wheels -> wheels.stream().noneMatch(baseline::needsConfirmation));
     releases.forEach((release, wheels) -> {
       CheckComment expected =

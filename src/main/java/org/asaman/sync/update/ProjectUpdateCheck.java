@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -73,7 +75,8 @@ public record ProjectUpdateCheck(
     plan.wheels().stream()
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE && !filter.test(planned))
         .forEach(planned -> releases.remove(planned.publicRelease()));
-    return run(releases, baseline, _ -> true);
+    return run(
+        releases, baseline, release -> baseline.describe(release, /* writesComment= */ true));
   }
 
   /// Returns a `first-sync` comment for each release that needs no update check: it was already
@@ -97,15 +100,28 @@ public record ProjectUpdateCheck(
   /// Runs the update check, and returns one result for each release. The keys have no local version
   /// label, such as `+cpu`.
   ///
-  /// @param writesComment tests whether a release's result will be saved in the verified file
+  /// @param histories says what each release is compared with
   Map<Release, UpdateCheckResult> run(
       Map<Release, List<PlannedWheel>> releases,
       UpdateBaseline baseline,
-      Predicate<Release> writesComment)
+      Function<Release, PackageHistory> histories)
+      throws InterruptedException {
+    Map<Release, UpdateCheckResult> results = new ConcurrentSkipListMap<>();
+    run(releases, baseline, histories, results::put);
+    return results;
+  }
+
+  /// Runs the update check, and passes each release's result to `onResult` as soon as it is known,
+  /// on any thread.
+  void run(
+      Map<Release, List<PlannedWheel>> releases,
+      UpdateBaseline baseline,
+      Function<Release, PackageHistory> histories,
+      BiConsumer<Release, UpdateCheckResult> onResult)
       throws InterruptedException {
     List<PlannedWheel> wheels = releases.values().stream().flatMap(List::stream).toList();
     if (wheels.isEmpty()) {
-      return Map.of();
+      return;
     }
     SyncProject project = plan.project();
     PackageIndexClient index = files.index();
@@ -121,7 +137,7 @@ public record ProjectUpdateCheck(
       if (seenWheels.add(wheel.digest())) {
         Release release = planned.publicRelease();
         DistributionFile source = files.findSource(planned);
-        PackageHistory history = baseline.describe(release, writesComment.test(release));
+        PackageHistory history = histories.apply(release);
         history
             .replaced()
             .flatMap(old -> indexChanges.find(planned, old))
@@ -143,21 +159,23 @@ public record ProjectUpdateCheck(
     // Most updates need no build, so look for a Python only when one does.
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();
     try {
-      Map<Release, UpdateCheckResult> results =
-          new TreeMap<>(
-              new UpdateCheckRunner(
-                      engine,
-                      index,
-                      Lazy.ofInterruptible(
-                          () -> mayBuild ? openSession(openSessions).rebuilders() : List.of()),
-                      project.targets().getFirst().input().config(),
-                      settings,
-                      planner.listener())
-                  .run(updates));
-      moves.forEach((release, change) ->
-          results.computeIfPresent(
-              release, (_, result) -> UpdateCheck.addIndexChange(result, release, change)));
-      return results;
+      Map<Release, UpdateCheckResult> _ =
+          new UpdateCheckRunner(
+                  engine,
+                  index,
+                  Lazy.ofInterruptible(
+                      () -> mayBuild ? openSession(openSessions).rebuilders() : List.of()),
+                  project.targets().getFirst().input().config(),
+                  settings,
+                  planner.listener())
+              .run(
+                  updates,
+                  (release, result) ->
+                      onResult.accept(
+                          release,
+                          Optional.ofNullable(moves.get(release))
+                              .map(change -> UpdateCheck.addIndexChange(result, release, change))
+                              .orElse(result)));
     } finally {
       openSessions.forEach(WheelBuildService.RebuildSession::close);
     }

@@ -1,5 +1,6 @@
 package org.asaman.sync.update;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -181,7 +182,7 @@ record ReleaseHistory(
   private List<Path> findWheels(ListedRelease old, Supplier<Optional<SyncRevision>> addition) {
     List<Path> wheels =
         project.wheelsOf(old.release()).stream()
-            .filter(wheel -> old.wheels().contains(wheel.hash()))
+            .filter(wheel -> old.wheels().contains(wheel.hash()) && Files.exists(wheel.file()))
             .map(WheelFile::file)
             .toList();
     if (wheels.isEmpty()) {

@@ -354,6 +354,27 @@ public final class UpdateBaseline {
         .findFirst();
   }
 
+  /// Returns the history for a check whose result is to replace a release's lack of one. A release
+  /// that the project has only trusted is checked like a new package, because it would pass with
+  /// any content if it were its own old release. It must keep the repository in its check comment.
+  ///
+  /// @param wheels the planned wheels of one release
+  PackageHistory describeForResult(List<PlannedWheel> wheels) {
+    PlannedWheel first = wheels.getFirst();
+    return wheels.stream().allMatch(this::isOnlyTrusted)
+        ? new PackageHistory(
+            Optional.empty(),
+            findComment(first).flatMap(CheckComment::repository),
+            /* writesComment= */ true)
+        : describe(first.publicRelease(), /* writesComment= */ true);
+  }
+
+  private boolean isOnlyTrusted(PlannedWheel planned) {
+    return findComment(planned)
+        .map(CheckComment::isOnlyTrusted)
+        .orElseGet(() -> isFirstSync(planned));
+  }
+
   /// Returns what the update check needs to know about the package's past, such as the release that
   /// `release` replaces.
   ///

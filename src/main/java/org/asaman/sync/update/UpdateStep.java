@@ -44,6 +44,7 @@ public final class UpdateStep {
   private final WheelBuildService engine;
   private final SyncLog log;
   private final Map<Release, CheckComment> checkComments = new HashMap<>();
+  private int trustedCount;
 
   public UpdateStep(WheelBuildService engine, SyncLog log) {
     this.engine = engine;
@@ -123,10 +124,18 @@ public final class UpdateStep {
             .sorted()
             .toList();
     if (!names.isEmpty() && request.writesCheckComments()) {
-      log.note(
+      Message note =
           Message.of(
               "some updates are still unchecked: " + ProblemFormatter.abbreviateList(names, 8),
-              Hint.of("to check them, run the sync without `--locked`")));
+              Hint.of("to check them, run the sync without `--locked`"));
+      long trusted = checkComments.values().stream().filter(CheckComment::isOnlyTrusted).count();
+      log.note(
+          trusted == 0
+              ? note
+              : note.withDetail(
+                  "your first sync also trusted "
+                      + ProblemFormatter.pluralize(trusted, "release")
+                      + " without a comparison"));
     }
   }
 
@@ -142,8 +151,11 @@ public final class UpdateStep {
       throws InterruptedException {
     Map<Release, CheckComment> trusted = check.findTrusted(updates, baseline);
     checkComments.putAll(trusted);
+    trustedCount = trusted.size();
     updates.keySet().removeAll(trusted.keySet());
-    Map<Release, UpdateCheckResult> results = check.run(updates, baseline, _ -> true);
+    Map<Release, UpdateCheckResult> results =
+        check.run(
+            updates, baseline, release -> baseline.describe(release, /* writesComment= */ true));
     VerificationRunResult run =
         evaluate(
             updates.values().stream().flatMap(List::stream).toList(),
@@ -205,6 +217,17 @@ public final class UpdateStep {
                     "to stop an update that has code from elsewhere",
                     BooleanVerificationSetting.CHECK_UPDATES.toString(),
                     true));
+  }
+
+  /// Says how many new releases [#run] has trusted because the project's first lock had them.
+  public void reportTrusted(SyncRequest request) {
+    if (trustedCount > 0) {
+      log.note(
+          "trusted "
+              + ProblemFormatter.pluralize(trustedCount, "locked release")
+              + " without a comparison with git",
+          request.syncHint("to compare each release with its commit, run", List.of("--check-all")));
+    }
   }
 
   /// Reports the result of [#run], once the gate has let the sync pass.

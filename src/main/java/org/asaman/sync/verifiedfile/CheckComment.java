@@ -70,6 +70,17 @@ public record CheckComment(
     return status == Status.UNREACHABLE || status == Status.SKIPPED;
   }
 
+  /// Returns true if the release has had no update check, and only `asaman sync --check-all` runs
+  /// one.
+  public boolean isOnlyTrusted() {
+    return status == Status.FIRST_SYNC || status == Status.UNRECORDED;
+  }
+
+  /// Returns true if the update check has run on the release, whether or not it found a commit.
+  public boolean hasResult() {
+    return !isOnlyTrusted() && !isPending();
+  }
+
   /// Returns false if this is only a placeholder for a release that has no comment in the verified
   /// file.
   public boolean isInFile() {

@@ -86,7 +86,7 @@ final class EarlyFailureTest {
     fixture.writeFile("app/asaman.toml", NOT_HERMETIC + "only-binary = [\"demo\"]\n");
     require("demo", fixture.publishSdist("demo", "1.0"));
 
-    assertThat(assertStopsEarly(1)).contains("remove demo from `only-binary`");
+    assertThat(assertStopsEarly(1)).contains("asaman sync --no-binary demo");
   }
 
   @Test

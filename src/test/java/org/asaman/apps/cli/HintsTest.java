@@ -46,7 +46,9 @@ class HintsTest {
           mapFilesToCommands("sync/(asamangenerate|verifiedfile)/\\w+|GenerateCommand", "generate"),
           mapFilesToCommands("apps/serve/\\w+|PackageIndexServerRunner|ServeCommand", "serve"),
           mapFilesToCommands("sync/verify/\\w+", "verify"),
-          mapFilesToCommands("asaman/sync/.+|PackageInstallFilter", "sync"),
+          mapFilesToCommands(
+              "asaman/sync/.+|PackageInstallFilter|SyncUpdatePrinter|CheckAllOption|NoBinaryOption",
+              "sync"),
           mapFilesToCommands("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
           mapFilesToCommands(
               "SdistFinder|PackageSelectionOptions", "sync build stress lock bundle"),

@@ -151,7 +151,7 @@ py-modules = ["plain"]
         sync(),
         "extra.py is not in the source distribution",
         "--accept --reason",
-        "remove it from `only-binary`");
+        "asaman sync --no-binary plain");
     assertThat(tempDir.resolve("app/wheels/" + WHEEL_FILE_NAME)).doesNotExist();
     assertExitCode(0, sync("--accept", "--reason=reviewed"));
     assertExitCode(0, verify());

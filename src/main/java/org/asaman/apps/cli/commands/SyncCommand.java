@@ -133,6 +133,8 @@ public final class SyncCommand extends AbstractCliCommand {
               + " new versions.")
   boolean dryRun;
 
+  @Mixin CheckAllOption checkAllOption = new CheckAllOption();
+
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
 
   @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
@@ -153,6 +155,7 @@ public final class SyncCommand extends AbstractCliCommand {
   Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
+  @Mixin NoBinaryOption noBinaryOption = new NoBinaryOption();
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
   @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
   @Mixin KeepFailedOption keepFailedOption = new KeepFailedOption();
@@ -220,7 +223,7 @@ public final class SyncCommand extends AbstractCliCommand {
       } catch (SyncStoppedException e) {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
-          createUpdatePrinter().printStopped(e.run());
+          createUpdatePrinter().printStopped(e);
           return ExitCode.FAILED;
         }
         acceptOptions.updateAcceptedFindings(
@@ -263,6 +266,11 @@ public final class SyncCommand extends AbstractCliCommand {
         "`--bundle` cannot be combined with `--fix` or `--upgrade`",
         Hint.of("run that on a machine that is online, and then run `asaman bundle` there"));
     bundle.ifPresent(BundleCommand::requireExists);
+    checkAllOption.checkUsage(locked || dryRun, bundle.isPresent(), projectLayout.get());
+    noteUnlessQuiet(
+        commonOptions,
+        noBinaryOption.checkUsage(
+            projectLayout.get(), packageOptions.onlyBinary, console.environment()));
     noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
     if (dryRun) {
       DryRun result =
@@ -335,7 +343,8 @@ public final class SyncCommand extends AbstractCliCommand {
                 change -> reportChange(change, progress, changes),
                 commonOptions.quiet,
                 this::createSyncRequest,
-                redactCommandLine())
+                redactCommandLine(),
+                checkAllOption.enabled)
             .run(projectLayout.get());
     if (result.nextRun().isPresent()) {
       SyncResult.NextRun next = result.nextRun().get();
@@ -406,10 +415,11 @@ public final class SyncCommand extends AbstractCliCommand {
     inputOptions.toolchainOptions = toolchainOptions;
     inputOptions.bundle = bundle;
     inputOptions.packageOptions = packageOptions;
-    packageOptions.selectionFromSettings = Optional.of(layout.storedChoice());
+    packageOptions.selectionFromSettings =
+        Optional.of(noBinaryOption.applyTo(layout.storedChoice()));
     SyncRequest request =
         new SyncRequest(
-            layout,
+            noBinaryOption.applyTo(layout),
             keepFailedOption.applyTo(
                 commonOptions.createRequest(
                     inputOptions,

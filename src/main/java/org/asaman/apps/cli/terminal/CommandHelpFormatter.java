@@ -56,6 +56,8 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
               "--all-groups",
               "--all-extras",
               "--only-binary",
+              "--no-binary",
+              "--check-all",
               "--python",
               "--jobs",
               "--quiet"),

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.TextReportSink;
 import org.asaman.apps.report.VerificationReport;
@@ -22,6 +23,7 @@ import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.asaman.sync.SyncStoppedException;
 
 /// Prints the package updates that `asaman sync` has checked. If the sync was stopped, prints every
 /// stop, with hints on how to undo or accept it.
@@ -54,7 +56,9 @@ public record SyncUpdatePrinter(
         .settingsFile();
   }
 
-  public void printStopped(VerificationRunResult run) {
+  public void printStopped(SyncStoppedException stopped) {
+    VerificationRunResult run = stopped.run();
+    boolean isBacklog = stopped.subject() == SyncStoppedException.Subject.BACKLOG;
     List<WheelVerificationVerdict> stops =
         run.evaluatedWheels().stream().filter(WheelVerificationVerdict::fails).toList();
     Map<Release, UpdateCheckResult> updates =
@@ -63,7 +67,9 @@ public record SyncUpdatePrinter(
     long packageCount = stops.stream().map(stop -> stop.result().displayName()).distinct().count();
     console.error(
         Message.of(
-            (hasOnlyUpdates ? "stopped the update of " : "stopped the sync because of ")
+            (isBacklog
+                    ? "the comparison with git failed for "
+                    : hasOnlyUpdates ? "stopped the update of " : "stopped the sync because of ")
                 + ProblemFormatter.pluralize(packageCount, "package")));
     printRows(run, console.messagePrinter().toReportOutput());
     for (WheelVerificationVerdict stop : stops) {
@@ -72,25 +78,37 @@ public record SyncUpdatePrinter(
             stop.suggestAllowEntry(stop.result().wheelComparison().label(), settingsFile()));
       }
     }
-    if (stops.stream().anyMatch(stop -> stop.result().quickCheck().isPresent())) {
+    String published =
+        stops.stream()
+            .filter(stop -> stop.result().quickCheck().isPresent())
+            .map(stop -> stop.result().artifact().normalizedName())
+            .distinct()
+            .collect(Collectors.joining(","));
+    if (!published.isEmpty()) {
       console.hint(
-          Hint.of(
-              "to build a package from source instead, remove it from `only-binary` in "
-                  + settingsFile().path()));
+          Hint.command(
+              "to build from source instead, run",
+              "asaman",
+              "sync",
+              "--no-binary",
+              published,
+              input));
     }
-    if (!updates.isEmpty()) {
+    if (isBacklog) {
+      console.hint(Hint.of("the next `--check-all` repeats only the releases that did not pass"));
+    } else if (!updates.isEmpty()) {
       console.hint(suggestUndo(updates));
     }
     if (!AcceptedFindingsUpdatePlanner.findAcceptable(stops).isEmpty()
         && !command.contains("--accept")) {
       console.hint(
           Hint.command(
-              hasOnlyUpdates
+              hasOnlyUpdates && !isBacklog
                   ? "if you have reviewed the change and trust it, run"
                   : "if you have reviewed all of this and accept it, run",
               Stream.concat(command.stream(), Stream.of("--accept", "--reason", "WHY")).toList()));
     }
-    if (!updates.isEmpty()) {
+    if (!updates.isEmpty() && !isBacklog) {
       console.hint(
           Hint.of(
               "most attacks are found within days, so let new releases wait with uv's `exclude-newer = \"3 days\"`"));

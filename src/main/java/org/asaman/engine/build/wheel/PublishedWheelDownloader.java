@@ -140,7 +140,9 @@ public record PublishedWheelDownloader(
       platform
           .map(tag -> tag.noWheelHint(interpreter.platform()))
           .orElse(Hint.of("check the version and the hashes of the requirement")),
-      Hint.of("to build it from source, remove " + name + " from `only-binary`")
+      new Hint.Advice(
+          "to build it from source, remove " + name + " from `only-binary`",
+          "to build it from source, run `asaman sync --no-binary " + name + "`")
     };
     return AsamanException.notFound(
         "a wheel of "

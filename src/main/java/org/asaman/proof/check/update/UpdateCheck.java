@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -104,7 +105,12 @@ public final class UpdateCheck {
   }
 
   /// Returns one result for each release. The keys have no local version label, such as `+cpu`.
-  public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates, ProgressListener listener)
+  ///
+  /// @param onResult receives each result as soon as it is known, on any thread
+  public Map<Release, UpdateCheckResult> run(
+      List<PackageUpdate> updates,
+      ProgressListener listener,
+      BiConsumer<Release, UpdateCheckResult> onResult)
       throws InterruptedException {
     SortedMap<Release, List<PackageUpdate>> wheelsByRelease =
         updates.stream()
@@ -114,8 +120,12 @@ public final class UpdateCheck {
     Iterator<UpdateCheckResult> results =
         ParallelTasks.map(
                 MAX_CONCURRENT_UPDATES,
-                List.copyOf(wheelsByRelease.values()),
-                wheels -> checkRelease(wheels, listener))
+                List.copyOf(wheelsByRelease.entrySet()),
+                entry -> {
+                  UpdateCheckResult result = checkRelease(entry.getValue(), listener);
+                  onResult.accept(entry.getKey(), result);
+                  return result;
+                })
             .iterator();
     Map<Release, UpdateCheckResult> byRelease = new TreeMap<>();
     wheelsByRelease.keySet().forEach(release -> byRelease.put(release, results.next()));

@@ -78,7 +78,8 @@ final class UpdateCheckFixture {
                       UpdateBuild.NONE,
                       HiddenRequirementFinder.NONE,
                       PackageUpdate.OtherFiles.NONE)),
-              _ -> {})
+              _ -> {},
+              (_, _) -> {})
           .get(upload.release());
     }
   }

@@ -1,0 +1,83 @@
+package org.asaman.sync;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.TomlEdit;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SettingsUpdate;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.render.GeneratedFile;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.update.BacklogCheck;
+import org.asaman.sync.update.ProjectUpdateCheck;
+import org.asaman.sync.verifiedfile.CheckComment;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.write.SettingsWriter;
+
+/// Runs `asaman sync --check-all`, after the sync has written its files and before it installs. It
+/// saves each result at once, so that the next run continues where this one has ended.
+record BacklogStep(WheelBuildService engine, SyncLog log) {
+  /// Checks the releases that have no result in `comments`, the verified file's check comments.
+  ///
+  /// @throws SyncStoppedException with every stop and error, after saving the other results
+  void run(SyncPlan plan, Map<Release, CheckComment> comments) throws InterruptedException {
+    SyncRequest request = plan.request();
+    enableUpdateCheck(plan);
+    VerificationPolicy policy = request.readPolicy();
+    BacklogCheck check =
+        new BacklogCheck(
+            new ProjectUpdateCheck(
+                engine,
+                engine.newPlanner(plan.project().files(), log),
+                plan,
+                policy.config(),
+                request.sources().mayBuild()),
+            policy,
+            comments);
+    check.run(newComments -> save(GeneratedFiles.render(plan, newComments).verified()));
+    VerificationRunResult run = check.result();
+    if (!run.passes()) {
+      throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.BACKLOG);
+    }
+    if (!run.evaluatedWheels().isEmpty()) {
+      log.memory().markUncacheable();
+      log.report(new SyncChange.Checked(run));
+    }
+  }
+
+  /// Saves `check-updates = true` if the settings omit it. Only with that setting does `asaman
+  /// verify wheels --since` confirm the results, so that a pull request cannot forge one.
+  private void enableUpdateCheck(SyncPlan plan) {
+    if (plan.request().readVerifyConfig().verify().omitsUpdateCheck()) {
+      SettingsUpdate update = SettingsUpdate.of(plan.project(), plan.request());
+      TomlEdit edit =
+          new TomlEdit(
+              update.table().tablePath(),
+              Map.of(BooleanVerificationSetting.CHECK_UPDATES.toString(), true));
+      SettingsWriter.save(update.file(), List.of(edit), log);
+      remindToCommit(update.file());
+    }
+  }
+
+  private void save(GeneratedFile verified) {
+    OutputFormat.write(verified.path(), verified.text());
+    if (!log.writtenFiles().contains(verified.path())) {
+      log.wrote(verified.path(), new SyncChange.Listed(verified.path(), Set.of()));
+      remindToCommit(verified.path());
+    }
+  }
+
+  private void remindToCommit(Path file) {
+    log.report(new SyncChange.ToCommit(List.of(file), List.of(), List.of(), Optional.empty()));
+  }
+}

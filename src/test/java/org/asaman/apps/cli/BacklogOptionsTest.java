@@ -1,0 +1,135 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.HostedProjectFixture.SETTINGS;
+import static org.asaman.apps.cli.HostedProjectFixture.VERIFIED;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.asaman.proof.check.update.HostedPackageFixture;
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
+import org.asaman.testing.FakeIndex;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests `asaman sync --check-all` and `asaman sync --no-binary`.
+final class BacklogOptionsTest {
+  private static final String FOUND = "MARKER = 1";
+  private static final String TRUSTED_DEMO = "# unchecked: demo 1.0 reason=first-sync";
+
+  @TempDir Path directory;
+  private HostedProjectFixture project;
+  private HostedPackageFixture demo;
+
+  @BeforeEach
+  void setUp() throws Exception {
+    project = new HostedProjectFixture(directory);
+    demo = project.demo;
+  }
+
+  @AfterEach
+  void tearDown() {
+    project.close();
+  }
+
+  /// Requires a second package, whose sdist equals its commit.
+  private void requireHonestPackage() throws Exception {
+    SdistBuilder builder =
+        new SdistBuilder("honest", "1.0").file("honest.py", "# honest-1.0-py3-none-any.whl\n");
+    builder.file(
+        "pyproject.toml",
+        builder.files().get("pyproject.toml") + "[project]\nname = 'honest'\nversion = '1.0'\n");
+    Map<String, String> files = new TreeMap<>(builder.files());
+    String metadata =
+        files.remove("PKG-INFO")
+            + "Project-URL: Source, "
+            + HostedPackageFixture.HOST
+            + "team/honest\n";
+    String _ = demo.host.commit("team/honest", files);
+    demo.host.git("team/honest", "tag", "v1.0");
+    Path sdist = builder.file("PKG-INFO", metadata).write(directory);
+    FakeIndex _ =
+        demo.index.add("honest", "honest-1.0.tar.gz", Files.readAllBytes(sdist), Map.of());
+    project.otherRequirements = "honest==1.0 --hash=" + TestWheelWriter.hash(sdist) + "\n";
+  }
+
+  @Test
+  void stopsAMarkerInATrustedReleaseAndSavesTheHonestOne() throws Exception {
+    requireHonestPackage();
+    Upload upload = project.lock(demo.release("1.0").commitTo(REAL).withMarker().upload());
+    assertExitCode(0, project.sync(), "trusted 2 locked releases", "asaman sync --check-all");
+    project.commit();
+
+    assertThat(
+            assertExitCode(
+                1, project.sync("--check-all"), FOUND, "commit these files", "--accept --reason"))
+        .doesNotContain("undo the change");
+    String verified = project.read(VERIFIED);
+    assertThat(verified).contains(TRUSTED_DEMO, "# checked: honest 1.0 ");
+    assertThat(assertExitCode(0, project.sync())).doesNotContain("--check-all");
+    assertThat(project.read(VERIFIED)).isEqualTo(verified);
+
+    // The release is not its own old release, from which it would inherit the marker.
+    project.replace(
+        VERIFIED,
+        TRUSTED_DEMO + " (\\S+) (\\S+)",
+        "# checked: demo 1.0 $1 commit=" + upload.commit + " $2 scope=wheels");
+    assertExitCode(1, project.verifyChange(), FOUND);
+    project.write(VERIFIED, verified);
+
+    assertExitCode(
+        0, project.sync("--check-all", "--accept", "--reason", "harmless"), "comparing 1 release ");
+    assertThat(project.read(VERIFIED)).contains("# checked: demo 1.0 ");
+    assertExitCode(0, project.verifyChange());
+    assertExitCode(0, project.sync("--check-all"), "no release is left");
+  }
+
+  @Test
+  void checksAProjectWithoutCheckCommentsAndFailsDuringAnOutage() throws Exception {
+    demo.publish("0.9");
+    project.start();
+    project.removeRecord();
+    project.replace(SETTINGS, "check-updates = true", "check-updates = false");
+    assertExitCode(2, project.sync("--check-all"), "change `check-updates` to `true`");
+    assertExitCode(2, project.sync("--check-all", "--locked"), "cannot be combined");
+    project.replace(SETTINGS, "check-updates = false", "");
+    project.commit();
+
+    demo.setHostAnswers(false);
+    assertExitCode(1, project.sync("--check-all"), "could not fetch the repository");
+    project.git("diff --exit-code " + VERIFIED);
+    demo.setHostAnswers(true);
+    assertExitCode(0, project.sync("--check-all"), "1 passed");
+    assertThat(project.read(VERIFIED)).contains("# checked: demo 1.0 ");
+    assertThat(project.read(SETTINGS)).contains("check-updates = true");
+    assertExitCode(0, project.verifyChange(), "1 passed");
+  }
+
+  @Test
+  void noBinaryRemovesAPackageFromEveryList() throws Exception {
+    project.write(
+        SETTINGS,
+        "only-binary = ['Demo']\n"
+            + project.read(SETTINGS)
+            + "only-binary = ['demo', 'gone:3.15']\n");
+    project.start();
+    assertExitCode(2, project.sync("--no-binary", "dmeo"), "matches no package");
+    assertExitCode(2, project.sync("--no-binary", "demo:3.15"), "invalid `--no-binary`");
+    assertExitCode(2, project.sync("--no-binary=demo", "--only-binary=DEMO"), "both name demo");
+    assertExitCode(1, project.sync("--no-binary=demo", "--locked"), "not up to date");
+    assertExitCode(0, project.sync("--no-binary=:all:", "--dry-run"), "would build");
+    project.git("diff --exit-code");
+
+    assertExitCode(0, project.sync("--no-binary", "demo,gone"), "1 built");
+    assertThat(project.read(SETTINGS)).doesNotContainIgnoringCase("demo").doesNotContain("gone");
+    assertExitCode(0, project.sync("--no-binary=demo", "--locked"), "nothing to remove", "1 kept");
+  }
+}
