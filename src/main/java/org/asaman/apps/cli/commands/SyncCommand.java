@@ -141,6 +141,8 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
               + " new versions.")
   boolean dryRun;
 
+  @Mixin CheckAllOption checkAllOption = new CheckAllOption();
+
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
 
   @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
@@ -161,6 +163,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
   Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
+  @Mixin NoBinaryOption noBinaryOption = new NoBinaryOption();
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
   @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
   @Mixin KeepFailedOption keepFailedOption = new KeepFailedOption();
@@ -203,7 +206,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
       } catch (SyncStoppedException e) {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
-          createUpdatePrinter().printStopped(e.run());
+          createUpdatePrinter().printStopped(e);
           e.warning().ifPresent(console::warning);
           return ExitCode.FAILED;
         }
@@ -254,6 +257,11 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
       EmptyRequirementsCheck.run(
           projectLayout.get(), !noInstall, console.environment(), redactCommandLine());
     }
+    checkAllOption.checkUsage(locked || dryRun, bundle.isPresent(), projectLayout.get());
+    noteUnlessQuiet(
+        commonOptions,
+        noBinaryOption.checkUsage(
+            projectLayout.get(), packageOptions.onlyBinary, console.environment()));
     if (commandToRun().isEmpty()) {
       noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
     }
@@ -330,7 +338,8 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
                 change -> reportChange(change, progress, changes),
                 commonOptions.quiet,
                 this::createSyncRequest,
-                redactCommandLine())
+                redactCommandLine(),
+                checkAllOption.enabled)
             .run(projectLayout.get(), /* silentIfIdle= */ !commandToRun().isEmpty());
     if (result.nextRun().isPresent()) {
       SyncResult.NextRun next = result.nextRun().get();
@@ -396,14 +405,15 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
     inputOptions.toolchainOptions = toolchainOptions;
     inputOptions.bundle = bundle;
     inputOptions.packageOptions = packageOptions;
-    packageOptions.selectionFromSettings = Optional.of(layout.storedChoice());
+    packageOptions.selectionFromSettings =
+        Optional.of(noBinaryOption.applyTo(layout.storedChoice()));
     GroupAndExtraSelection named =
         packageOptions.selectionOptions.toSelection(List.of(layout.input()), false);
     PackageInstallFilter part =
         UvSettings.of(layout.input(), console.environment()).narrow(createInstallFilter(), named);
     SyncRequest request =
         new SyncRequest(
-            layout,
+            noBinaryOption.applyTo(layout),
             keepFailedOption.applyTo(
                 commonOptions.createRequest(
                     inputOptions,
