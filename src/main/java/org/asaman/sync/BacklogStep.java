@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.requirements.Release;
@@ -13,6 +14,7 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncRequest;
@@ -26,13 +28,33 @@ import org.asaman.sync.write.SettingsWriter;
 
 /// Runs `asaman sync --check-all`, after the sync has written its files and before it installs. It
 /// saves each result at once, so that the next run continues where this one has ended.
-record BacklogStep(WheelBuildService engine, SyncLog log) {
-  /// Checks the releases that have no result in `comments`, the verified file's check comments.
+///
+/// @param comments the verified file's check comments
+record BacklogStep(
+    WheelBuildService engine, SyncLog log, SyncPlan plan, Map<Release, CheckComment> comments) {
+  /// Checks the releases that have no result.
   ///
   /// @throws SyncStoppedException with every stop and error, after saving the other results
-  void run(SyncPlan plan, Map<Release, CheckComment> comments) throws InterruptedException {
+  void checkAll() throws InterruptedException {
+    enableUpdateCheck();
+    check(_ -> true);
+  }
+
+  /// Checks the releases again that an earlier `--check-all` has stopped in this environment, so
+  /// that a plain sync cannot make them import again.
+  void repeat(Set<Release> stopped) throws InterruptedException {
+    Predicate<Release> isLeft =
+        release ->
+            stopped.contains(release)
+                && !(comments.containsKey(release) && comments.get(release).hasResult());
+    if (plan.request().writesCheckComments()
+        && plan.wheels().stream().map(PlannedWheel::publicRelease).anyMatch(isLeft)) {
+      check(isLeft);
+    }
+  }
+
+  private void check(Predicate<Release> filter) throws InterruptedException {
     SyncRequest request = plan.request();
-    enableUpdateCheck(plan);
     VerificationPolicy policy = request.readPolicy();
     BacklogCheck check =
         new BacklogCheck(
@@ -43,8 +65,13 @@ record BacklogStep(WheelBuildService engine, SyncLog log) {
                 policy.config(),
                 request.sources().mayBuild()),
             policy,
-            comments);
-    check.run(newComments -> save(GeneratedFiles.render(plan, newComments).verified()));
+            comments,
+            filter);
+    check.run(newComments -> {
+      if (!request.locked()) {
+        save(GeneratedFiles.render(plan, newComments).verified());
+      }
+    });
     VerificationRunResult run = check.result();
     if (!run.passes()) {
       throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.BACKLOG);
@@ -57,7 +84,7 @@ record BacklogStep(WheelBuildService engine, SyncLog log) {
 
   /// Saves `check-updates = true` if the settings omit it. Only with that setting does `asaman
   /// verify wheels --since` confirm the results, so that a pull request cannot forge one.
-  private void enableUpdateCheck(SyncPlan plan) {
+  private void enableUpdateCheck() {
     if (plan.request().readVerifyConfig().verify().omitsUpdateCheck()) {
       SettingsUpdate update = SettingsUpdate.of(plan.project(), plan.request());
       TomlEdit edit =

@@ -80,25 +80,30 @@ public record Sync(
     }
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
+    Optional<StoppedReleases> stopped =
+        target.map(install -> new StoppedReleases(install.environment()));
     UpdateStep updates = new UpdateStep(engine, log);
     try {
       plan =
           new SyncBuilder(engine, log, command, new GateStep(engine, log, updates)::run)
               .build(
                   plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
+      // The build may have pinned new tools, which the first plan did not know.
+      watchLocalTools(plan, log);
+      new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
+      new WriteStep(engine, log)
+          .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
+      BacklogStep backlog = new BacklogStep(engine, log, plan, updates.checkComments());
+      if (checksAll) {
+        backlog.checkAll();
+      } else {
+        updates.reportTrusted(plan.request());
+        backlog.repeat(stopped.map(StoppedReleases::listBacklog).orElse(Set.of()));
+      }
     } catch (SyncStoppedException e) {
       throw e.withWarning(
-          target.flatMap(install -> StoppedReleases.refuse(e.run(), install.environment())));
-    }
-    // The build may have pinned new tools, which the first plan did not know.
-    watchLocalTools(plan, log);
-    new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
-    new WriteStep(engine, log)
-        .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
-    if (checksAll) {
-      new BacklogStep(engine, log).run(plan, updates.checkComments());
-    } else {
-      updates.reportTrusted(plan.request());
+          stopped.flatMap(releases ->
+              releases.refuse(e.run(), e.subject() == SyncStoppedException.Subject.BACKLOG)));
     }
     Optional<EnvironmentReport> environment = Optional.empty();
     if (target.isPresent()) {

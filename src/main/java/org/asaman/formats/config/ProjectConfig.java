@@ -297,7 +297,8 @@ public record ProjectConfig(
         trust,
         options,
         remote,
-        syncConfigs);
+        syncConfigs,
+        usesGuard);
   }
 
   private static Set<ProjectName> union(Set<ProjectName> first, Set<ProjectName> second) {

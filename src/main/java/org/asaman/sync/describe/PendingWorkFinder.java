@@ -19,8 +19,9 @@ import org.asaman.sync.read.OutdatedInputCheck;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.render.ProductionFile;
+import org.asaman.sync.write.PatchedPackageBlocker;
 import org.asaman.sync.write.WheelOwnership;
 import org.asaman.sync.write.WriteStep;
 
@@ -59,9 +60,8 @@ final class PendingWorkFinder {
   }
 
   private void checkLock() {
-    UvSettings uv = UvSettings.of(request.input(), engine.environment());
     try {
-      new OutdatedInputCheck(project, uv, planner.listener()).run();
+      new OutdatedInputCheck(project, planner.listener()).run();
     } catch (AsamanException e) {
       if (!(e.problem() instanceof Problem.Outdated)) {
         throw e;
@@ -73,6 +73,10 @@ final class PendingWorkFinder {
   private void checkSettings() {
     SettingsUpdate.pending(project, request)
         .ifPresent(update -> add(Kind.SETTINGS, update.file(), "lacks settings that a sync saves"));
+    new PatchedPackageBlocker(plan, planner, _ -> {})
+        .findChangesOffline()
+        .forEach(block ->
+            add(Kind.SETTINGS, block.file(), "does not block exactly the patched packages for uv"));
   }
 
   private void checkBuildLock() {
@@ -109,6 +113,9 @@ final class PendingWorkFinder {
     if (isOutdated) {
       add(Kind.VERIFIED_FILE, request.verifiedFile(), "is out of date");
     }
+    ProductionFile.of(plan)
+        .filter(file -> plan.hasAllWheels() && !project.needsNewLock() && !file.isCurrent())
+        .ifPresent(file -> add(Kind.VERIFIED_FILE, file.path(), "is out of date"));
   }
 
   private void checkEnvironment(EnvironmentStatus environment) {
@@ -123,6 +130,9 @@ final class PendingWorkFinder {
           Kind.ENVIRONMENT,
           folder,
           "has " + ProblemFormatter.pluralize(count, "package") + " to install, check or remove");
+    }
+    if (work.isEmpty() && environment.isGuardOutdated()) {
+      add(Kind.ENVIRONMENT, folder, "needs an update of its guard");
     }
     addList(
         Kind.ENVIRONMENT, folder, "has files that belong to no package:", environment.strayFiles());

@@ -73,7 +73,9 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
 
   /// Whether asaman or uv wrote this file, which belongs to no installed package.
   boolean isLeftover(VerificationFinding stray) {
-    return manifest.files().contains(stray.path()) || UV_TEMP_FILE.matcher(stray.path()).matches();
+    return manifest.files().contains(stray.path())
+        || AtomicFile.isTemporary(environment.sitePackages().resolve(stray.path()))
+        || UV_TEMP_FILE.matcher(stray.path()).matches();
   }
 
   /// Deletes empty package folders, which Python would import as namespace packages.

@@ -35,6 +35,10 @@ final class EnvironmentInspector {
   private final LocalPackages local;
   private final VenvDifferences drift;
   private final List<WheelFile> toInstall;
+  private final WheelClaim claim;
+
+  /// Whether the environment has a guard, which refuses even an identical copy of a wheel.
+  private final boolean isGuarded;
 
   EnvironmentInspector(
       SyncPlan plan, InstallTarget target, AvailableWheels wheels, BuildPlanner planner)
@@ -54,7 +58,17 @@ final class EnvironmentInspector {
               hasher.readAll(wheels.ready().files()),
               plan.request().output(),
               target.python());
+      this.claim =
+          WheelClaim.of(
+              environment,
+              plan.project(),
+              planner
+                  .inputFiles()
+                  .selectAllowingUnhashed(plan.request().input(), target.python().markers()),
+              wheels.ready(),
+              hasher);
     }
+    this.isGuarded = !claim.guard().readState().get(GuardState.Key.SYNCED).isEmpty();
     this.toInstall = wheels.ready().toInstall(environment, drift);
   }
 
@@ -99,7 +113,8 @@ final class EnvironmentInspector {
         /* exists= */ true,
         packages,
         listStrayFiles(),
-        drift.configProblem().filter(_ -> !drift.hasKnownInterpreter()));
+        drift.configProblem().filter(_ -> !drift.hasKnownInterpreter()),
+        claim.guard().isOutdated(claim.state()));
   }
 
   private Optional<WheelFile> findWheel(ProjectName name) {
@@ -116,7 +131,7 @@ final class EnvironmentInspector {
   private State judgeDependency(Release release) {
     Optional<WheelFile> intact =
         findWheel(release.name()).filter(wheel -> !toInstall.contains(wheel));
-    if (intact.isPresent()) {
+    if (intact.isPresent() && (!isGuarded || isInstalledBySync(release))) {
       return intact.get().isOwn() ? State.BUILT : State.PUBLISHED;
     }
     if (environment.listInstalledFiles(release).isEmpty()) {
@@ -144,8 +159,10 @@ final class EnvironmentInspector {
   }
 
   private boolean isInstalledBySync(Release release) {
-    return manifest.isOurs(environment, release)
-        || manifest.belongsToOtherInput(environment, release);
+    return environment.distInfo(release).isInstalledByAsaman()
+        || (!isGuarded
+            && (manifest.isOurs(environment, release)
+                || manifest.belongsToOtherInput(environment, release)));
   }
 
   /// Judges one of the user's own projects.

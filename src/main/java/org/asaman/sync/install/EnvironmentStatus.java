@@ -16,12 +16,14 @@ import org.asaman.sync.plan.SyncPlan;
 /// @param strayFiles the files of no package that a sync would delete or fail on, relative to
 ///   `site-packages`
 /// @param configProblem the error that a sync would report about `pyvenv.cfg`
+/// @param isGuardOutdated whether a sync would install, update or remove the guard
 public record EnvironmentStatus(
     Path folder,
     boolean exists,
     List<PackageStatus> packages,
     List<String> strayFiles,
-    Optional<Message> configProblem) {
+    Optional<Message> configProblem,
+    boolean isGuardOutdated) {
   public EnvironmentStatus {
     packages = packages.stream().sorted(Comparator.comparing(PackageStatus::name)).toList();
   }
@@ -40,6 +42,11 @@ public record EnvironmentStatus(
                 target.local().folders().stream().map(EnvironmentInspector::describeMissing))
             .toList();
     return new EnvironmentStatus(
-        target.environment().folder(), /* exists= */ false, missing, List.of(), Optional.empty());
+        target.environment().folder(),
+        /* exists= */ false,
+        missing,
+        List.of(),
+        Optional.empty(),
+        /* isGuardOutdated= */ false);
   }
 }

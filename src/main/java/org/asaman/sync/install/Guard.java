@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +19,10 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -49,7 +52,7 @@ record Guard(Path site, SyncRequest request) {
   /// @param wheels the hash of each wheel, by its `.dist-info` directory
   GuardState describe(
       DependencyFileReader.ParsedFile input,
-      List<RequirementLine> selected,
+      InterpreterFilteredRequirements selected,
       Map<String, String> wheels) {
     List<Path> files =
         Stream.concat(
@@ -61,7 +64,7 @@ record Guard(Path site, SyncRequest request) {
             .distinct()
             .filter(Files::isRegularFile)
             .toList();
-    Set<String> synced = listNames(selected);
+    Set<String> synced = listNames(selected.lines());
     Set<String> unsynced = listNames(input.allEntries());
     unsynced.removeAll(synced);
     GroupAndExtraSelection choice = request.build().packages().selection();
@@ -69,7 +72,7 @@ record Guard(Path site, SyncRequest request) {
         .with(Key.FILES, files.stream().map(this::relativize).toList())
         .with(Key.CHECKSUM, computeChecksum(files))
         .with(Key.VERIFIED, List.of(relativize(request.verifiedFile())))
-        .with(Key.GROUPS, listChoice(choice.allGroups(), choice.groups()))
+        .with(Key.GROUPS, listGroups(choice, selected.omissions().unselectedGroups()))
         .with(Key.EXTRAS, listChoice(choice.allExtras(), choice.extras()))
         .with(Key.SYNCED, synced)
         .with(Key.UNSYNCED, unsynced)
@@ -90,6 +93,18 @@ record Guard(Path site, SyncRequest request) {
         .flatMap(line -> line.project().stream())
         .map(ProjectName::value)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// With `default-groups`, the next sync also takes a default group that the project lacks so far.
+  private List<String> listGroups(GroupAndExtraSelection choice, Collection<String> unselected) {
+    boolean followsDefaults = request.layout().defaultGroups().isEnabled();
+    if (followsDefaults
+        && request.installer() == PackageManager.UV
+        && !unselected.contains("dev")) {
+      return listChoice(choice.allGroups(), choice.plusGroups(Set.of("dev")).groups());
+    }
+    return listChoice(
+        choice.allGroups() || (followsDefaults && unselected.isEmpty()), choice.groups());
   }
 
   private static List<String> listChoice(boolean isAll, Set<String> names) {
@@ -182,11 +197,19 @@ record Guard(Path site, SyncRequest request) {
   /// gets one that refuses nothing else.
   ///
   /// @param installed those of them that are installed, with their `.dist-info` directories
-  void refuse(Set<Release> releases, List<InstalledDistInfo> installed) {
-    GuardState state =
-        readSections().stream().filter(this::isOwn).findFirst().orElseGet(this::createState);
+  /// @param isBacklog whether the next sync must check them again, although they are no updates
+  void refuse(Set<Release> releases, List<InstalledDistInfo> installed, boolean isBacklog) {
+    GuardState state = readState();
+    List<String> pins =
+        releases.stream()
+            .map(release -> release.name() + "==" + release.version())
+            .sorted()
+            .toList();
+    if (isBacklog) {
+      state = state.with(Key.BACKLOG, pins);
+    }
     Set<String> stopped = new TreeSet<>(state.get(Key.STOPPED));
-    releases.forEach(release -> stopped.add(release.name() + "==" + release.version()));
+    stopped.addAll(pins);
     List<String> directories = new ArrayList<>();
     for (InstalledDistInfo info : installed) {
       String directory = String.valueOf(Path.of(info.distInfoPath()).getFileName());
@@ -196,6 +219,10 @@ record Guard(Path site, SyncRequest request) {
           info.release().name() + "==" + directory.replaceAll(".*-(?!info$)|\\.dist-info$", ""));
     }
     update(state.with(Key.STOPPED, stopped).withoutWheels(directories));
+  }
+
+  GuardState readState() {
+    return readSections().stream().filter(this::isOwn).findFirst().orElseGet(this::createState);
   }
 
   private boolean isOwn(GuardState section) {

@@ -37,7 +37,9 @@ record GuardState(Map<String, List<String>> fields) {
     /// The SHA-256 of each of those wheels, in the same order.
     HASHES,
     /// The releases that the gate has stopped since, as `name==version`.
-    STOPPED;
+    STOPPED,
+    /// Those of them that `--check-all` has stopped. Only asaman reads this key.
+    BACKLOG;
 
     private String text() {
       return name().toLowerCase(Locale.ROOT);

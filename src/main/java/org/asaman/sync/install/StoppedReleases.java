@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -12,16 +13,25 @@ import org.asaman.proof.input.venv.InstalledDistInfo;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.gate.Outcome;
 import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.sync.install.GuardState.Key;
 
 /// Keeps the releases that the gate has stopped from running in an existing environment. Another
 /// installer may have put them there already, as `uv add` does.
-public final class StoppedReleases {
-  private StoppedReleases() {}
+public record StoppedReleases(ProjectEnvironment venv) {
+  /// Returns the releases that `--check-all` has stopped since the last successful sync.
+  public Set<Release> listBacklog() {
+    return venv.place().filter(_ -> venv.exists()).stream()
+        .flatMap(_ ->
+            new Guard(venv.sitePackages(), venv.request()).readState().get(Key.BACKLOG).stream())
+        .flatMap(text -> ExceptionTranslator.tryParse(() -> Release.parse(text)).stream())
+        .collect(Collectors.toSet());
+  }
 
   /// Hands the stopped releases to the guard.
   ///
+  /// @param isBacklog whether the project has these releases already
   /// @return a warning if one of them is installed
-  public static Optional<Message> refuse(VerificationRunResult run, ProjectEnvironment venv) {
+  public Optional<Message> refuse(VerificationRunResult run, boolean isBacklog) {
     // A stated fact is about the project's own new wheel, and does not accuse the release.
     Set<Release> stopped =
         run.evaluatedWheels().stream()
@@ -39,7 +49,7 @@ public final class StoppedReleases {
         environment.packages().stream()
             .filter(info -> stopped.contains(info.release().withoutLocal()))
             .toList();
-    new Guard(environment.sitePackages(), venv.request()).refuse(stopped, installed);
+    new Guard(environment.sitePackages(), venv.request()).refuse(stopped, installed, isBacklog);
     if (installed.isEmpty()) {
       return Optional.empty();
     }
@@ -54,6 +64,7 @@ public final class StoppedReleases {
                 venv.request().usesGuard()
                     ? "Python refuses to import a stopped release, but its code may have run before"
                     : "with `guard = false`, nothing keeps a stopped release from running")
-            .withHints(Hint.of("undo or accept the change, and then run `asaman sync`")));
+            .withHints(
+                Hint.of("lock another version or accept this one, and then run `asaman sync`")));
   }
 }

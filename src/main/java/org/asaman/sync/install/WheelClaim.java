@@ -30,7 +30,7 @@ record WheelClaim(Guard guard, GuardState state, List<InstallerMark> marks) {
     Guard guard = new Guard(site, project.request());
     return new WheelClaim(
         guard,
-        guard.describe(project.input(), input.lines(), wheels),
+        guard.describe(project.input(), input, wheels),
         wheels.keySet().stream().map(site::resolve).map(InstallerMark::new).toList());
   }
 

@@ -47,7 +47,7 @@ public final class DefaultGroups {
   }
 
   /// Whether the settings ask for the default groups, or leave the choice to a first sync.
-  boolean isEnabled() {
+  public boolean isEnabled() {
     return isEnabled;
   }
 

@@ -186,11 +186,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
             || files.stream().anyMatch(file -> file.has("preview-features")));
   }
 
-  /// Whether `uv run` syncs the environment before it runs a command.
-  public boolean runSyncs() {
-    return isUvProject() && !isOn("UV_NO_SYNC");
-  }
-
   public boolean reinstalls(ProjectName name) {
     return files.stream()
         .anyMatch(file ->

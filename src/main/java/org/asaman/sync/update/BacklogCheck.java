@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -35,13 +36,18 @@ public final class BacklogCheck {
   /// Finds the backlog.
   ///
   /// @param comments the check comments in the verified file
+  /// @param filter selects the releases to check
   public BacklogCheck(
-      ProjectUpdateCheck check, VerificationPolicy policy, Map<Release, CheckComment> comments) {
+      ProjectUpdateCheck check,
+      VerificationPolicy policy,
+      Map<Release, CheckComment> comments,
+      Predicate<Release> filter) {
     this.check = check;
     this.policy = policy;
     this.comments = new HashMap<>(comments);
     this.baseline = UpdateBaseline.ofWorkingTree(check.plan(), check.engine().store());
     this.backlog = UpdateBaseline.groupByRelease(check.plan());
+    backlog.keySet().removeIf(filter.negate());
     comments.values().stream()
         .filter(CheckComment::hasResult)
         .map(CheckComment::release)

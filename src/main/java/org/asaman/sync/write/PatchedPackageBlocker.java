@@ -45,6 +45,15 @@ public record PatchedPackageBlocker(
 
   /// Returns the changes that uv's settings need, and warns of patches that stay unprotected.
   public List<SyncChange.Blocked> findChanges() {
+    return findChanges(/* mayResolve= */ true);
+  }
+
+  /// Like [#findChanges()], but assumes that the project's own build needs no blocked package.
+  public List<SyncChange.Blocked> findChangesOffline() {
+    return findChanges(/* mayResolve= */ false);
+  }
+
+  private List<SyncChange.Blocked> findChanges(boolean mayResolve) {
     Path lock = plan.request().input();
     Path pyproject = lock.resolveSibling("pyproject.toml");
     if (plan.request().locked()
@@ -61,8 +70,8 @@ public record PatchedPackageBlocker(
         .map(block ->
             Stream.concat(
                 compare(pyproject, inPyproject, Choice.NONE).stream(),
-                compare(uvToml, block, choose(block)).stream()))
-        .orElseGet(() -> compare(pyproject, inPyproject, choose(inPyproject)).stream())
+                compare(uvToml, block, choose(block, mayResolve)).stream()))
+        .orElseGet(() -> compare(pyproject, inPyproject, choose(inPyproject, mayResolve)).stream())
         .toList();
   }
 
@@ -79,9 +88,9 @@ public record PatchedPackageBlocker(
   }
 
   /// Chooses the packages to block. With [Choice#NONE], a sync removes all its entries.
-  private Choice choose(UvInstallBlock block) {
+  private Choice choose(UvInstallBlock block, boolean mayResolve) {
     SortedSet<ProjectName> patched = findNames(this::isPatched);
-    if (patched.isEmpty()) {
+    if (patched.isEmpty() || !plan.request().usesGuard()) {
       return Choice.NONE;
     }
     if (inheritsSettings()) {
@@ -92,7 +101,11 @@ public record PatchedPackageBlocker(
     blockable.removeAll(findNames(planned -> !canBlock(planned)));
     blockable.removeIf(name -> !block.canBlock(name));
     try {
-      blockable.removeAll(new UvBuildDependencyFinder(plan, planner).find());
+      if (mayResolve) {
+        blockable.removeAll(new UvBuildDependencyFinder(plan, planner).find());
+      } else if (!block.packages().isEmpty()) {
+        blockable.retainAll(block.packages());
+      }
     } catch (AsamanException _) {
       // A sync that installs nothing must work without the index of the project's build backend.
       blockable.retainAll(block.packages());

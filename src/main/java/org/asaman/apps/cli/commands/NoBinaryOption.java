@@ -115,6 +115,7 @@ final class NoBinaryOption {
         layout.input(),
         layout.settings().withoutOnlyBinary(this::covers),
         layout.rootSettings(),
-        layout.source());
+        layout.source(),
+        layout.defaultGroups());
   }
 }

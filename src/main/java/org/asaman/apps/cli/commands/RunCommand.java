@@ -57,7 +57,7 @@ public final class RunCommand extends SyncCommand {
     spec.remove(spec.mixins().get("inputFileOption").positionalParameters().getFirst());
     // The first two install nothing. The others read standard input or take an optional value, both
     // of which belong to the command.
-    removeOptions("--dry-run", "--no-install", "--accept", "--reason", "--upgrade");
+    removeOptions("--dry-run", "--no-install", "--accept", "--reason", "--upgrade", "--check-all");
     spec.parser().stopAtPositional(true);
   }
 
