@@ -52,7 +52,6 @@ def test_guard_refuses_updated_and_added_packages_but_not_a_group_that_is_not_sy
     assert installed_package_origins(app).items() >= all_built_from_source("web-2", "large-2", "base-1").items()
 
 
-@pytest.mark.gcc
 def test_guard_keeps_start_up_files_extension_modules_and_other_importers_from_running_a_refused_package(app, index):
     include = sysconfig.get_path("include")
     source = '#include <Python.h>\nstatic PyModuleDef m = {PyModuleDef_HEAD_INIT, "fast"};\nPyMODINIT_FUNC PyInit_fast(void) { return PyModule_Create(&m); }'
