@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures what the guard adds to Python's start, in an environment with 200 packages.
 
-Usage: bench/sync/guard.py ASAMAN PYTHON
+Usage: python3 -m bench.sync.guard ASAMAN PYTHON
 """
 
 import base64
@@ -16,7 +15,7 @@ import time
 import zipfile
 from pathlib import Path
 
-PACKAGES, PAIRS = 200, 100
+PACKAGES, PAIRS = 200, 200
 
 
 def write_wheel(folder: Path, name: str) -> str:
@@ -36,7 +35,7 @@ def write_wheel(folder: Path, name: str) -> str:
     return f"{name} @ {wheel.as_uri()} --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}\n"
 
 
-def measure(label: str, project: Path, *options: str) -> None:
+def measure(label: str, project: Path) -> None:
     """Starts Python with and without the guard's start-up file in turn, and prints the median difference."""
     (guard,) = project.glob(".venv/lib/*/site-packages/0-asaman-guard.pth")
     variables = {name: value for name, value in os.environ.items() if not name.startswith("PYTHON")}
@@ -45,7 +44,7 @@ def measure(label: str, project: Path, *options: str) -> None:
         for suffix, samples in times.items():
             guard = guard.rename(guard.with_suffix(suffix))
             start = time.perf_counter()
-            subprocess.run([project / ".venv/bin/python", *options, "-c", "pass"], env=variables, check=True)
+            subprocess.run([project / ".venv/bin/python", "-c", "pass"], env=variables, check=True)
             samples.append(1000 * (time.perf_counter() - start))
     added = statistics.median(on - off for off, on in zip(*times.values(), strict=True))
     print(f"{label}: {added:.2f} ms more than {statistics.median(times['.off']):.1f} ms")
@@ -61,7 +60,6 @@ def main(asaman: str, python: str) -> None:
         (project / "asaman.toml").write_text('[sync."requirements.txt"]\nhermetic = false\ncheck-updates = false\n')
         options = [f"--only-binary=demo{number}" for number in range(PACKAGES)]
         subprocess.run([*shlex.split(asaman), "sync", "--quiet", "--python", python, *options], cwd=project, check=True)
-        measure("without bytecode", project, "-B")
         measure("only own wheels", project)
         subprocess.run(["uv", "pip", "install", "-q", "--python", ".venv", "-r", "-"], input=write_wheel(Path(folder), "tool").encode(),
                        cwd=project, check=True)

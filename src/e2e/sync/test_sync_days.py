@@ -2,9 +2,9 @@
 
 import json
 import random
-import tomllib
 
 import pytest
+import tomllib
 from builds.applications import SITE_PACKAGES_GLOB
 from harness import seed
 from harness.packages import read_archive

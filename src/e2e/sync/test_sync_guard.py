@@ -54,7 +54,8 @@ def test_guard_refuses_updated_and_added_packages_but_not_a_group_that_is_not_sy
 
 def test_guard_keeps_start_up_files_extension_modules_and_other_importers_from_running_a_refused_package(app, index):
     include = sysconfig.get_path("include")
-    source = '#include <Python.h>\nstatic PyModuleDef m = {PyModuleDef_HEAD_INIT, "fast"};\nPyMODINIT_FUNC PyInit_fast(void) { return PyModule_Create(&m); }'
+    source = '#include <Python.h>\nstatic PyModuleDef m = {PyModuleDef_HEAD_INIT, "fast"};\n'
+    source += 'PyMODINIT_FUNC PyInit_fast(void) { return PyModule_Create(&m); }'
     app.run(["gcc", "-shared", "-fPIC", "-I", include, "-xc", "-", "-o", "../fast.so"], input=source)
     marker = "import sys; print('marker')\n"
     files = {"a.pth": marker, "sitecustomize.py": marker, "space/hooks.py": marker, "fast.so": Path(app / "../fast.so").read_bytes()}
@@ -67,6 +68,8 @@ def test_guard_keeps_start_up_files_extension_modules_and_other_importers_from_r
     path = app.find_one(f"{SITE_PACKAGES_GLOB}/space/hooks.py")
     for code in ("import fast", "import space.hooks", f"import runpy; runpy.run_path('{path}')"):
         assert app.run([PYTHON, "-c", code], code=1) == "error: hooks 2 in .venv was not installed by asaman\n" + HINT
+    pool = "import multiprocessing; multiprocessing.get_context('fork').Pool(1).apply(__import__, ['fast'])"
+    app.run([PYTHON, "-c", pool], HINT, code=1)
     app.write({"fast.py": "print('own module')"})
     assert app.run([PYTHON, "-c", "import fast"]) == "own module\n"
 
@@ -123,3 +126,6 @@ def test_last_name_wins_a_shared_path_and_a_shared_module_stops_until_accepted(a
     app.run("asaman sync", "would overwrite modules of alpha 3", "omega.py", code=1)
     app.run("asaman sync --accept --reason known", "omega.py (from omega, not alpha)")
     assert app.run([PYTHON, "-c", "import omega"]) == ""
+    # After a merge, or in a project of an older version, neither wheel is new.
+    app.run("rm asaman-accepted.toml; asaman sync --locked")
+    app.run("asaman sync", "would overwrite modules of alpha 3", code=1)

@@ -44,7 +44,7 @@ def finish(arguments: list[str], exit_code: int, output: bytes) -> None:
     """Starts the command if the JVM has printed a RunCommand.Launch. Exits if the sync has failed, or if the JVM has printed the help."""
     if exit_code != 0:
         sys.exit(exit_code)
-    if not output.startswith(b"{"):
+    if not output.startswith(b"{") and not {"-h", "--help", "--help-all", "-V", "--version"}.isdisjoint(arguments):
         sys.stdout.buffer.write(output)
         sys.exit(0)
     launch = json.loads(output)

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
-import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncRequest;
@@ -40,17 +40,22 @@ record BacklogStep(
     check(_ -> true);
   }
 
-  /// Checks the releases again that an earlier `--check-all` has stopped in this environment, so
-  /// that a plain sync cannot make them import again.
-  void repeat(Set<Release> stopped) throws InterruptedException {
-    Predicate<Release> isLeft =
-        release ->
-            stopped.contains(release)
-                && !(comments.containsKey(release) && comments.get(release).hasResult());
-    if (plan.request().writesCheckComments()
-        && plan.wheels().stream().map(PlannedWheel::publicRelease).anyMatch(isLeft)) {
-      check(isLeft);
+  /// Checks the releases again that an earlier `--check-all` has stopped in this clone, so that a
+  /// plain sync cannot install them.
+  void repeatStopped() throws InterruptedException {
+    SyncRequest request = plan.request();
+    List<Release> stopped = BacklogCheck.listStopped(plan, comments);
+    if (stopped.isEmpty()) {
+      return;
     }
+    if (request.locked() || request.build().bundle().isPresent()) {
+      throw AsamanException.outdated(
+          request.input(),
+          "`asaman sync --check-all` has stopped a locked release",
+          stopped.stream().map(Release::displayName).toList(),
+          request.syncHint("to see why, run", List.of()));
+    }
+    check(stopped::contains);
   }
 
   private void check(Predicate<Release> filter) throws InterruptedException {
@@ -67,11 +72,7 @@ record BacklogStep(
             policy,
             comments,
             filter);
-    check.run(newComments -> {
-      if (!request.locked()) {
-        save(GeneratedFiles.render(plan, newComments).verified());
-      }
-    });
+    check.run(newComments -> save(GeneratedFiles.render(plan, newComments).verified()));
     VerificationRunResult run = check.result();
     if (!run.passes()) {
       throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.BACKLOG);

@@ -17,6 +17,7 @@ import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.sync.build.OnlyBinaryWheels;
 import org.asaman.sync.check.BuiltWheelCheck;
+import org.asaman.sync.check.SharedModuleCheck;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
@@ -32,12 +33,17 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
   void run(SyncPlan plan) throws InterruptedException {
     VerificationRunResult checkedUpdates = updates.run(plan);
     List<PlannedWheel> newWheels = plan.wheels().stream().filter(plan::addsWheel).toList();
-    if (newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
+    // Check old wheels too, because a merge can bring two together that are both in the project.
+    List<WheelVerificationResult> results =
+        new ArrayList<>(
+            new SharedModuleCheck(plan).run(plan.request().locked() ? List.of() : plan.wheels()));
+    if (results.isEmpty() && newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
       return;
     }
     VerificationPolicy policy = plan.request().readPolicy();
     List<WheelVerificationVerdict> verdicts = new ArrayList<>(checkedUpdates.evaluatedWheels());
-    for (WheelVerificationResult result : check(plan, newWheels, policy)) {
+    results.addAll(check(plan, newWheels, policy));
+    for (WheelVerificationResult result : results) {
       verdicts.add(
           policy.evaluate(
               result.withWheelComparison(result.wheelComparison().mapExplanation(log::adapt))));

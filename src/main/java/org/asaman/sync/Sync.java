@@ -80,8 +80,6 @@ public record Sync(
     }
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
-    Optional<StoppedReleases> stopped =
-        target.map(install -> new StoppedReleases(install.environment()));
     UpdateStep updates = new UpdateStep(engine, log);
     try {
       plan =
@@ -98,12 +96,11 @@ public record Sync(
         backlog.checkAll();
       } else {
         updates.reportTrusted(plan.request());
-        backlog.repeat(stopped.map(StoppedReleases::listBacklog).orElse(Set.of()));
+        backlog.repeatStopped();
       }
     } catch (SyncStoppedException e) {
       throw e.withWarning(
-          stopped.flatMap(releases ->
-              releases.refuse(e.run(), e.subject() == SyncStoppedException.Subject.BACKLOG)));
+          target.flatMap(install -> new StoppedReleases(install.environment()).refuse(e.run())));
     }
     Optional<EnvironmentReport> environment = Optional.empty();
     if (target.isPresent()) {

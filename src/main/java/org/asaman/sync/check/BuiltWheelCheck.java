@@ -34,13 +34,12 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Finds what a project's new, self-built wheels lack: files of the published wheel, and changes of
-/// their patches. It also runs [SharedModuleCheck]. `asaman sync` and `asaman verify wheels
-/// --since` hand the results to the gate.
+/// their patches. `asaman sync` and `asaman verify wheels --since` hand the results to the gate.
 ///
 /// @param index the index that has the sdists and the published wheels
 public record BuiltWheelCheck(
     WheelBuildService engine, BuildPlanner planner, SyncPlan plan, PackageIndexClient index) {
-  /// Returns one result for each fault, and none for a complete wheel.
+  /// Returns one result for each fault, and none for a complete wheel. Skips published wheels.
   public List<WheelVerificationResult> run(List<PlannedWheel> wheels) throws InterruptedException {
     List<PlannedWheel> built =
         wheels.stream()
@@ -54,7 +53,6 @@ public record BuiltWheelCheck(
         results.addAll(checkPatches(planned));
       }
     }
-    results.addAll(new SharedModuleCheck(plan).run(wheels));
     return results;
   }
 

@@ -33,7 +33,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Finds the modules that two wheels would install at one path with different bytes. No environment
 /// can then equal both wheels. The package whose name sorts last wins, as in `VenvFileVerifier`.
-record SharedModuleCheck(SyncPlan plan) {
+public record SharedModuleCheck(SyncPlan plan) {
   /// Two wheels that have a module at the same path, in the order of their names.
   private record Pair(PlannedWheel loser, PlannedWheel winner) {
     List<Release> releases() {
@@ -41,15 +41,15 @@ record SharedModuleCheck(SyncPlan plan) {
     }
   }
 
-  /// Returns a stop for each pair of packages that share a module, if one of the two is new.
-  List<WheelVerificationResult> run(List<PlannedWheel> newWheels) {
-    Set<Release> newReleases =
-        newWheels.stream().map(PlannedWheel::lockedRelease).collect(Collectors.toSet());
+  /// Returns a stop for each pair of packages that share a module, if one of the two is among
+  /// `wheels`.
+  public List<WheelVerificationResult> run(List<PlannedWheel> wheels) {
+    Set<Release> releases =
+        wheels.stream().map(PlannedWheel::lockedRelease).collect(Collectors.toSet());
     Map<List<Release>, WheelVerificationResult> stops = new LinkedHashMap<>();
-    for (SyncTarget target :
-        newWheels.isEmpty() ? List.<SyncTarget>of() : plan.project().targets()) {
+    for (SyncTarget target : wheels.isEmpty() ? List.<SyncTarget>of() : plan.project().targets()) {
       for (Pair pair : findPairs(target)) {
-        if (pair.releases().stream().anyMatch(newReleases::contains)
+        if (pair.releases().stream().anyMatch(releases::contains)
             && mayBeInstalledTogether(pair.releases(), target)) {
           compare(pair).ifPresent(stop -> stops.putIfAbsent(pair.releases(), stop));
         }

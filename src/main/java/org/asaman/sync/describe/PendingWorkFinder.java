@@ -10,6 +10,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.describe.PendingWork.Kind;
 import org.asaman.sync.install.EnvironmentStatus;
@@ -21,6 +22,7 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.render.ProductionFile;
+import org.asaman.sync.update.BacklogCheck;
 import org.asaman.sync.write.PatchedPackageBlocker;
 import org.asaman.sync.write.WheelOwnership;
 import org.asaman.sync.write.WriteStep;
@@ -54,6 +56,13 @@ final class PendingWorkFinder {
       checkBuildLock();
       checkWheels();
       checkVerifiedFiles();
+      addList(
+          Kind.VERIFIED_FILE,
+          request.verifiedFile(),
+          "lists releases that `--check-all` has stopped:",
+          BacklogCheck.listStopped(plan, project.listed().checkComments()).stream()
+              .map(Release::displayName)
+              .toList());
     }
     checkEnvironment(environment);
     return List.copyOf(work);
@@ -76,7 +85,7 @@ final class PendingWorkFinder {
     new PatchedPackageBlocker(plan, planner, _ -> {})
         .findChangesOffline()
         .forEach(block ->
-            add(Kind.SETTINGS, block.file(), "does not block exactly the patched packages for uv"));
+            add(Kind.SETTINGS, block.file(), "has outdated settings for patched packages"));
   }
 
   private void checkBuildLock() {
@@ -106,7 +115,7 @@ final class PendingWorkFinder {
   /// The file's text is known only if the project has all its wheels.
   private void checkVerifiedFiles() {
     boolean isOutdated =
-        plan.hasAllWheels() && !project.needsNewLock()
+        (plan.hasAllWheels() && !project.needsNewLock())
             ? WriteStep.needsRewrite(
                 plan, GeneratedFiles.render(plan).verified(), planner.listener())
             : !plan.releases().stream().allMatch(project.listed()::has);

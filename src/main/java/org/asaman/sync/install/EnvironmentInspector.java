@@ -68,7 +68,7 @@ final class EnvironmentInspector {
               wheels.ready(),
               hasher);
     }
-    this.isGuarded = !claim.guard().readState().get(GuardState.Key.SYNCED).isEmpty();
+    this.isGuarded = !claim.guard().readState().get(GuardState.Field.SYNCED).isEmpty();
     this.toInstall = wheels.ready().toInstall(environment, drift);
   }
 

@@ -36,7 +36,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.input.venv.GuardFiles;
 import org.asaman.proof.input.venv.InstalledDistInfo;
 import org.asaman.proof.input.venv.VirtualEnvironment;
-import org.asaman.sync.install.GuardState.Key;
+import org.asaman.sync.install.GuardState.Field;
 import org.asaman.sync.read.SyncRequest;
 
 /// Installs, updates and removes the guard of an environment. The guard is a start-up file that
@@ -69,18 +69,18 @@ record Guard(Path site, SyncRequest request) {
     unsynced.removeAll(synced);
     GroupAndExtraSelection choice = request.build().packages().selection();
     return createState()
-        .with(Key.FILES, files.stream().map(this::relativize).toList())
-        .with(Key.CHECKSUM, computeChecksum(files))
-        .with(Key.VERIFIED, List.of(relativize(request.verifiedFile())))
-        .with(Key.GROUPS, listGroups(choice, selected.omissions().unselectedGroups()))
-        .with(Key.EXTRAS, listChoice(choice.allExtras(), choice.extras()))
-        .with(Key.SYNCED, synced)
-        .with(Key.UNSYNCED, unsynced)
+        .with(Field.FILES, files.stream().map(this::relativize).toList())
+        .with(Field.CHECKSUM, computeChecksum(files))
+        .with(Field.VERIFIED, List.of(relativize(request.verifiedFile())))
+        .with(Field.GROUPS, listGroups(choice, selected.omissions().unselectedGroups()))
+        .with(Field.EXTRAS, listChoice(choice.allExtras(), choice.extras()))
+        .with(Field.SYNCED, synced)
+        .with(Field.UNSYNCED, unsynced)
         .withWheels(wheels);
   }
 
   private GuardState createState() {
-    return GuardState.EMPTY.with(Key.INPUT, List.of(relativize(request.input())));
+    return GuardState.EMPTY.with(Field.INPUT, List.of(relativize(request.input())));
   }
 
   private String relativize(Path file) {
@@ -142,8 +142,8 @@ record Guard(Path site, SyncRequest request) {
     List<String> paths =
         Stream.of(
                 List.of(GuardFiles.STATE),
-                state.get(Key.FILES),
-                state.get(Key.VERIFIED),
+                state.get(Field.FILES),
+                state.get(Field.VERIFIED),
                 environment.packages().stream()
                     .map(info ->
                         environment.relativizeToSitePackages(info.distInfoPath()) + "INSTALLER")
@@ -151,14 +151,14 @@ record Guard(Path site, SyncRequest request) {
             .flatMap(List::stream)
             .filter(path -> Files.exists(site.resolve(path)))
             .toList();
-    Set<String> synced = Set.copyOf(state.get(Key.SYNCED));
+    Set<String> synced = Set.copyOf(state.get(Field.SYNCED));
     long installed =
         environment.releases().stream()
             .filter(release -> synced.contains(release.name().value()))
             .count();
     boolean isInOrder =
         installed == state.wheels().size()
-            && !state.get(Key.CHECKSUM).isEmpty()
+            && !state.get(Field.CHECKSUM).isEmpty()
             && readSections().size() == 1;
     BigInteger total = paths.stream().map(this::readTime).reduce(BigInteger.ZERO, BigInteger::add);
     String text =
@@ -173,8 +173,9 @@ record Guard(Path site, SyncRequest request) {
   /// Returns 0 on a file system with whole seconds, where a quick change would keep the time.
   private BigInteger readTime(String path) {
     return ExceptionTranslator.tryRead(() -> Files.getLastModifiedTime(site.resolve(path)))
-        .filter(time -> time.toInstant().getNano() != 0)
-        .map(time -> BigInteger.valueOf(time.to(TimeUnit.NANOSECONDS)))
+        .map(time -> time.to(TimeUnit.NANOSECONDS))
+        .filter(nanos -> nanos % TimeUnit.SECONDS.toNanos(1) != 0)
+        .map(BigInteger::valueOf)
         .orElse(BigInteger.ZERO);
   }
 
@@ -197,19 +198,10 @@ record Guard(Path site, SyncRequest request) {
   /// gets one that refuses nothing else.
   ///
   /// @param installed those of them that are installed, with their `.dist-info` directories
-  /// @param isBacklog whether the next sync must check them again, although they are no updates
-  void refuse(Set<Release> releases, List<InstalledDistInfo> installed, boolean isBacklog) {
+  void refuse(Set<Release> releases, List<InstalledDistInfo> installed) {
     GuardState state = readState();
-    List<String> pins =
-        releases.stream()
-            .map(release -> release.name() + "==" + release.version())
-            .sorted()
-            .toList();
-    if (isBacklog) {
-      state = state.with(Key.BACKLOG, pins);
-    }
-    Set<String> stopped = new TreeSet<>(state.get(Key.STOPPED));
-    stopped.addAll(pins);
+    Set<String> stopped = new TreeSet<>(state.get(Field.STOPPED));
+    releases.forEach(release -> stopped.add(release.name() + "==" + release.version()));
     List<String> directories = new ArrayList<>();
     for (InstalledDistInfo info : installed) {
       String directory = String.valueOf(Path.of(info.distInfoPath()).getFileName());
@@ -218,7 +210,7 @@ record Guard(Path site, SyncRequest request) {
       stopped.add(
           info.release().name() + "==" + directory.replaceAll(".*-(?!info$)|\\.dist-info$", ""));
     }
-    update(state.with(Key.STOPPED, stopped).withoutWheels(directories));
+    update(state.with(Field.STOPPED, stopped).withoutWheels(directories));
   }
 
   GuardState readState() {
@@ -226,14 +218,14 @@ record Guard(Path site, SyncRequest request) {
   }
 
   private boolean isOwn(GuardState section) {
-    return section.get(Key.INPUT).equals(createState().get(Key.INPUT));
+    return section.get(Field.INPUT).equals(createState().get(Field.INPUT));
   }
 
   /// Leaves out the sections of files that are gone.
   private List<GuardState> readSections() {
     return GuardState.parse(read(site.resolve(GuardFiles.STATE))).stream()
         .filter(section ->
-            section.get(Key.INPUT).stream()
+            section.get(Field.INPUT).stream()
                 .flatMap(path -> PortablePath.parse(path).stream())
                 .anyMatch(path -> FileAccessTracker.exists(site.resolve(path).normalize())))
         .toList();
@@ -261,7 +253,7 @@ record Guard(Path site, SyncRequest request) {
           .filter(Files::exists)
           .forEach(file -> files.put(file, ""));
     } else {
-      sections.sort(Comparator.comparing(section -> section.get(Key.INPUT).toString()));
+      sections.sort(Comparator.comparing(section -> section.get(Field.INPUT).toString()));
       files.put(site.resolve(GuardFiles.STATE), GuardState.format(sections));
       GuardFiles.code().forEach((path, text) -> files.put(site.resolve(path), text));
       files.entrySet().removeIf(file -> read(file.getKey()).equals(file.getValue()));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// several milliseconds to import a parser for JSON.
 record GuardState(Map<String, List<String>> fields) {
   /// The keys. All paths start at `site-packages`, so they survive a move of the project.
-  enum Key {
+  enum Field {
     /// The lock or requirements file.
     INPUT,
     /// That file, and those that it includes.
@@ -37,9 +37,7 @@ record GuardState(Map<String, List<String>> fields) {
     /// The SHA-256 of each of those wheels, in the same order.
     HASHES,
     /// The releases that the gate has stopped since, as `name==version`.
-    STOPPED,
-    /// Those of them that `--check-all` has stopped. Only asaman reads this key.
-    BACKLOG;
+    STOPPED;
 
     private String text() {
       return name().toLowerCase(Locale.ROOT);
@@ -75,11 +73,11 @@ record GuardState(Map<String, List<String>> fields) {
     return text.toString();
   }
 
-  List<String> get(Key key) {
+  List<String> get(Field key) {
     return fields.getOrDefault(key.text(), List.of());
   }
 
-  GuardState with(Key key, Collection<String> values) {
+  GuardState with(Field key, Collection<String> values) {
     Map<String, List<String>> newFields = new LinkedHashMap<>(fields);
     newFields.put(key.text(), List.copyOf(values));
     return new GuardState(newFields);
@@ -88,14 +86,14 @@ record GuardState(Map<String, List<String>> fields) {
   /// Returns the hash of each installed wheel, by its `.dist-info` directory.
   Map<String, String> wheels() {
     Map<String, String> wheels = new LinkedHashMap<>();
-    for (int i = 0; i < Math.min(get(Key.WHEELS).size(), get(Key.HASHES).size()); i++) {
-      wheels.put(get(Key.WHEELS).get(i), get(Key.HASHES).get(i));
+    for (int i = 0; i < Math.min(get(Field.WHEELS).size(), get(Field.HASHES).size()); i++) {
+      wheels.put(get(Field.WHEELS).get(i), get(Field.HASHES).get(i));
     }
     return wheels;
   }
 
   GuardState withWheels(Map<String, String> wheels) {
-    return with(Key.WHEELS, wheels.keySet()).with(Key.HASHES, wheels.values());
+    return with(Field.WHEELS, wheels.keySet()).with(Field.HASHES, wheels.values());
   }
 
   GuardState withoutWheels(Collection<String> directories) {

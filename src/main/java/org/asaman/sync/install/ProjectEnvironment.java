@@ -149,15 +149,6 @@ public record ProjectEnvironment(
     }
   }
 
-  /// Returns the real path of `site-packages`, without listing the files of the environment. The
-  /// environment must exist.
-  Path sitePackages() {
-    String minor = RequestedPythonVersion.fromVirtualEnvironment(folder()).orElseThrow().minor();
-    return PathCanonicalizer.of(folder())
-        .resolve(OperatingSystem.isWindows() ? "Lib" : "lib/python" + minor)
-        .resolve("site-packages");
-  }
-
   Path python() {
     return folder()
         .resolve(OperatingSystem.current().scriptPath("python"))

@@ -4,40 +4,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.venv.InstalledDistInfo;
 import org.asaman.proof.input.venv.VirtualEnvironment;
-import org.asaman.proof.result.gate.Outcome;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.sync.install.GuardState.Key;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Keeps the releases that the gate has stopped from running in an existing environment. Another
 /// installer may have put them there already, as `uv add` does.
 public record StoppedReleases(ProjectEnvironment venv) {
-  /// Returns the releases that `--check-all` has stopped since the last successful sync.
-  public Set<Release> listBacklog() {
-    return venv.place().filter(_ -> venv.exists()).stream()
-        .flatMap(_ ->
-            new Guard(venv.sitePackages(), venv.request()).readState().get(Key.BACKLOG).stream())
-        .flatMap(text -> ExceptionTranslator.tryParse(() -> Release.parse(text)).stream())
-        .collect(Collectors.toSet());
-  }
-
   /// Hands the stopped releases to the guard.
   ///
-  /// @param isBacklog whether the project has these releases already
   /// @return a warning if one of them is installed
-  public Optional<Message> refuse(VerificationRunResult run, boolean isBacklog) {
-    // A stated fact is about the project's own new wheel, and does not accuse the release.
+  public Optional<Message> refuse(VerificationRunResult run) {
+    // Any other stated fact is about the project's own wheel, and does not accuse the release.
     Set<Release> stopped =
         run.evaluatedWheels().stream()
-            .filter(wheel -> wheel.result().statedFact().isEmpty())
-            .filter(
-                wheel -> wheel.verdicts().anyMatch(verdict -> verdict.outcome() == Outcome.STOPPED))
+            .filter(wheel -> wheel.update().isPresent() || wheel.result().statedFact().isEmpty())
+            .filter(WheelVerificationVerdict::isStopped)
             .flatMap(wheel -> wheel.result().artifact().release().stream())
             .map(Release::withoutLocal)
             .collect(Collectors.toSet());
@@ -49,7 +36,7 @@ public record StoppedReleases(ProjectEnvironment venv) {
         environment.packages().stream()
             .filter(info -> stopped.contains(info.release().withoutLocal()))
             .toList();
-    new Guard(environment.sitePackages(), venv.request()).refuse(stopped, installed, isBacklog);
+    new Guard(environment.sitePackages(), venv.request()).refuse(stopped, installed);
     if (installed.isEmpty()) {
       return Optional.empty();
     }

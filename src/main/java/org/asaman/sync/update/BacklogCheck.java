@@ -18,6 +18,7 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.verifiedfile.CheckComment;
 
 /// Runs the update check on a project's backlog: the releases whose [CheckComment] has no result,
@@ -54,6 +55,20 @@ public final class BacklogCheck {
         .forEach(backlog::remove);
   }
 
+  /// Returns the releases of the backlog that an earlier run has stopped in this clone.
+  public static List<Release> listStopped(SyncPlan plan, Map<Release, CheckComment> comments) {
+    StoppedUpdates stops = new StoppedUpdates(plan.project());
+    return plan.wheels().stream()
+        .flatMap(planned -> planned.expectedRelease().stream())
+        .map(Release::withoutLocal)
+        .distinct()
+        .filter(
+            release -> plan.request().writesCheckComments() && plan.project().listed().has(release))
+        .filter(release -> !comments.containsKey(release) || comments.get(release).isOnlyTrusted())
+        .filter(stops::contains)
+        .toList();
+  }
+
   /// Checks the backlog. A release that the gate does not let pass keeps its old comment.
   ///
   /// @param saver receives all check comments of the project each time that a release has passed
@@ -83,6 +98,8 @@ public final class BacklogCheck {
       comments.put(
           release, new CheckCommentFactory(check, baseline).ofResult(wheelsOf(release), result));
       saver.accept(Map.copyOf(comments));
+    } else if (ofWheels.stream().anyMatch(WheelVerificationVerdict::isStopped)) {
+      new StoppedUpdates(check.plan().project()).add(release);
     }
     verdicts.put(release, ofWheels);
     if (verdicts.size() % RELEASES_PER_PROGRESS_LINE == 0) {

@@ -8,11 +8,13 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 
 /// Remembers the updates that failed the update check in this git clone. Otherwise the next sync
-/// could postpone the check of one while its code host is down.
+/// could postpone the check of one while its code host is down, or trust one that `--check-all` has
+/// stopped.
 ///
 /// A stopped sync must not change the project's files, so each release gets an empty marker file
 /// under `.git`. Outside a git repository, nothing is remembered.
@@ -36,7 +38,7 @@ final class StoppedUpdates {
   }
 
   boolean contains(Release release) {
-    return fileOf(release).filter(Files::exists).isPresent();
+    return fileOf(release).filter(FileAccessTracker::exists).isPresent();
   }
 
   /// Writes the marker file for a stopped release. Ignores errors, because the clone may be

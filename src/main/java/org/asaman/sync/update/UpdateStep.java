@@ -133,9 +133,10 @@ public final class UpdateStep {
           trusted == 0
               ? note
               : note.withDetail(
-                  "your first sync also trusted "
-                      + ProblemFormatter.pluralize(trusted, "release")
-                      + " without a comparison"));
+                      "your first sync also trusted "
+                          + ProblemFormatter.pluralize(trusted, "release")
+                          + " without a comparison")
+                  .withHints(Hint.of("to compare those too, add `--check-all`")));
     }
   }
 

@@ -34,6 +34,7 @@ import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.check.BuiltWheelCheck;
+import org.asaman.sync.check.SharedModuleCheck;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
@@ -136,8 +137,9 @@ public final class ProjectVerifier {
       BuiltWheelCheck check, WithdrawnReleaseCheck.Result pins, TrustedRevision trusted)
       throws InterruptedException {
     List<PlannedWheel> finished = check.plan().wheels(PlannedWheel.Action.KEEP);
-    List<WheelVerificationResult> faults =
-        new ArrayList<>(check.run(finished.stream().filter(trusted::isNew).toList()));
+    List<PlannedWheel> newWheels = finished.stream().filter(trusted::isNew).toList();
+    List<WheelVerificationResult> faults = new ArrayList<>(check.run(newWheels));
+    faults.addAll(new SharedModuleCheck(check.plan()).run(newWheels));
     finished.stream()
         .filter(planned -> options.policy().stopsWithdrawnPin(trusted.mayBeNew(planned)))
         .forEach(planned -> faults.addAll(pins.findUnlistedTools(planned)));

@@ -103,7 +103,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     if (changesProduction) {
       production.get().write(log);
     }
-    production.filter(_ -> rewrites).ifPresent(update -> update.warnIfMissing(log));
+    production.filter(_ -> !request.locked()).ifPresent(update -> update.warnIfMissing(log));
     new PatchedPackageBlocker(plan, engine.newPlanner(plan.project().files(), log), log)
         .findChanges()
         .forEach(block -> SettingsWriter.save(block, log));

@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.asaman.apps.cli.HostedProjectFixture.SETTINGS;
 import static org.asaman.apps.cli.HostedProjectFixture.VERIFIED;
 import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.proof.check.update.HostedPackageFixture;
@@ -38,6 +40,21 @@ final class BacklogOptionsTest {
   @AfterEach
   void tearDown() {
     project.close();
+  }
+
+  @Test
+  void aStoppedReleaseThatIsInstalledNoLongerImports() throws Exception {
+    Upload _ = project.lock(demo.release("1.0").commitTo(REAL).withMarker().upload());
+    List<String> sync = List.of("sync", project.app.toString());
+    assertExitCode(0, project.run(sync));
+
+    assertExitCode(1, project.run(sync, "--check-all"), FOUND, "already installed in");
+    Process python =
+        new ProcessBuilder(project.app.resolve(".venv/bin/python").toString(), "-c", "import demo")
+            .redirectErrorStream(true)
+            .start();
+    assertThat(python.inputReader(UTF_8).readAllAsString()).contains("asaman has stopped");
+    assertExitCode(1, project.run(List.of("status", project.app.toString())), "has stopped:");
   }
 
   /// Requires a second package, whose sdist equals its commit.
@@ -74,7 +91,8 @@ final class BacklogOptionsTest {
         .doesNotContain("undo the change");
     String verified = project.read(VERIFIED);
     assertThat(verified).contains(TRUSTED_DEMO, "# checked: honest 1.0 ");
-    assertThat(assertExitCode(0, project.sync())).doesNotContain("--check-all");
+    assertExitCode(1, project.sync(), FOUND);
+    assertExitCode(1, project.sync("--locked"), "has stopped a locked release");
     assertThat(project.read(VERIFIED)).isEqualTo(verified);
 
     // The release is not its own old release, from which it would inherit the marker.

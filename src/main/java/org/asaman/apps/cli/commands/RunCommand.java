@@ -21,8 +21,9 @@ import picocli.CommandLine.Parameters;
     header = "Sync if needed, and run a command in the environment.",
     description =
         "Prints nothing if the environment is up to date, and runs nothing if the sync fails."
-            + " Options before COMMAND are those of `asaman sync`, and everything after it"
+            + " Options before COMMAND are those of `asaman sync` that install, and everything after it"
             + " belongs to the command. Once the command has started, the exit code is its own.",
+    exitCodeList = {"0:the command succeeded", "1:the sync failed, or the command exited with 1"},
     footer = {
       "asaman run pytest -x                 run a command on your own wheels",
       "asaman run script.py                 run a Python script",

@@ -1,12 +1,14 @@
 package org.asaman.apps.cli.commands;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.cli.terminal.StatusPrinter;
 import org.asaman.sync.describe.ProjectStatus;
+import org.asaman.sync.read.EmptyRequirementsCheck;
 import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -57,6 +59,8 @@ public final class StatusCommand extends AbstractCliCommand {
     SyncCommand sync = parsePlainSync();
     ProjectLayout layout = sync.projectLayout.get();
     inputFileOption.describeChoice(layout.input()).ifPresent(console::note);
+    EmptyRequirementsCheck.run(
+        layout, /* installs= */ true, console.environment(), List.of("asaman", "sync"));
     ProjectStatus status =
         runWithBuildService(
             sync.commonOptions,

@@ -251,12 +251,19 @@ final class GitRemoteClient {
     // After any other failure, keep asking for each repository. Some servers forbid unknown names.
     if (response.filter(found -> !isHttp() || !found.isUnanswered()).isEmpty()) {
       sharedState.outages.markDown(
-          serverUrl(), response.map(this::toException).orElseGet(this::timeoutError));
+          serverUrl(), response.map(_ -> noAnswerError()).orElseGet(this::timeoutError));
     }
     return response
         .map(GitServerResponse::kind)
         .filter(Set.of(Kind.NOT_FOUND, Kind.UNAUTHORIZED, Kind.THROTTLED)::contains)
         .isEmpty();
+  }
+
+  /// Names only the server, as the error stands for all its repositories.
+  private AsamanException noAnswerError() {
+    return AsamanException.badFile(
+        serverUrl(),
+        Message.of("git cannot reach this server", Hint.of("check your network, and try again")));
   }
 
   private AsamanException timeoutError() {

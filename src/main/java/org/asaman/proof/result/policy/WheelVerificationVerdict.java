@@ -41,6 +41,11 @@ public record WheelVerificationVerdict(
     return !Gate.passes(verdicts());
   }
 
+  /// Returns true if the wheel fails for something that asaman saw, and not merely for an error.
+  public boolean isStopped() {
+    return verdicts().anyMatch(verdict -> verdict.outcome() == Outcome.STOPPED);
+  }
+
   /// Returns true if the wheel fails for a difference from its source, and not merely because it
   /// could not be compared.
   public boolean differs() {

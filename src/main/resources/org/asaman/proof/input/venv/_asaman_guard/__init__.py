@@ -35,7 +35,8 @@ class Sync:
 
     def __init__(self, section: str, is_unchanged: bool) -> None:
         self.fields = {key: values for key, *values in (line.split("\t") for line in section.split("\n"))}
-        self.is_unchanged, self.is_same_lock = is_unchanged, is_unchanged or None
+        self.is_unchanged = is_unchanged
+        self.is_same_lock: "bool | None" = is_unchanged or None
 
     def __getitem__(self, key: str) -> "list[str]":
         return self.fields.get(key, [])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import codecs
 import functools
 import json
+import os
 import re
 import sys
 from collections.abc import Iterable
@@ -32,7 +33,10 @@ def list_synced(sync: Sync) -> set[str]:
             return select_by_groups(sync, lock["package"]) if "metadata" in lock else select_from_uv(sync, lock)
     except (ValueError, LookupError, TypeError, AttributeError):
         pass  # A merge conflict is one cause.
-    pattern = r'(?m)^name = "(.+)"' if is_toml else r'(?m)^[ \t]*"?(\w[\w.-]*)'
+    folder = os.path.dirname(sync["files"][0])
+    for path in re.findall(r"(?m)^(?:-r|--requirement)[ =]*(\S+)", text):
+        text += "\n" + decode(read(os.path.join(folder, path)))
+    pattern = r'(?m)^name = "(.+)"' if is_toml else r'(?m)(?:^[ \t]*"?|egg=)(\w[\w.-]*)'
     return set(map(normalize, re.findall(pattern, text))).difference(sync["unsynced"])
 
 

@@ -51,7 +51,7 @@ def is_installer_running() -> bool:
     """An installer that lives in this environment needs its dependencies."""
     folder, program = os.path.split(sys.argv[0] if sys.argv else "")
     name = os.path.basename(folder) if program == "__main__.py" else program
-    return name.rstrip("0123456789.") in INSTALLERS
+    return name.rstrip("0123456789.") in {*INSTALLERS, "pip-compile", "pip-sync", "piptools"}
 
 
 class Refusal:
@@ -60,9 +60,10 @@ class Refusal:
         self.startup_lines: set[bytes] = set()
         for info in suspects:
             message = explain(info, syncs)
-            rows = csv.reader(read(info + "/RECORD").decode(errors="replace").splitlines()) if message else []
-            for path in (row[0] for row in rows if row):
-                self.messages[os.path.normpath(os.path.join(SITE, path))] = str(message)
+            if message is None:
+                continue
+            for path in (row[0] for row in csv.reader(read(info + "/RECORD").decode(errors="replace").splitlines()) if row):
+                self.messages[os.path.normpath(os.path.join(SITE, path))] = message
                 if path.endswith(".pth"):
                     self.startup_lines.update(line.strip() for line in read(path).decode("utf-8-sig", "replace").encode().splitlines())
 
@@ -87,6 +88,8 @@ class Refusal:
         if is_python_starting():
             # Python must still start, or no installer could mend the environment. It ignores this error for `sitecustomize`.
             raise ImportError(message, name=os.path.basename(str(path)).partition(".")[0])
+        if "multiprocessing.process" in sys.modules and sys.modules["multiprocessing.process"].parent_process():
+            raise RuntimeError(message)  # A pool would wait forever for a worker that has ended.
         print_traceback = sys.excepthook
 
         def print_error(kind: type[BaseException], error: BaseException, traceback: TracebackType | None) -> None:
