@@ -193,4 +193,9 @@ public abstract class LockFileAdapter {
         ? List.of(command)
         : Stream.concat(Stream.of(command), Stream.of(option, folder.toString())).toList();
   }
+
+  /// Whether a plain install of this package manager may take dependency groups.
+  public boolean hasDefaultGroups() {
+    return false;
+  }
 }

@@ -70,4 +70,9 @@ final class PdmLockFileAdapter extends LockFileAdapter {
   public Optional<String> keyringService(String indexName) {
     return Optional.of("pdm-pypi-" + indexName);
   }
+
+  @Override
+  public boolean hasDefaultGroups() {
+    return true;
+  }
 }

@@ -86,4 +86,9 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
   private static String baseCommand(CommandSuggestionInputs inputs) {
     return inputs.withProjectOption("poetry", "-P");
   }
+
+  @Override
+  public boolean hasDefaultGroups() {
+    return true;
+  }
 }

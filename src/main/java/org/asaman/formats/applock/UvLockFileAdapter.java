@@ -112,4 +112,9 @@ final class UvLockFileAdapter extends LockFileAdapter {
           .anyMatch(pyproject.tableAt("tool.uv")::has);
     }
   }
+
+  @Override
+  public boolean hasDefaultGroups() {
+    return true;
+  }
 }

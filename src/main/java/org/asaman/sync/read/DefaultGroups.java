@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -31,8 +30,8 @@ public final class DefaultGroups {
     isEnabled =
         statesGroups
             ? table.orElseThrow().defaultGroups()
-            : Stream.of(PackageManager.UV, PackageManager.POETRY, PackageManager.PDM)
-                    .anyMatch(tool -> tool.isProjectLock(input))
+            : PackageManager.of(input).isProjectLock(input)
+                && PackageManager.of(input).lockAdapter().hasDefaultGroups()
                 && SyncTableConverter.isNeverSynced(input);
     names = new Lazy<>(() -> isEnabled ? read(input) : Set.of());
   }

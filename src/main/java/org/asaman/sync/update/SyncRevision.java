@@ -23,6 +23,8 @@ import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.LockFileAdapter;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -51,7 +53,8 @@ public final class SyncRevision {
 
   /// A sync removes such a file with the project's last group, which is no switch of lock files.
   private static final List<String> PRODUCTION_FILES =
-      Stream.of("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock")
+      PackageManager.lockAdapters()
+          .map(LockFileAdapter::lockName)
           .map(OutputFormat::productionNameFor)
           .toList();
 
