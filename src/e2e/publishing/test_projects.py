@@ -85,11 +85,12 @@ def test_build_script_cannot_read_credentials_from_git_config(project, asaman):
 
 
 @pytest.mark.heavy
-def test_build_with_release_option_warns_about_uncommitted_files(project, asaman):
+def test_build_with_release_option_refuses_untracked_files_and_warns_about_changed_ones(project, asaman):
     commit_at_fixed_time(write_demo_project(project, "flit"), "v1.3")
     project.write(dict.fromkeys(["README.md", "demo/new.py", "notes.txt"], "# new\n"))
-    warnings = ["uncommitted changes.*\n  README.md\n", f"{SDIST} contains untracked files.*\n  demo/new.py\n"]
-    asaman("build . --release", *map(re.compile, warnings))
+    asaman("build . --release", f"{SDIST} would contain files", "demo/new.py: git does not track it", code=2)
+    (project / "demo/new.py").unlink()
+    asaman("build . --release", re.compile("uncommitted changes.*\n  README.md\n"))
 
 
 @pytest.mark.heavy

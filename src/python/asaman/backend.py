@@ -11,7 +11,7 @@ pyproject.toml names the other one:
 
 Every hook is the other backend's own, called in this process. Wheels and sdists are then written by the program that
 `asaman -s` writes them with; while they are built, what commonly gets into them is fixed as it is there: times, umask,
-paths, names of temporary files.
+paths, names of temporary files. That program also refuses an archive with private files, such as those that git ignores.
 """
 
 import contextlib
@@ -93,22 +93,33 @@ def __getattr__(name):
 
 
 def build_wheel(wheel_directory, config_settings=None, metadata_directory=None):
-    with _circumstances(_project(metadata_directory)):
+    with _circumstances(_project(metadata_directory)) as started:
         name = _backend().build_wheel(wheel_directory, config_settings, metadata_directory)
-    return _canonical(wheel_directory, name)
+    return _canonical(wheel_directory, name, started)
 
 
 def build_sdist(sdist_directory, config_settings=None):
-    with _circumstances("source"):
+    with _circumstances("source") as started:
         name = _backend().build_sdist(sdist_directory, config_settings)
-    return _canonical(sdist_directory, name)
+    return _canonical(sdist_directory, name, started)
 
 
-def _canonical(folder, name):
+def _canonical(folder: str, name: str, started: int) -> str:
+    """Normalizes and checks the archive. If that fails, the archive is deleted, so that nobody uploads it."""
     try:
-        line, environment = command("canonicalize", "--quiet", os.path.join(os.path.abspath(folder), name))
+        return _canonicalize(folder, name, started)
+    except BaseException:
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(os.path.join(folder, name))
+        raise
+
+
+def _canonicalize(folder, name, started):
+    try:
+        line, environment = command("canonicalize", "--quiet", f"--built-here-since={started}", os.path.join(os.path.abspath(folder), name))
     except NoJava as missing:
-        warning = Message(f"asaman did not normalize {name}, so it may not be reproducible", *missing.message.hints, cause=missing.message.summary)
+        summary = f"asaman did not normalize {name}, so it may not be reproducible, and may contain files that git ignores"
+        warning = Message(summary, *missing.message.hints, cause=missing.message.summary)
         print(warning.format("warning"), file=sys.stderr)
         return name
     except CannotStart as error:
@@ -116,13 +127,13 @@ def _canonical(folder, name):
     except OSError as error:
         raise SystemExit(str(unexpected_error("asaman", error)))
     if subprocess.run(line, env=environment).returncode != 0:
-        raise _error(f"asaman failed to normalize {name}", Hint("fix the error above, then build again"))
+        raise _error(f"asaman failed to normalize or check {name}", Hint("fix the error above, then build again"))
     return name
 
 
 @contextlib.contextmanager
 def _circumstances(project):
-    """What a build sees is the same each time; afterwards all is as it was."""
+    """What a build sees is the same each time; afterwards all is as it was. Gives the time of the start, by the clock of files."""
     before, umask, names = dict(os.environ), os.umask(0o022), tempfile._name_sequence
     with tempfile.TemporaryDirectory(prefix="asaman-") as temporary:
         tempfile.tempdir, tempfile._name_sequence = temporary, map("{:08d}".format, itertools.count(1))
@@ -132,7 +143,7 @@ def _circumstances(project):
         os.environ["CPPFLAGS"] = (os.environ.get("CPPFLAGS", "") + " " + maps).strip()
         _set_time_zone()
         try:
-            yield
+            yield os.stat(temporary).st_mtime_ns
         finally:
             tempfile.tempdir, tempfile._name_sequence = None, names
             os.umask(umask)

@@ -58,6 +58,7 @@ public record ConfigReader(Path folder) {
       String.join(
           " ",
           "packages seed allow-binary only-binary remote verify trust sync python timeout guard",
+          "allow-in-archives",
           STRING_OPTIONS,
           PATH_OPTIONS,
           BOOLEAN_OPTIONS);
@@ -197,7 +198,8 @@ public record ConfigReader(Path folder) {
         sync.keys().stream()
             .map(name -> SyncCommandConfig.read(folder, sync, name, this::parseOptions))
             .toList(),
-        !table.has("guard") || table.isTrue("guard"));
+        !table.has("guard") || table.isTrue("guard"),
+        table.parseEach("allow-in-archives", PathGlob::new));
   }
 
   private List<String> parseOptions(TomlTableReader table) {

@@ -25,6 +25,8 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// @param allowBinary build tools whose prebuilt wheels may be used even with `--build-deps=source`
 /// @param onlyBinary packages to download as wheels instead of building them
 /// @param options defaults for command-line options, such as `--output=wheels`
+/// @param allowInArchives the files that the project's sdist and wheel may contain although, for
+///   example, git ignores them
 public record ProjectConfig(
     String file,
     List<PackageEntry> packageEntries,
@@ -36,7 +38,8 @@ public record ProjectConfig(
     List<String> options,
     Optional<RemoteExecutionConfig> remote,
     List<SyncCommandConfig> syncConfigs,
-    boolean usesGuard) {
+    boolean usesGuard,
+    List<PathGlob> allowInArchives) {
 
   private static final String AUTO_BUILD_TAG = "--build-tag=auto";
 
@@ -57,7 +60,8 @@ public record ProjectConfig(
         List.of(),
         Optional.empty(),
         List.of(),
-        /* usesGuard= */ true);
+        /* usesGuard= */ true,
+        List.of());
   }
 
   /// Returns the file for which hints suggest new settings.
@@ -135,7 +139,8 @@ public record ProjectConfig(
         options,
         remote,
         syncConfigs,
-        usesGuard);
+        usesGuard,
+        allowInArchives);
   }
 
   /// Returns the build settings for a release.
@@ -242,7 +247,8 @@ public record ProjectConfig(
         newOptions,
         remote,
         newSyncConfigs,
-        usesGuard);
+        usesGuard,
+        allowInArchives);
   }
 
   /// Returns the folder to which `asaman build` writes its wheels.
@@ -280,7 +286,8 @@ public record ProjectConfig(
         options,
         remote,
         syncConfigs,
-        usesGuard);
+        usesGuard,
+        allowInArchives);
   }
 
   /// Returns a copy whose general `only-binary` list lacks the names that `filter` matches.
@@ -298,7 +305,8 @@ public record ProjectConfig(
         options,
         remote,
         syncConfigs,
-        usesGuard);
+        usesGuard,
+        allowInArchives);
   }
 
   private static Set<ProjectName> union(Set<ProjectName> first, Set<ProjectName> second) {

@@ -86,7 +86,7 @@ public final class ProjectSettingsComparer {
   /// cannot be forgotten here.
   private void compareOtherSettings() {
     if (baselineConfig
-        instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _, _)) {
+        instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _, _, _)) {
       Stream.concat(
               options.stream()
                   .filter(option -> !HARMLESS_OPTION.matcher(option).lookingAt())

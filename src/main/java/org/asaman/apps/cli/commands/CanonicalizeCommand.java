@@ -8,14 +8,19 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.source.checkout.InPlaceBuildCheck;
+import org.asaman.engine.source.checkout.PackedFileCheck;
 import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -77,6 +82,11 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
       description = "Show errors only.")
   boolean quiet;
 
+  /// With this option, `asaman.backend` says that it has built the archives in the current
+  /// directory, and when it began, in nanoseconds since the Unix epoch.
+  @Option(names = "--built-here-since", hidden = true)
+  Optional<Long> buildStartNanos = Optional.empty();
+
   /// A normalized copy of a wheel or sdist, with a description of each change from the original.
   private record NormalizedArchive(Path file, Digest digest, List<String> changes) {}
 
@@ -98,6 +108,7 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
     for (Path file : files) {
       try {
         boolean changed = normalizeArchive(file, epochSeconds);
+        buildStartNanos.ifPresent(nanos -> requirePublishable(file, nanos));
         exitCode = checkOnly && changed ? Math.max(exitCode, ExitCode.FAILED) : exitCode;
       } catch (AsamanException e) {
         console.printProblem(e.problem());
@@ -105,6 +116,18 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
       }
     }
     return exitCode;
+  }
+
+  private void requirePublishable(Path archive, long startNanos) {
+    ProgressListener listener =
+        event -> {
+          if (event instanceof ProgressEvent.Warning(Message message)) {
+            console.warning(message);
+          }
+        };
+    PackedFileCheck.of(Path.of("."), /* forRelease= */ false, console.environment(), listener)
+        .map(check -> new InPlaceBuildCheck(check, Instant.EPOCH.plusNanos(startNanos)))
+        .ifPresent(check -> check.requirePublishable(archive));
   }
 
   /// Returns the value of the `SOURCE_DATE_EPOCH` environment variable in seconds, or asaman's

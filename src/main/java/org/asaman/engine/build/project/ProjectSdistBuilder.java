@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -15,6 +18,7 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
@@ -24,19 +28,24 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.source.checkout.LocalProjectCheckout;
+import org.asaman.engine.source.checkout.PackedFileCheck;
+import org.asaman.engine.source.checkout.PackedFileCheck.PackedFile;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.engine.source.sdist.SdistReader;
+import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Builds an sdist from a project folder. If the sdist is meant for publishing, also warns about
-/// obstacles to reproducing it, such as uncommitted changes.
+/// Builds an sdist from a project folder, and refuses one with private files. If the sdist is meant
+/// for publishing, also warns about obstacles to reproducing it, such as uncommitted changes.
 public record ProjectSdistBuilder(
     SharedBuildResources resources,
     BuildSettings settings,
@@ -62,10 +71,15 @@ public record ProjectSdistBuilder(
             resources.environment(),
             listener,
             OperatingSystem.current());
+    return createSnapshot(projectFolder, checkout, checkout.files());
+  }
+
+  private ProjectSnapshot createSnapshot(
+      Path projectFolder, LocalProjectCheckout checkout, SourceTree files) {
     return new ProjectSnapshot(
         checkout,
         sourceFetcher.readFolder(
-            checkout.files(),
+            files,
             projectFolder,
             SdistBuildSettingsReader.read(
                 projectFolder, checkout.subdirectory(), resources.environment())));
@@ -86,12 +100,88 @@ public record ProjectSdistBuilder(
           new PinnedVersionsOrigin.Project(
               plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
     }
-    LocalProjectSdist sdist = build(plan, snapshot, cutoff);
+    LocalProjectSdist sdist = buildPublishable(plan, snapshot, cutoff);
     if (isRelease()) {
       warnAboutLocalChanges(snapshot.checkout(), sdist.buildResult());
       warnAboutUnverifiableSettings(sourcePreparer.fetch(sdist.wheelPlan()));
     }
     return sdist;
+  }
+
+  /// Builds an sdist that passes [PackedFileCheck]. The wheel needs no check, because its build
+  /// sees only the sdist.
+  ///
+  /// Hiding the refused files from every build would silently drop generated assets. They are
+  /// hidden only from a second build, to learn whether they are stale copies of what the build
+  /// writes.
+  private LocalProjectSdist buildPublishable(
+      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
+      throws InterruptedException {
+    Optional<PackedFileCheck> check =
+        PackedFileCheck.of(plan.folder(), isRelease(), resources.environment(), listener);
+    LocalProjectSdist sdist = build(plan, snapshot, cutoff);
+    if (check.isEmpty()) {
+      return sdist;
+    }
+    SourceTree members = readMembers(sdist);
+    Map<String, Digest> inputs = snapshot.checkout().contents();
+    List<PackedFile> packed = new ArrayList<>(check.get().find(members, inputs));
+    // With `--hermetic`, this run may just have written the build lock.
+    String lock = BuildLockFile.PROJECT_LOCK_NAME;
+    if (packed.remove(new PackedFile(lock, lock, PackedFileCheck.Reason.UNTRACKED))) {
+      inputs.remove(lock);
+      warnAboutFiles("the release has untracked files", List.of(lock));
+    }
+    if (packed.isEmpty()) {
+      return sdist;
+    }
+    String fileName = sdist.buildResult().fileName();
+    Set<String> hidden = packed.stream().map(PackedFile::file).collect(Collectors.toSet());
+    inputs.keySet().removeAll(hidden);
+    LocalProjectSdist second;
+    try {
+      second =
+          build(
+              plan,
+              createSnapshot(
+                  plan.folder(), snapshot.checkout(), snapshot.checkout().filesWithout(hidden)),
+              cutoff);
+    } catch (AsamanException _) {
+      // The build needs the files, so it does not write them.
+      throw check.get().refuse(fileName, packed);
+    }
+    SourceTree secondMembers = readMembers(second);
+    Set<String> changed = secondMembers.changesFrom(members);
+    Set<String> rewritten =
+        packed.stream()
+            .filter(file ->
+                !changed.contains(file.member())
+                    || (file.isInPlace() && secondMembers.entries().containsKey(file.member())))
+            .map(PackedFile::member)
+            .collect(Collectors.toSet());
+    List<PackedFile> refused = new ArrayList<>(check.get().find(secondMembers, inputs));
+    packed.stream().filter(file -> !rewritten.contains(file.member())).forEach(refused::add);
+    if (!refused.isEmpty()) {
+      throw check.get().refuse(fileName, refused);
+    }
+    if (!second.buildResult().fileName().equals(fileName)
+        || !secondMembers.entries().keySet().containsAll(members.entries().keySet())) {
+      throw check.get().refuse(fileName, packed);
+    }
+    List<String> replaced = rewritten.stream().filter(changed::contains).sorted().toList();
+    if (!replaced.isEmpty()) {
+      listener.warn(
+          Message.of(
+                  fileName + " has the build's own version of files that git does not track",
+                  Hint.of("delete your copies, or name them in `allow-in-archives` to pack them"))
+              .withAbbreviatedDetails(replaced));
+    }
+    return second;
+  }
+
+  private SourceTree readMembers(LocalProjectSdist sdist) {
+    String fileName = sdist.buildResult().fileName();
+    return SdistReader.read(fileName, fileName, sdist.buildResult().digest(), resources.store());
   }
 
   /// Builds the project's sdist, using the build tool versions pinned in the build lock. Without a
@@ -214,22 +304,15 @@ public record ProjectSdistBuilder(
           Hint.of("commit the project to git, then run the same command again"));
       return;
     }
-    warnAboutFiles(
-        "the project has uncommitted changes",
-        checkout.findUncommittedChanges(),
-        Hint.of("commit or undo them"));
-    warnAboutFiles(
-        sdist.fileName() + " contains untracked files",
-        checkout.findUntrackedFiles(
-            SdistFileListing.read(sdist.fileName(), sdist.digest(), resources.store())),
-        Hint.of("commit or remove them"));
+    warnAboutFiles("the project has uncommitted changes", checkout.findUncommittedChanges());
   }
 
-  private void warnAboutFiles(String description, List<String> files, Hint hint) {
+  private void warnAboutFiles(String description, List<String> files) {
     if (!files.isEmpty()) {
-
       listener.warn(
-          Message.of(description + ", so a fresh clone may build differently", hint)
+          Message.of(
+                  description + ", so a fresh clone may build differently",
+                  Hint.of("commit or undo them"))
               .withDetail(ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES)));
     }
   }

@@ -184,7 +184,7 @@ record CheckoutFileSelector(
           && !("/" + collector.relativePath(realPath)).contains("/.")) {
         collector.addFile(realPath, realPath);
       }
-    } else if (isDocumentInParentFolder(realPath)) {
+    } else if (isDocumentInParentFolder(realPath, project)) {
       collector.addFile(link, realPath);
     } else {
 
@@ -198,7 +198,7 @@ record CheckoutFileSelector(
     }
   }
 
-  private boolean isDocumentInParentFolder(Path file) {
+  static boolean isDocumentInParentFolder(Path file, Path project) {
     return Files.isRegularFile(file)
         && project.startsWith(file.resolveSibling(""))
         && String.valueOf(file.getFileName())

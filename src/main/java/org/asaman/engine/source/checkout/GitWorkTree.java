@@ -103,10 +103,15 @@ record GitWorkTree(
       return true;
     }
     String prefix = PortablePath.relativize(root(), folder) + "/";
-    return indexEntries.keySet().stream().anyMatch(path -> path.startsWith(prefix))
+    return tracksFileIn(folder)
         || (!operatingSystem.home(git.environment()).equals(Optional.of(root()))
             && !git.run("ls-files", "--others", "--exclude-standard", "--", ":(literal)" + prefix)
                 .isEmpty());
+  }
+
+  boolean tracksFileIn(Path folder) {
+    String prefix = folder.equals(root()) ? "" : PortablePath.relativize(root(), folder) + "/";
+    return indexEntries.keySet().stream().anyMatch(path -> path.startsWith(prefix));
   }
 
   Optional<Instant> readCommitTime() {

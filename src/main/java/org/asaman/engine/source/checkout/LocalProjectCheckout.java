@@ -5,19 +5,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -126,7 +126,7 @@ public final class LocalProjectCheckout {
       listener.warn(
           Message.of("the build sees only the project directory, without its git repository")
               .withCause(ProblemFormatter.message(e.problem()))
-              .withDetail("this matters only if the build takes its version or files from git")
+              .withDetail("this matters if the build takes its version or files from git")
               .withHints(Hint.of("check that `git status` works in the project directory")));
       return Optional.empty();
     }
@@ -164,25 +164,24 @@ public final class LocalProjectCheckout {
     return changedPaths;
   }
 
-  /// Returns the project files that ended up in `sdist` although git does not track them. Files
-  /// that the build generated are not reported.
-  public List<String> findUntrackedFiles(SdistFileListing sdist) {
-    Set<Path> trackedPaths = new HashSet<>();
-    for (GitWorkTree tree : workTrees) {
-      tree.indexEntries().keySet().forEach(path -> trackedPaths.add(tree.root().resolve(path)));
+  /// Returns the content of each file, by path relative to the project. A symlink has the content
+  /// of its target.
+  public Map<String, Digest> contents() {
+    Map<String, Digest> contents = new TreeMap<>();
+    for (String path : files.entries().keySet()) {
+      files.findFile(path).ifPresent(content -> contents.put(relativeToProject(path), content));
     }
-    SourceTree projectFiles = files.subtree(subdirectory);
-    Stream<String> copiedPaths =
-        sdist.files().entrySet().stream()
-            .filter(file ->
-                projectFiles.findFile(file.getKey()).stream()
-                    .allMatch(digest -> digest.hash().equals(file.getValue().sha256())))
-            .map(Map.Entry::getKey);
-    return Stream.concat(copiedPaths, sdist.symlinks().stream())
-        .filter(path ->
-            projectFiles.entries().containsKey(path)
-                && !trackedPaths.contains(root.resolve(subdirectory).resolve(path)))
-        .sorted()
-        .toList();
+    return contents;
+  }
+
+  /// Returns the files without these, whose paths are relative to the project.
+  public SourceTree filesWithout(Set<String> paths) {
+    SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(files.entries());
+    entries.keySet().removeIf(path -> paths.contains(relativeToProject(path)));
+    return new SourceTree(entries);
+  }
+
+  private String relativeToProject(String path) {
+    return PortablePath.relativize(root.resolve(subdirectory), root.resolve(path));
   }
 }

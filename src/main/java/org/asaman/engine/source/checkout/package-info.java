@@ -2,5 +2,6 @@
 /// history of the enclosing repository. It omits git credentials, hooks and the outputs of earlier
 /// builds.
 ///
-/// Start at [LocalProjectCheckout].
+/// Start at [LocalProjectCheckout]. After a build, [PackedFileCheck] finds the private files in an
+/// archive, and [InPlaceBuildCheck] applies it for `asaman.backend`.
 package org.asaman.engine.source.checkout;

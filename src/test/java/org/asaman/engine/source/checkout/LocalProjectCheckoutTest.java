@@ -13,15 +13,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,34 +250,6 @@ final class LocalProjectCheckoutTest {
     Path snapshot = createSnapshot(project, GIT_ENVIRONMENT);
     assertThat(snapshot.resolve("large/lfs/objects/data")).hasSize(2 << 20);
     assertThat(snapshot.resolve("table/HEAD")).doesNotExist();
-  }
-
-  @Test
-  void reportsSdistFilesThatGitDoesNotTrack() throws Exception {
-    Path project = createRepository("project");
-    Files.writeString(project.resolve("new.py"), "");
-    Files.writeString(project.resolve("PKG-INFO"), "old");
-    Files.createSymbolicLink(project.resolve("link.py"), Path.of("module.py"));
-    var emptyMember =
-        new SdistFileListing.Member(Digest.ofUtf8("").hash(), Optional.empty(), Optional.empty());
-    var sdist =
-        new SdistFileListing(
-            new TreeMap<>(
-                Map.of("module.py", emptyMember, "new.py", emptyMember, "PKG-INFO", emptyMember)),
-            Set.of("link.py"));
-    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
-      assertThat(
-              LocalProjectCheckout.read(
-                      project,
-                      folder,
-                      /* detachHead= */ true,
-                      store,
-                      GIT_ENVIRONMENT,
-                      _ -> {},
-                      OperatingSystem.current())
-                  .findUntrackedFiles(sdist))
-          .containsExactly("link.py", "new.py");
-    }
   }
 
   /// Simulates a case-insensitive file system with a symlink from `data` to `Data`.

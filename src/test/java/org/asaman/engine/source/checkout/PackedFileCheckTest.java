@@ -1,0 +1,135 @@
+package org.asaman.engine.source.checkout;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.engine.source.git.GitTestCommands.commitAll;
+import static org.asaman.engine.source.git.GitTestCommands.git;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.digest.Digest;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests which files of a project may be in its archives.
+final class PackedFileCheckTest {
+  @TempDir Path folder;
+
+  @BeforeEach
+  void createRepository() throws Exception {
+    write(".gitignore", ".env\nbuild/\n_version.py\n");
+    write("module.py", "tracked");
+    write("wheels/private-1-py3-none-any.whl", "wheel");
+    git(project(), "init", "-q");
+    commitAll(project());
+  }
+
+  @Test
+  void findsFilesThatAnyRuleIgnores() throws Exception {
+    write("../config/git/ignore", "*.pem\n");
+    write("lib/.gitignore", "*.key\n");
+    git(project().resolve("lib"), "init", "-q");
+    commitAll(project().resolve("lib"));
+    commitAll(project());
+    List<String> files = List.of(".env", "a.pem", "lib/b.key", "new/.env", "new/module.py");
+    for (String file : files) {
+      write(file, file);
+    }
+    assertThat(findPacked(false, files))
+        .containsExactly(".env IGNORED", "a.pem IGNORED", "lib/b.key IGNORED", "new/.env IGNORED");
+    assertThat(findPacked(true, List.of("lib/.gitignore", "module.py", "new/module.py")))
+        .containsExactly("new/module.py UNTRACKED");
+  }
+
+  @Test
+  void followsLinksUnlessTheSettingNamesThem() throws Exception {
+    write(".env", "secret");
+    write("../LICENSE", "outside");
+    Files.createSymbolicLink(project().resolve("link"), Path.of(".env"));
+    Files.createSymbolicLink(project().resolve("LICENSE"), Path.of("../LICENSE"));
+    commitAll(project());
+    String wheel = "wheels/private-1-py3-none-any.whl";
+    List<String> files = List.of("LICENSE", "link", wheel);
+    assertThat(findPacked(false, files))
+        .containsExactly("LICENSE OUTSIDE", "link IGNORED", wheel + " WHEELS");
+    write("asaman.toml", "allow-in-archives = ['LICENSE', '.env', 'wheels/**']\n");
+    assertThat(findPacked(false, files)).isEmpty();
+  }
+
+  @Test
+  void skipsAnUnpackedSdistInsideTheRepository() throws Exception {
+    write("demo-1.0/PKG-INFO", "");
+    assertThat(open(project().resolve("demo-1.0"), true)).isEmpty();
+  }
+
+  @Test
+  void buildInPlaceMayPackItsOutputsButNoCopyOfAnIgnoredFile() throws Exception {
+    write(".env", "secret");
+    write("build/lib/module.py", "tracked");
+    write("build/lib/_fast.so", "compiled");
+    write("build/lib/_version.py", "version");
+    Instant started = Instant.now();
+    write("_version.py", "version");
+    write("build/lib/settings.txt", "secret");
+    for (String file : List.of("_version.py", "build/lib/settings.txt")) {
+      Files.setLastModifiedTime(project().resolve(file), FileTime.from(Instant.now()));
+    }
+    SdistBuilder sdist =
+        new SdistBuilder("demo", "1.0")
+            .file("module.py", "tracked")
+            .file("_fast.so", "compiled")
+            .file("_version.py", "version");
+    InPlaceBuildCheck check = new InPlaceBuildCheck(open(project(), false).orElseThrow(), started);
+    check.requirePublishable(sdist.write(folder));
+    Path leaking = sdist.file("settings.txt", "secret").write(folder);
+    assertThatThrownBy(() -> check.requirePublishable(leaking))
+        .hasMessageContaining(".env (packed as settings.txt): git ignores it");
+  }
+
+  private Path project() {
+    return folder.resolve("project");
+  }
+
+  private void write(String file, String text) throws IOException {
+    Path path = project().resolve(file).normalize();
+    Files.createDirectories(path.resolveSibling(""));
+    Files.writeString(path, text, UTF_8);
+  }
+
+  private Optional<PackedFileCheck> open(Path directory, boolean forRelease) {
+    return PackedFileCheck.of(
+        directory,
+        forRelease,
+        Map.of(
+            "PATH", System.getenv().getOrDefault("PATH", ""),
+            "HOME", folder.toString(),
+            "XDG_CONFIG_HOME", folder.resolve("config").toString()),
+        _ -> {});
+  }
+
+  /// Checks an archive that has each of these files under another name.
+  private List<String> findPacked(boolean forRelease, List<String> files) throws IOException {
+    Map<String, Digest> inputs = new TreeMap<>();
+    SortedMap<String, SourceTree.Entry> members = new TreeMap<>();
+    for (String file : files) {
+      Digest content = Digest.ofFile(project().resolve(file));
+      inputs.put(file, content);
+      members.put(file + ".copy", new SourceTree.Entry.File(content));
+    }
+    return open(project(), forRelease).orElseThrow().find(new SourceTree(members), inputs).stream()
+        .map(file -> file.file() + " " + file.reason())
+        .toList();
+  }
+}
