@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The paths of a checkout that git does not track, including those in submodules and nested
 /// repositories. git itself applies the ignore rules, so nested and global ones count.
@@ -24,11 +25,11 @@ final class UntrackedPaths {
     for (String path :
         tree.git().runForEntries("ls-files", "-z", "--others", "--exclude-standard")) {
       notIgnored.add(tree.root().resolve(path));
-      // git lists a nested repository as one folder.
+      // git lists a nested repository as one folder. If it cannot be read, its files count as
+      // ignored.
       if (path.endsWith("/")) {
-        GitWorkTree nested = tree.openSubmodule(tree.root().resolve(path));
-        nested.indexEntries().keySet().forEach(file -> notIgnored.add(nested.root().resolve(file)));
-        add(nested);
+        ExceptionTranslator.tryGet(() -> tree.openSubmodule(tree.root().resolve(path)))
+            .ifPresent(this::addNested);
       }
     }
     tree.indexEntries()
@@ -40,6 +41,11 @@ final class UntrackedPaths {
             add(tree.openSubmodule(folder));
           }
         });
+  }
+
+  private void addNested(GitWorkTree nested) {
+    nested.indexEntries().keySet().forEach(file -> notIgnored.add(nested.root().resolve(file)));
+    add(nested);
   }
 
   boolean contains(Path file) {

@@ -18,6 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,7 +97,12 @@ final class PackedFileCheckTest {
     check.requirePublishable(sdist.write(folder));
     Path leaking = sdist.file("settings.txt", "secret").write(folder);
     assertThatThrownBy(() -> check.requirePublishable(leaking))
-        .hasMessageContaining(".env (packed as settings.txt): git ignores it");
+        .isInstanceOfSatisfying(
+            AsamanException.class,
+            e ->
+                assertThat(ProblemFormatter.message(e.problem()).lines())
+                    .anyMatch(
+                        line -> line.contains(".env (packed as settings.txt): git ignores it")));
   }
 
   private Path project() {
