@@ -117,16 +117,16 @@ def test_asaman_and_uv_put_same_file_names_in_wheel_and_sdist(project, built_pro
 def test_verify_checks_unpublished_distributions_against_git_repository(built_projects_of_all_backends, run_verify_with_local_git_host):
     folders = " ".join(f"{folder}/dist" for folder in built_projects_of_all_backends)
     assert [
-        wheel["result"] for wheel in run_verify_with_local_git_host(f"{folders} --repository", "not published yet")
+        wheel["result"] for wheel in run_verify_with_local_git_host(f"{folders} --repository", "not on the index")
     ] == ["match"] * len(built_projects_of_all_backends)
     assert [
         wheel["repository"]["result"] for wheel in run_verify_with_local_git_host(f"{folders} --repository --quick")
     ] == ["verified"] * len(built_projects_of_all_backends)
 
 
-def test_verify_does_not_trust_sdist_next_to_downloaded_wheel(project, built_project_for_backend, run_verify_with_local_git_host):
+def test_verify_uses_sdist_of_unpublished_release_in_any_directory(project, built_project_for_backend, run_verify_with_local_git_host):
     shutil.copytree(built_project_for_backend("setuptools") / "dist", project / "downloads")
-    assert run_verify_with_local_git_host("downloads", code=1)[0]["result"] == "unknown"
+    assert run_verify_with_local_git_host("downloads --quick")[0]["local-sdist"]["named"] is False
 
 
 @pytest.mark.parametrize("line", ["dist/", "dist/ --quick"])

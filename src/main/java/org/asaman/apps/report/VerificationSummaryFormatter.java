@@ -36,7 +36,6 @@ import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelPublisherIdentity;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Reason;
@@ -138,10 +137,13 @@ record VerificationSummaryFormatter(
     addTrustedBuilderResults();
     addCoverage();
     addUncountedReleases();
-    addReleaseList(
-        "not published yet, so compared with the source distribution beside it: ",
-        allResults()
-            .filter(wheel -> wheel.publication().status() == WheelPublicationInfo.Status.NOT_YET));
+    allResults()
+        .flatMap(wheel -> wheel.publication().localSdist().stream())
+        .forEach(sdist ->
+            addLineIfAbsent(
+                (sdist.named() ? "" : "not on the index, so ")
+                    + "compared with the local source distribution "
+                    + sdist.path()));
     addReleaseList(
         "compared with a build of its commit, as its source distribution does not build: ",
         allResults().filter(wheel -> wheel.hasCause(VerificationResultCause.FROM_COMMIT)));

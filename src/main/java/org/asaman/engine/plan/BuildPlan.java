@@ -88,9 +88,10 @@ public record BuildPlan(
   }
 
   /// Returns a label for this plan's Python in messages. The label is normally the executable's
-  /// path. When cross-compiling, it is the target's Python version and platform.
+  /// path. If that path exists only in a sandbox, or when cross-compiling, it is the target's
+  /// Python version and platform.
   public String pythonDisplayName() {
-    return system.toolPython().equals(python())
+    return python().programRunner().isHost() && system.toolPython().equals(python())
         ? python().executable().toString()
         : "Python " + python().target();
   }

@@ -86,13 +86,11 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   public WheelAndSdist findWheelAndSdist(WheelToVerify target) {
     return switch (target) {
       case WheelToVerify.Published published -> findByHashes(published);
-      case WheelToVerify.OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist) ->
+      case WheelToVerify.OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist, _) ->
           sdist.isEmpty()
               ? findByWheelName(name)
               : new WheelAndSdist(
-                  Optional.of(UnpublishedSdistFinder.importLocalFile(path, store)),
-                  sdist.get(),
-                  false);
+                  Optional.of(LocalSdistPair.importLocalFile(path, store)), sdist.get(), false);
       case WheelToVerify.ByRecipe byRecipe -> findByRecipe(byRecipe.recipe());
     };
   }
@@ -194,8 +192,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   /// Returns the SHA-256 that a local wheel is expected to have, normally that of the published
   /// wheel with the same name.
   public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
-    // A release that is not uploaded yet has no published hash, so use the local file's own hash.
-    return wheel.unpublishedSdist().isPresent()
+    // A wheel that comes with its own sdist need not be published, so use the file's own hash.
+    return wheel.sdist().isPresent()
         ? Optional.of(wheel.digest().hash())
         : findPublishedSha256(wheel.name());
   }

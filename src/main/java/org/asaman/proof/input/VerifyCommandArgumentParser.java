@@ -23,6 +23,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.VenvRedirect;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.Release;
@@ -47,6 +48,9 @@ public final class VerifyCommandArgumentParser {
 
   private final VerifyTargets.Builder targets = new VerifyTargets.Builder();
 
+  /// The sdists that the arguments name.
+  private final List<Path> sdists = new ArrayList<>();
+
   private VerifyCommandArgumentParser() {}
 
   /// Parses the positional arguments of `asaman verify`.
@@ -54,8 +58,22 @@ public final class VerifyCommandArgumentParser {
   /// @param stdin the stream to read if an argument is `-`
   public static VerifyTargets parse(List<String> arguments, InputStream stdin) {
     VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
-    arguments.stream().distinct().forEach(argument -> parser.addArgument(argument, stdin));
+    arguments.stream()
+        .filter(VerifyCommandArgumentParser::isSdist)
+        .map(Path::of)
+        .distinct()
+        .forEach(parser.sdists::add);
+    arguments.stream()
+        .filter(argument -> !isSdist(argument))
+        .distinct()
+        .forEach(argument -> parser.addArgument(argument, stdin));
+    parser.sdists.forEach(parser::requireWheelFor);
     return parser.targets.build();
+  }
+
+  /// Returns true if the argument names an existing file with the extension of an sdist.
+  public static boolean isSdist(String argument) {
+    return ArchiveFileExtensions.isSdist(argument) && Files.isRegularFile(Path.of(argument));
   }
 
   /// Returns the verification targets for a project directory: its lock or requirements files.
@@ -82,7 +100,7 @@ public final class VerifyCommandArgumentParser {
     } else if (Files.isDirectory(path)) {
       addDirectory(path);
     } else if (argument.endsWith(".whl")) {
-      targets.addWheel(path, /* isExplicitlyNamed= */ true);
+      addWheel(path, /* isExplicitlyNamed= */ true);
     } else if (PipedInputBuffer.isPipe(path)) {
       targets.pipedFiles.add(PipedInputBuffer.capture(path, stdin));
       targets.dependencyFiles.add(targets.pipedFiles.getLast());
@@ -91,6 +109,47 @@ public final class VerifyCommandArgumentParser {
     } else {
       addRelease(argument);
     }
+  }
+
+  /// Adds a wheel together with its local sdist, if any. A named sdist takes the place of the
+  /// wheel's build record too.
+  private void addWheel(Path path, boolean isExplicitlyNamed) {
+    List<Path> named = sdists.stream().filter(sdist -> LocalSdistPair.fits(path, sdist)).toList();
+    if (named.isEmpty()) {
+      targets
+          .addWheel(path, isExplicitlyNamed)
+          .flatMap(LocalSdistPair::findBeside)
+          .ifPresent(targets.localSdists::add);
+      return;
+    }
+    throwUsageIf(
+        named.size() > 1,
+        named.getFirst() + " and " + named.getLast() + " are sources of the same release",
+        Hint.command("to use the first, run", "asaman", "verify", path, named.getFirst()));
+    WheelToVerify.OnDisk wheel = WheelToVerify.OnDisk.of(path);
+    targets.wheelsAndRecipes.add(wheel);
+    targets.localSdists.add(new LocalSdistPair(wheel, named.getFirst(), /* isNamed= */ true));
+  }
+
+  private void requireWheelFor(Path sdist) {
+    if (targets.localSdists.stream().anyMatch(pair -> pair.sdist().equals(sdist))) {
+      return;
+    }
+    throw AsamanException.usage(
+        Message.of("no wheel to compare with the source distribution " + sdist)
+            .withCause("no wheel among the targets has its name and version")
+            .withHints(
+                ProjectDependencyFiles.glob(sdist.resolveSibling(""), "*.whl").stream()
+                    .filter(wheel -> LocalSdistPair.fits(wheel, sdist))
+                    .findFirst()
+                    .map(wheel ->
+                        Hint.command(
+                            "to check the wheel beside it, run", "asaman", "verify", wheel, sdist))
+                    .orElse(
+                        Hint.of(
+                            "pass a wheel of that release too, both under their original file"
+                                + " names")),
+                Hint.of("to check a published release, pass it as NAME==VERSION instead")));
   }
 
   private void addEnvironment(VirtualEnvironment environment) {
@@ -197,7 +256,7 @@ public final class VerifyCommandArgumentParser {
             directory, WHEEL_FILE_NAME, "the directory has no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
-        targets.addWheel(file, /* isExplicitlyNamed= */ false);
+        addWheel(file, /* isExplicitlyNamed= */ false);
       } else {
         targets.unverifiableResults.add(
             WheelVerificationResult.unknown(

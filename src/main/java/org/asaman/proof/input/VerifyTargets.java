@@ -40,6 +40,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param dependencies the releases to look up on an index
 /// @param wheelsAndRecipes the wheel files, and the `.recipe.json` files that describe how to
 ///   rebuild a wheel
+/// @param localSdists the local sdists that wheels in `wheelsAndRecipes` may be compared with
 /// @param unverifiableResults the results for inputs that cannot be verified, such as unpinned
 ///   requirements
 /// @param skippedPackages the packages that need no verification, such as the user's own projects
@@ -50,6 +51,7 @@ public record VerifyTargets(
     List<ProjectName> unversionedProjects,
     List<DependencyToVerify> dependencies,
     List<WheelToVerify> wheelsAndRecipes,
+    List<LocalSdistPair> localSdists,
     List<WheelWithBuildRecord> wheelsWithRecords,
     List<VirtualEnvironment> environments,
     List<WheelVerificationResult> unverifiableResults,
@@ -97,6 +99,7 @@ public record VerifyTargets(
     unversionedProjects = List.copyOf(unversionedProjects);
     dependencies = List.copyOf(dependencies);
     wheelsAndRecipes = List.copyOf(wheelsAndRecipes);
+    localSdists = List.copyOf(localSdists);
     wheelsWithRecords = List.copyOf(wheelsWithRecords);
     environments = List.copyOf(environments);
     unverifiableResults = List.copyOf(unverifiableResults);
@@ -134,7 +137,7 @@ public record VerifyTargets(
   /// Returns a copy with the local wheel at `path` added to the wheels to verify.
   public VerifyTargets withWheel(Path path) {
     Builder copy = toBuilder();
-    copy.addWheel(path, /* isExplicitlyNamed= */ false);
+    Optional<WheelToVerify.OnDisk> _ = copy.addWheel(path, /* isExplicitlyNamed= */ false);
     return copy.build();
   }
 
@@ -152,6 +155,7 @@ public record VerifyTargets(
     copy.unversionedProjects.addAll(unversionedProjects);
     copy.dependencies.addAll(dependencies);
     copy.wheelsAndRecipes.addAll(wheelsAndRecipes);
+    copy.localSdists.addAll(localSdists);
     copy.wheelsWithRecords.addAll(wheelsWithRecords);
     copy.environments.addAll(environments);
     copy.unverifiableResults.addAll(unverifiableResults);
@@ -210,23 +214,8 @@ public record VerifyTargets(
     return resolvedInputs.changeDetector();
   }
 
-  /// Returns true if the directory is named `dist`, where a project's own sdist and wheels are
-  /// usually built.
-  public static boolean isDistDirectory(Path directory) {
-    // An sdist in any other directory may be a download, so it is not trusted as the source of the
-    // wheel next to it.
-    return directory.toAbsolutePath().normalize().endsWith("dist");
-  }
-
-  /// Returns true if the wheel is a local file that is not published yet, and is therefore compared
-  /// with the sdist in its directory.
-  public boolean isUnpublished(DistributionFileId wheel) {
-    return wheelsAndRecipes.stream()
-        .anyMatch(target ->
-            target instanceof WheelToVerify.OnDisk file
-                && file.unpublishedSdist().isPresent()
-                && file.name().fileName().equals(wheel.filename())
-                && file.digest().hash().equals(wheel.sha256()));
+  public boolean hasLocalSdist(WheelToVerify wheel) {
+    return localSdists.stream().anyMatch(pair -> pair.wheel().equals(wheel));
   }
 
   /// Returns the wheels in this run that asaman built, including those from `asaman sync`.
@@ -247,6 +236,7 @@ public record VerifyTargets(
     final List<ProjectName> unversionedProjects = new ArrayList<>();
     final List<DependencyToVerify> dependencies = new ArrayList<>();
     final List<WheelToVerify> wheelsAndRecipes = new ArrayList<>();
+    final List<LocalSdistPair> localSdists = new ArrayList<>();
     final List<WheelWithBuildRecord> wheelsWithRecords = new ArrayList<>();
     final List<VirtualEnvironment> environments = new ArrayList<>();
     final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
@@ -259,10 +249,12 @@ public record VerifyTargets(
     ///
     /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
     ///   directory
-    void addWheel(Path path, boolean isExplicitlyNamed) {
+    /// @return the wheel, if it has no build record
+    Optional<WheelToVerify.OnDisk> addWheel(Path path, boolean isExplicitlyNamed) {
       if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
-        wheelsAndRecipes.add(WheelToVerify.OnDisk.of(path));
-        return;
+        WheelToVerify.OnDisk file = WheelToVerify.OnDisk.of(path);
+        wheelsAndRecipes.add(file);
+        return Optional.of(file);
       }
       WheelWithBuildRecord wheel =
           WheelWithBuildRecord.read(path).withExplicitlyNamed(isExplicitlyNamed);
@@ -276,6 +268,7 @@ public record VerifyTargets(
             Hint.of("run `asaman verify` once for each wheel, with the path of its .whl file"));
       }
       wheelsWithRecords.add(wheel);
+      return Optional.empty();
     }
 
     private static String readPythonMinorVersion(WheelWithBuildRecord wheel) {
@@ -292,6 +285,7 @@ public record VerifyTargets(
           unversionedProjects,
           dependencies,
           wheelsAndRecipes,
+          localSdists,
           wheelsWithRecords,
           environments,
           unverifiableResults,

@@ -2,6 +2,7 @@ package org.asaman.proof.input;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,13 +65,11 @@ public final class VerifyTargetsResolver {
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
       targets.dependencies.add(DependencyToVerify.of(release));
     }
-    UnpublishedSdistFinder sdistFinder =
-        new UnpublishedSdistFinder(session.index(), session.rebuilders().getFirst().store());
-    targets.wheelsAndRecipes.replaceAll(target ->
-        target instanceof WheelToVerify.OnDisk wheel
-                && VerifyTargets.isDistDirectory(wheel.path().resolveSibling(""))
-            ? sdistFinder.attachLocalSdist(wheel)
-            : target);
+    DiskCacheStore store = session.rebuilders().getFirst().store();
+    for (LocalSdistPair pair : targets.localSdists) {
+      Collections.replaceAll(
+          targets.wheelsAndRecipes, pair.wheel(), pair.resolve(session.index(), store, listener));
+    }
     List<InterpreterFilteredRequirements> inputs = session.inputs();
     inputs.stream()
         .filter(input -> targets.pipedFiles.contains(input.path()))

@@ -13,12 +13,18 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.LocalSdist;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// A wheel to verify, such as a wheel on a package index or a local file.
 public sealed interface WheelToVerify {
 
   Release release();
+
+  /// Returns the local sdist that this wheel is compared with instead of a published one.
+  default Optional<LocalSdist> localSdist() {
+    return Optional.empty();
+  }
 
   /// A wheel that is published on a package index.
   ///
@@ -49,12 +55,13 @@ public sealed interface WheelToVerify {
 
   /// A local wheel file.
   ///
-  /// @param unpublishedSdist the local sdist to compare the wheel with, if the release is not on
-  ///   the index yet
-  record OnDisk(Path path, WheelName name, Optional<DistributionFile> unpublishedSdist)
+  /// @param sdist the sdist to compare the wheel with, in place of the one on the index
+  /// @param localSdist describes `sdist` for reports, unless a lock vouches for it, as in a bundle
+  record OnDisk(
+      Path path, WheelName name, Optional<DistributionFile> sdist, Optional<LocalSdist> localSdist)
       implements WheelToVerify {
     public OnDisk(Path path, WheelName name) {
-      this(path, name, Optional.empty());
+      this(path, name, Optional.empty(), Optional.empty());
     }
 
     public Digest digest() {

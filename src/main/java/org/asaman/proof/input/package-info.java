@@ -5,6 +5,7 @@
 /// Each line of a lock file becomes a `DependencyToVerify`. [InstallableWheelFinder] finds every
 /// wheel that the line permits and that an installer could take, with its sdist.
 /// [LockFileHashCheck] checks that the lock file and the index agree on names and hashes.
+/// [LocalSdistPair] decides whether a wheel file is compared with a local sdist.
 ///
 /// [BaselineLockFileReader] reads the lock files as they were at `--since`. From them,
 /// [UnchangedDependencyFinder] decides what `asaman verify` may skip, and [LockFileUpdateFinder]

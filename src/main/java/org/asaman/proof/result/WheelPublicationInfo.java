@@ -12,16 +12,25 @@ import org.asaman.formats.requirements.Version;
 ///   sdist
 /// @param newCapabilities risky features, such as an entry point, that the package has gained since
 ///   the revision given with `--since`
+/// @param localSdist present if the wheel was compared with a local sdist, not a published one
 public record WheelPublicationInfo(
     Status status,
     Optional<WheelPublisherIdentity> publisher,
     Optional<Instant> uploadTime,
     Optional<String> yankReason,
     Optional<Version> lastVersionWithSdist,
-    List<VerificationFinding> newCapabilities) {
+    List<VerificationFinding> newCapabilities,
+    Optional<LocalSdist> localSdist) {
   public WheelPublicationInfo(
       Status status, Optional<WheelPublisherIdentity> publisher, Optional<Instant> uploadTime) {
-    this(status, publisher, uploadTime, Optional.empty(), Optional.empty(), List.of());
+    this(
+        status,
+        publisher,
+        uploadTime,
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 
   public static final WheelPublicationInfo INDEX_NOT_QUERIED =
@@ -32,8 +41,6 @@ public record WheelPublicationInfo(
     PUBLISHED,
     /// The wheel differs from the file on the index, or was modified after installation.
     ALTERED,
-    /// The wheel belongs to the user's own release, which has not been uploaded yet.
-    NOT_YET,
     /// The lock file pins this wheel or its sdist, but that file was removed from the index.
     WITHDRAWN,
     NOT_ASKED
@@ -41,18 +48,37 @@ public record WheelPublicationInfo(
 
   public WheelPublicationInfo withStatus(Status newStatus) {
     return new WheelPublicationInfo(
-        newStatus, publisher, uploadTime, yankReason, lastVersionWithSdist, newCapabilities);
+        newStatus,
+        publisher,
+        uploadTime,
+        yankReason,
+        lastVersionWithSdist,
+        newCapabilities,
+        localSdist);
   }
 
   public WheelPublicationInfo withYankReasonAndCapabilities(
       Optional<String> reason, List<VerificationFinding> capabilities) {
     return new WheelPublicationInfo(
-        status, publisher, uploadTime, reason, lastVersionWithSdist, capabilities);
+        status, publisher, uploadTime, reason, lastVersionWithSdist, capabilities, localSdist);
   }
 
   public WheelPublicationInfo withLastVersionWithSdist(Optional<Version> version) {
     return new WheelPublicationInfo(
-        status, publisher, uploadTime, yankReason, version, newCapabilities);
+        status, publisher, uploadTime, yankReason, version, newCapabilities, localSdist);
+  }
+
+  /// Returns a copy that does not claim that the wheel is published, as it was not compared with
+  /// the file on the index.
+  WheelPublicationInfo withLocalSdist(LocalSdist sdist) {
+    return new WheelPublicationInfo(
+        status == Status.PUBLISHED ? Status.NOT_ASKED : status,
+        publisher,
+        uploadTime,
+        yankReason,
+        lastVersionWithSdist,
+        newCapabilities,
+        Optional.of(sdist));
   }
 
   /// Returns the message for a wheel that does not match the package index.

@@ -226,6 +226,10 @@ public record WheelVerificationResult(
     return withPublication(publication.withStatus(status));
   }
 
+  public WheelVerificationResult withLocalSdist(LocalSdist sdist) {
+    return withPublication(publication.withLocalSdist(sdist));
+  }
+
   public WheelVerificationResult withWheelComparison(WheelToSdistComparisonResult newComparison) {
     return copyWith(copy -> copy.wheelComparison = newComparison);
   }
@@ -306,9 +310,9 @@ public record WheelVerificationResult(
         .isPresent();
   }
 
-  /// Returns true if the user built this wheel, as opposed to downloading it from an index.
+  /// Returns true if the user built or supplied this wheel and its source, as opposed to an index.
   public boolean isUsersOwnWheel() {
-    return publication.status() == WheelPublicationInfo.Status.NOT_YET
+    return publication.localSdist().isPresent()
         || localRebuild.provenance().filter(BuildInputOrigin::isForLocallyBuiltWheel).isPresent();
   }
 

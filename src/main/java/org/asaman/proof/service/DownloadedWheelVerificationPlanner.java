@@ -166,7 +166,7 @@ record DownloadedWheelVerificationPlanner(
     Optional<DistributionFile> sdist = files.findSdist(requirement);
     if (sdist.isPresent()) {
       return ReleaseVerificationPlan.forWheel(
-          new WheelToVerify.OnDisk(wheel.file(), wheel.name(), sdist));
+          new WheelToVerify.OnDisk(wheel.file(), wheel.name(), sdist, Optional.empty()));
     }
     if (namesFiles || !wheel.isNamedInSettings()) {
       return createPlanWithResult(

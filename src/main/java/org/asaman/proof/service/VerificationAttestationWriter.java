@@ -31,10 +31,13 @@ public record VerificationAttestationWriter(
     DiskCacheStore store) {
   private static final int MAX_MINOR_FINDINGS = 100;
 
-  /// Writes attestations for the wheels that were rebuilt, either locally or by trusted builders.
+  /// Writes attestations for the wheels that were rebuilt, either locally or by trusted builders. A
+  /// result against a local sdist neither adds nor removes one, as it is not about the published
+  /// release.
   public void writeTo(AttestationDirectory attestationDirectory) {
     results.stream()
         .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickVerificationResult))
+        .filter(wheelResult -> wheelResult.publication().localSdist().isEmpty())
         .forEach(wheelResult -> writeAttestation(wheelResult, attestationDirectory));
   }
 

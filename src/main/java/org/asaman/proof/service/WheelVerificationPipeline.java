@@ -230,6 +230,7 @@ record WheelVerificationPipeline(
               Optional.ofNullable(quickResults.get(wheel)),
               checkModeSelector.apply(wheel),
               releaseCache);
+      result = wheel.localSdist().map(result::withLocalSdist).orElse(result);
       results.add(
           repositoryCheckRunner.isPresent()
               ? result.withCommitComparison(repositoryCheckRunner.get().checkWheel(wheel, result))

@@ -57,7 +57,6 @@ import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -108,8 +107,7 @@ public record WheelVerificationService(
           openRebuildSession(
               VerificationPythonFinder.Scope.allIf(
                   !options.isQuickCheck() || !targets.environments().isEmpty()))) {
-        VerifyTargets resolvedTargets = resolveTargets(targets, session);
-        targets = resolvedTargets;
+        targets = resolveTargets(targets, session);
         ParsedProjectFileCache parsedFiles =
             new ParsedProjectFileCache(buildService.environment(), resolveGroupsAndExtras());
         PublishedWheelVerificationRunner runner =
@@ -122,10 +120,6 @@ public record WheelVerificationService(
                 options,
                 listener);
         results.addAll(runner.run(environment -> findBaseInterpreter(environment, session)));
-        results.replaceAll(result ->
-            !result.isAltered() && resolvedTargets.isUnpublished(result.artifact())
-                ? result.withPublicationStatus(WheelPublicationInfo.Status.NOT_YET)
-                : result);
         coverage =
             runner
                 .computeCoverage(session.inputs(), results)
@@ -360,6 +354,7 @@ public record WheelVerificationService(
     List<WheelWithoutBuildRecord> wheelsWithoutRecord = new ArrayList<>();
     for (WheelToVerify target : targets.wheelsAndRecipes()) {
       if (target instanceof WheelToVerify.OnDisk wheel
+          && !targets.hasLocalSdist(wheel)
           && isWheelhouseByDirectory.computeIfAbsent(
               wheel.path().resolveSibling(""), ExpectedBuildInputsFinder::containsBuiltWheels)
           && !expectedInputsFinder.get().isEmpty()) {
@@ -439,6 +434,7 @@ public record WheelVerificationService(
               result.matchLevel(),
               result.summary(),
               result.isAltered(),
+              result.publication().localSdist(),
               result.repositoryCheck(),
               result.builderResults().map(TrustedBuilderResults::reachesQuorum),
               findingPaths),

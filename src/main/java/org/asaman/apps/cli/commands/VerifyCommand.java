@@ -102,7 +102,7 @@ public class VerifyCommand extends AbstractCliCommand {
           "A lock or requirements file, project directory, script, NAME or NAME==VERSION,"
               + " wheel, directory of wheels, virtual environment, or - for requirements on"
               + " standard input (default: the lock or requirements file in the current"
-              + " directory).")
+              + " directory). A source distribution is compared with the wheels of its release.")
   List<String> targets = List.of();
 
   @Option(
@@ -286,6 +286,7 @@ public class VerifyCommand extends AbstractCliCommand {
   public Optional<Path> settingsLookupPath() {
     return listTargetsExceptSyncOutputs().stream()
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.FILE_SUFFIX))
+        .filter(name -> !VerifyCommandArgumentParser.isSdist(name))
         .map(Path::of)
         .flatMap(path ->
             Files.isDirectory(path)

@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.proof.input.VerifyTargets;
 
 /// Formats the summary of `asaman build --release`: the built files with their hashes, and the
-/// commands to verify and upload them.
+/// commands with which the maintainer checks and uploads them, and users verify them.
 public final class ReleaseBuildSummaryFormatter {
   private ReleaseBuildSummaryFormatter() {}
 
@@ -37,13 +38,13 @@ public final class ReleaseBuildSummaryFormatter {
     if (sha256ByFileName.keySet().stream().anyMatch(name -> name.contains("-linux_"))) {
       lines.add("PyPI rejects wheels tagged `linux_*`. Pass `--repair` to get a manylinux wheel.");
     }
-    lines.add(
-        "To check it:  asaman verify "
-            + outputDirectory
-            + (VerifyTargets.isDistDirectory(outputDirectory)
-                ? ""
-                : " --find-links " + outputDirectory));
+    lines.add("To check it:  asaman verify " + ShellQuoter.quote(outputDirectory.toString()));
     lines.add("To upload it: twine upload " + outputDirectory + "/*");
+    lines.add("With these files, your users can run:");
+    lines.add(
+        sha256ByFileName.keySet().stream()
+            .map(ShellQuoter::quote)
+            .collect(Collectors.joining(" ", "  asaman verify ", "")));
     return lines;
   }
 }

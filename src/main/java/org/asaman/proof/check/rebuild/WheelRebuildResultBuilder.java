@@ -140,7 +140,7 @@ final class WheelRebuildResultBuilder {
                     ? WheelPublicationInfo.Status.PUBLISHED
                     : WheelPublicationInfo.Status.ALTERED,
                 inspectedWheel
-                    .filter(_ -> matchesIndex)
+                    .filter(_ -> matchesIndex && wheelToVerify.localSdist().isEmpty())
                     .flatMap(wheel -> fetcher.findPublisher(wheel.name())),
                 uploadTime))
         .withLocalRebuild(

@@ -117,7 +117,7 @@ public record WheelRebuildVerifier(
       Optional<PublishedWheelFile> publishedWheel =
           fetchPublishedWheel(wheelToVerify, files, tempDirectory);
       resultBuilder.inspectedWheel =
-          wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _)
+          wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _, _)
               ? Optional.of(
                   PublishedWheelFile.copyFromCache(
                       cache.putFile(path), name, tempDirectory.resolve("given"), cache))

@@ -12,6 +12,7 @@ import org.asaman.formats.problem.MessageCodec;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.LocalSdist;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
@@ -66,7 +67,9 @@ public record WheelVerificationResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GitRepositoryCheckResultJson> repository,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("earlier-sdist")
-        Optional<String> earlierSdist) {
+        Optional<String> earlierSdist,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("local-sdist")
+        Optional<LocalSdist> localSdist) {
   private static final String EXPLANATION_FIELD = "explanation";
 
   private static final JsonMapper JSON_MAPPER =
@@ -143,7 +146,8 @@ public record WheelVerificationResultJson(
         wheelResult.quickCheck().map(QuickCheckJson::of),
         wheelResult.repositoryCheck().map(GitRepositoryCheckResultJson::of),
         publication.yankReason(),
-        publication.lastVersionWithSdist().map(Version::toString));
+        publication.lastVersionWithSdist().map(Version::toString),
+        publication.localSdist());
   }
 
   public static String serialize(WheelVerificationResult wheelResult) {
@@ -216,7 +220,8 @@ public record WheelVerificationResultJson(
             uploaded,
             yanked,
             earlierSdist.flatMap(Version::tryParse),
-            List.of()),
+            List.of(),
+            localSdist),
         votes,
         listedAt,
         Optional.empty(),

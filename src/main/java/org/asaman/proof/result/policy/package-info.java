@@ -12,8 +12,8 @@
 ///   were made under older rules.
 /// - A skipped wheel gets no verdict. `VerificationScope.SkipReason` lists the reasons, such as a
 ///   marker, or `--since`, which also skips the project's own unchanged wheels.
-/// - In `dist/`, a wheel that is not published yet is compared with the sdist beside it
-///   (`UnpublishedSdistFinder`).
+/// - A local wheel is compared with an sdist that the user names, or with the one beside it if the
+///   index does not have the release (`LocalSdistPair`).
 /// - If the settings of a synced project select a published wheel instead of a build, the quick
 ///   check tolerates its machine code and other compiler output
 ///   (`NativeCodeVerificationExemption`).

@@ -92,7 +92,7 @@ public record WheelRebuildResultCache(
                   + " "
                   + localWheel.digest()
                   + localWheel
-                      .unpublishedSdist()
+                      .sdist()
                       .flatMap(DistributionFile::sha256)
                       .map(sdistSha256 -> " beside " + sdistSha256)
                       .orElse(""));
