@@ -104,6 +104,8 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
 
   /// Adds a local file to the cache, and returns the file's name, URL, hash and size.
   static DistributionFile importLocalFile(Path file, DiskCacheStore store) {
+    // The store would report a missing or unreadable file as a fault of the cache.
+    Digest _ = ExceptionTranslator.read(file, () -> Digest.ofFile(file));
     Digest digest = store.putFile(file);
     store.indexBySha256(digest);
     return DistributionFile.of(
