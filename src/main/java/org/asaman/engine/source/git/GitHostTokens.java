@@ -70,7 +70,7 @@ final class GitHostTokens {
     }
   }
 
-  private static void addGitConfig(Map<String, String> environment, String key, String value) {
+  static void addGitConfig(Map<String, String> environment, String key, String value) {
     String count = environment.getOrDefault("GIT_CONFIG_COUNT", "").strip();
     int nextIndex = count.matches("\\d{1,9}") ? Integer.parseInt(count) : 0;
     environment.put("GIT_CONFIG_KEY_" + nextIndex, key);

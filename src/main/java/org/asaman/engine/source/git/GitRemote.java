@@ -12,9 +12,9 @@ import org.asaman.formats.problem.SentenceFragments;
 
 /// The URL or absolute path of a git repository.
 ///
-/// Git's credential helpers are enabled only for URLs that the user specified. Otherwise a
-/// malicious package could name one of the user's private repositories, and asaman could leak that
-/// code in its output.
+/// Git gets the user's logins only for URLs that the user specified. Otherwise a malicious package
+/// could name one of the user's private repositories, and asaman could leak that code in its
+/// output.
 ///
 /// @param fromUser true if the user specified the URL; false if a package did
 public record GitRemote(String url, boolean fromUser) {

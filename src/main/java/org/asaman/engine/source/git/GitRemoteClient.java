@@ -55,6 +55,7 @@ final class GitRemoteClient {
   private String remoteUrl;
   private List<String> rewriteConfig = List.of();
   private @Nullable String effectiveUrl;
+  private @Nullable Map<String, String> anonymousEnvironment;
   private boolean onGitHub;
   private int redirectCount;
   private boolean tokenForbidden;
@@ -176,8 +177,31 @@ final class GitRemoteClient {
 
   private String applyInsteadOf(String url) {
     return metadataGit
-        .withConfig(remoteConfig(url), metadataGit.environment())
+        .withConfig(remoteConfig(url), remoteEnvironment())
         .run("ls-remote", "--get-url", REMOTE_NAME);
+  }
+
+  /// Returns git's environment, which has the user's logins only if the user named the remote.
+  private Map<String, String> remoteEnvironment() {
+    if (remote.fromUser()) {
+      return metadataGit.environment();
+    }
+    if (anonymousEnvironment == null) {
+      anonymousEnvironment = AnonymousGitEnvironment.create(metadataGit);
+    }
+    return anonymousEnvironment;
+  }
+
+  /// Returns a copy of `git` with the environment for a request about this remote.
+  private GitRunner withRemoteEnvironment(GitRunner git) {
+    if (remote.fromUser() || !isLocal()) {
+      return git.withConfig(List.of(), remoteEnvironment());
+    }
+    // The git that serves a local copy reads settings such as `safe.directory` only from the user's
+    // own config files. No login can be sent, because every other protocol is turned off.
+    Map<String, String> environment = new HashMap<>(git.environment());
+    environment.put("GIT_ALLOW_PROTOCOL", "file");
+    return git.withConfig(List.of(), environment);
   }
 
   private String serverUrl() {
@@ -190,7 +214,7 @@ final class GitRemoteClient {
   /// @throws MachineSetupException if rate limiting persists, or the server rejects the token
   String execute(GitRunner git, String input, String... arguments) {
     sharedState.outages.throwIfUnreachable(effectiveUrl());
-    return executeWithRetries(git, input, arguments);
+    return executeWithRetries(withRemoteEnvironment(git), input, arguments);
   }
 
   private boolean failsFast() {
@@ -602,10 +626,15 @@ final class GitRemoteClient {
     effectiveUrl = null;
   }
 
-  /// Returns a runner for a web page or an API request, which sends no credentials.
+  /// Returns a runner for a web page or an API request, which sends no token and asks no credential
+  /// helper.
   private GitRunner prepareAnonymous(String url) {
     GitRunner git = failsFast() ? metadataGit.withTimeout(GitResponseTimeout.LIMIT) : metadataGit;
-    return prepare(git, url, /* withToken= */ false, /* withCredentialHelpers= */ false);
+    return prepare(
+        withRemoteEnvironment(git),
+        url,
+        /* withToken= */ false,
+        /* withCredentialHelpers= */ false);
   }
 
   /// Waits for the server's rate limiter, and then returns a runner that is configured for a

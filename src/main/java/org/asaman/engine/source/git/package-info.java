@@ -1,7 +1,7 @@
 /// Reads git repositories with the user's git, without running hooks or filters. Remote
 /// repositories are cached as partial clones, whose objects are fetched on demand within size
 /// limits. This package also decides which hosts may be contacted, and when the user's tokens are
-/// sent.
+/// sent. A repository that only a package names is read in an [AnonymousGitEnvironment].
 ///
 /// Start at [GitCloneCache] for remote repositories, and at [LocalGitRevision] for the user's own.
 ///

@@ -52,6 +52,9 @@ public final class FakeGitServer implements AutoCloseable {
   /// The last `Authorization` header received for each request path.
   public final Map<String, String> authorizationByPath = new ConcurrentHashMap<>();
 
+  /// The `Cookie` headers of all requests.
+  final List<String> cookies = new CopyOnWriteArrayList<>();
+
   /// Repositories that respond with 401 to anonymous git requests, and with 404 for their web page.
   public final Set<String> privateRepositories = ConcurrentHashMap.newKeySet();
 
@@ -130,6 +133,7 @@ insteadOf = ssh://
   private void handleRequest(HttpExchange exchange) throws IOException {
     URI url = exchange.getRequestURI();
     requests.add(url.getPath());
+    cookies.addAll(exchange.getRequestHeaders().getOrDefault("Cookie", List.of()));
     int responseStatus =
         statusByPathPrefix.entrySet().stream()
             .filter(entry -> url.getPath().startsWith(entry.getKey()))
@@ -170,6 +174,7 @@ insteadOf = ssh://
       } else if (isWebPage) {
         send(exchange, isPublic ? 200 : 404, "text/html", "<html>\n\t<p>tags</p>\n</html>\n");
       } else if (authorization == null && privateRepositories.contains(repository)) {
+        exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=\"git\"");
         exchange.sendResponseHeaders(401, -1);
       } else {
         runHttpBackend(exchange, url);

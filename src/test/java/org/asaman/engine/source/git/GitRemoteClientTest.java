@@ -240,6 +240,74 @@ class GitRemoteClientTest {
     }
   }
 
+  /// Creates a clone cache for a user whose `~/.gitconfig` has `config`. In it, `SERVER/` stands
+  /// for the test server's address. The certificate is named by a path in the home directory.
+  private GitCloneCache createCacheWithHome(String config) throws IOException {
+    Files.copy(tls.certificateFile(), folder.resolve("ca.pem"));
+    Files.writeString(
+        folder.resolve(".gitconfig"),
+        "[include]\npath = ~/gitconfig\n[http]\nsslCAInfo = ~/ca.pem\n"
+            + config.replace("SERVER/", server.hostAndPort() + "/"));
+    Map<String, String> environment = new HashMap<>(server.createEnvironment(""));
+    environment.remove("GIT_CONFIG_GLOBAL");
+    environment.put("HOME", folder.toString());
+    return new GitCloneCache(store, environment, new GitHostAllowlist(List.of()), retryPolicy);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "[http \"https://SERVER/o/secret\"]\nextraHeader = Authorization: Basic bWU6cHc=",
+        "[credential]\nhelper = \"!echo username=me; echo password=pw; :\"",
+        "[url \"https://me:pw@SERVER/o/\"]\ninsteadOf = https://github.com/o/",
+        "[url \"ssh://127.0.0.1/\"]\ninsteadOf = https://github.com/o/\n[ssh]\nvariant = simple\n"
+            + "[core]\nsshCommand = \"git upload-pack ~/o/secret; :\""
+      })
+  void usesLoginsOnlyForRepositoryThatUserNames(String config) throws Exception {
+    server.commit("o/secret", Map.of("a", "secret"));
+    server.privateRepositories.add("/o/secret");
+    if (config.isEmpty()) {
+      Files.writeString(folder.resolve(".netrc"), "machine 127.0.0.1 login me password pw\n");
+    }
+    GitCloneCache cache = createCacheWithHome(config);
+    assertThatThrownBy(() -> fetchTestFile(cache, fromPackage("secret")))
+        .hasMessageContaining("does not exist, or needs a login");
+    assertThat(fetchTestFile(cache, fromPackage("demo"))).isEqualTo("public");
+    assertThat(server.authorizationByPath).isEmpty();
+    try (CachedGitClone clone = cache.open(fromUser("secret"))) {
+      assertThat(clone.refs().mainBranches()).isNotEmpty();
+    }
+  }
+
+  @Test
+  void usesCookiesAndClientCertificateOnlyForRepositoryThatUserNames() throws Exception {
+    Files.writeString(folder.resolve("cookies"), "127.0.0.1\tFALSE\t/\tTRUE\t0\tid\tme\n");
+    server.commit("o/other", Map.of("a", "other"));
+    // Git fails if it tries to load the missing certificate.
+    GitCloneCache cache =
+        createCacheWithHome(
+            "cookieFile = ~/cookies\n[http \"https://SERVER/o/other\"]\nsslCert = ~/missing.pem");
+    assertThat(fetchTestFile(cache, fromPackage("other"))).isEqualTo("other");
+    assertThat(server.cookies).isEmpty();
+    assertThat(fetchTestFile(cache, fromUser("demo"))).isEqualTo("public");
+    assertThat(server.cookies).containsOnly("id=me");
+    assertThatThrownBy(() -> fetchTestFile(cache, fromUser("other")))
+        .isInstanceOf(AsamanException.class);
+  }
+
+  @Test
+  void keepsProxyForRepositoryThatPackageNames() throws Exception {
+    try (FakeGitServer proxy = new FakeGitServer(folder)) {
+      GitCloneCache cache =
+          createCacheWithHome(
+              "proxy = %s\n[url \"http://SERVER/o/\"]\ninsteadOf = https://github.com/o/"
+                  .formatted(proxy.url()));
+      assertThat(fetchTestFile(cache, fromPackage("demo"))).isEqualTo("public");
+      assertThat(proxy.requests).isNotEmpty();
+    }
+  }
+
   @Test
   void sendsNoTokenToPrivateSubmodule() throws Exception {
     Map<String, String> pinnedCommits = new HashMap<>();
