@@ -87,7 +87,7 @@ public final class VerifyCommandArgumentParser {
       targets.pipedFiles.add(PipedInputBuffer.capture(path, stdin));
       targets.dependencyFiles.add(targets.pipedFiles.getLast());
     } else if (Files.isRegularFile(path)) {
-      targets.dependencyFiles.add(ProjectDependencyFiles.resolveDependencyFile(path));
+      targets.dependencyFiles.add(UnixFileOwnership.resolveDependencyFile(path));
     } else {
       addRelease(argument);
     }
@@ -141,9 +141,11 @@ public final class VerifyCommandArgumentParser {
   ///
   /// If the project has one main file, such as `uv.lock`, and syncs it, returns only that file.
   private static List<Path> findProjectFiles(Path directory) {
-    List<Path> files = DependencyFileFinder.find(directory);
+    List<Path> files =
+        UnixFileOwnership.requireAllTrusted(DependencyFileFinder.find(directory), directory);
     List<Path> realFiles = files.stream().map(PathCanonicalizer::of).toList();
-    List<Path> syncedFiles = findSyncedFiles(directory);
+    List<Path> syncedFiles =
+        UnixFileOwnership.requireAllTrusted(findSyncedFiles(directory), directory);
     List<Path> others =
         syncedFiles.stream()
             .filter(file -> !realFiles.contains(PathCanonicalizer.of(file)))

@@ -66,6 +66,7 @@ public final class ProjectFinder {
       }
       List<ProjectLayout> known = in(folder);
       if (known.size() == 1) {
+        UnixFileOwnership.requireTrusted(known.getFirst().input(), start);
         return known.getFirst();
       }
       List<Path> usual = usualFiles(folder);
@@ -178,10 +179,18 @@ public final class ProjectFinder {
     Path folder = Path.of("");
     List<ProjectLayout> synced = withTables(folder);
     if (synced.size() == 1) {
-      return Optional.of(synced.getFirst().input());
+      return requireTrusted(Optional.of(synced.getFirst().input()), folder);
     }
     List<Path> usual = DependencyFileFinder.findPreferred(folder);
-    return usual.size() <= 1 ? usual.stream().findFirst() : onlyInput(folder);
+    return usual.size() <= 1
+        ? requireTrusted(usual.stream().findFirst(), folder)
+        : onlyInput(folder);
+  }
+
+  /// Returns the lock in the current folder that counts only if there is no [#defaultInput].
+  public static Optional<Path> lowPriorityLock() {
+    Path folder = Path.of("");
+    return requireTrusted(DependencyFileFinder.findLowPriorityLock(folder), folder);
   }
 
   /// Returns the one file that was synced or locked in a folder, or else its one dependency file.
@@ -189,8 +198,16 @@ public final class ProjectFinder {
   /// @throws AsamanException if several files are equally likely
   public static Optional<Path> onlyInput(Path folder) {
     List<ProjectLayout> known = in(folder);
-    return known.size() == 1
-        ? Optional.of(known.getFirst().input())
-        : choose(DependencyFileFinder.find(folder), known);
+    return requireTrusted(
+        known.size() == 1
+            ? Optional.of(known.getFirst().input())
+            : choose(DependencyFileFinder.find(folder), known),
+        folder);
+  }
+
+  /// Returns `found`, but throws if another user may have planted that file in `folder`.
+  private static Optional<Path> requireTrusted(Optional<Path> found, Path folder) {
+    found.ifPresent(file -> UnixFileOwnership.requireTrusted(file, folder));
+    return found;
   }
 }

@@ -189,7 +189,7 @@ public final class BuildInputOptions {
       addTarget(
           defaultFile
               .or(() -> currentProject)
-              .or(() -> DependencyFileFinder.findLowPriorityLock(directory))
+              .or(ProjectFinder::lowPriorityLock)
               .orElseThrow(() -> createNoTargetError(directory)));
     }
     if (findArgumentRequiringLock().isEmpty()) {

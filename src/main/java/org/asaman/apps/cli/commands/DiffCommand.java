@@ -111,7 +111,7 @@ public final class DiffCommand extends AbstractCliCommand {
   private List<Path> findDependencyFiles() {
     return requirementsFiles.isEmpty()
         ? VerifyCommandArgumentParser.findDependencyFiles(Path.of(""))
-        : requirementsFiles.stream().map(ProjectDependencyFiles::resolveDependencyFile).toList();
+        : requirementsFiles.stream().map(UnixFileOwnership::resolveDependencyFile).toList();
   }
 
   /// Returns true if the argument looks like `demo==1.0` and is not the path of an existing file.

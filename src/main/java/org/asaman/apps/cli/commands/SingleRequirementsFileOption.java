@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -74,8 +73,7 @@ final class SingleRequirementsFileOption {
 
   /// Finds the requirements or lock file in the current directory.
   private static Optional<Path> findDefaultFile() {
-    return ProjectFinder.defaultInput()
-        .or(() -> DependencyFileFinder.findLowPriorityLock(Path.of("")));
+    return ProjectFinder.defaultInput().or(ProjectFinder::lowPriorityLock);
   }
 
   /// Locates the project named on the command line, or the project in the current directory by

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
 import java.util.Objects;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.ConfigReader;
@@ -15,6 +16,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.jspecify.annotations.Nullable;
 
 /// Checks file owners and write permissions, to guard against other users of a shared machine. On a
@@ -90,6 +92,23 @@ public final class UnixFileOwnership {
     }
   }
 
+  /// Like [ProjectDependencyFiles#resolveDependencyFile], but throws if another user may have
+  /// planted a script's lock.
+  public static Path resolveDependencyFile(Path userPath) {
+    Path file = ProjectDependencyFiles.resolveDependencyFile(userPath);
+    if (!file.equals(userPath)) {
+      requireTrusted(file, userPath);
+    }
+    return file;
+  }
+
+  /// Returns the lock or requirements files that asaman found in `folder`. Throws if another user
+  /// may have planted one of them.
+  public static List<Path> requireAllTrusted(List<Path> files, Path folder) {
+    files.forEach(file -> requireTrusted(file, folder));
+    return files;
+  }
+
   private static void requireTrustedOwner(Path file, Path path, Path userPath) throws IOException {
     if (!hasTrustedOwner(path) && !owner(path).equals(owner(userPath))) {
       String subject =
@@ -99,7 +118,10 @@ public final class UnixFileOwnership {
           UNTRUSTED_FILE
               .withCause(
                   "%s belongs to %s, not to you or the owner of %s"
-                      .formatted(subject, owner(path).getName(), userPath))
+                      .formatted(
+                          subject,
+                          owner(path).getName(),
+                          userPath.toString().isEmpty() ? "this directory" : userPath))
               .withHints(Hint.of("if you trust the file, copy it into a directory that you own")));
     }
   }

@@ -65,7 +65,7 @@ public final class ExpectedBuildInputsFinder {
                 Path.of(""), environment, pythons.getFirst().markers()));
     List<Path> files =
         request.requirements().isEmpty()
-            ? findInputFiles(findProjectFolder())
+            ? UnixFileOwnership.requireAllTrusted(findInputFiles(findProjectFolder()), Path.of(""))
             : request.requirements();
     for (Path file : files) {
       List<BuildLock> targets =

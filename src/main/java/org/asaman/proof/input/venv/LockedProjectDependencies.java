@@ -51,7 +51,7 @@ public record LockedProjectDependencies(
             .filter(file -> !DependencyFileReader.isWrittenByAsaman(file))
             .toList();
     List<RequirementLine> requirements =
-        lockFiles.stream()
+        UnixFileOwnership.requireAllTrusted(lockFiles, projectDirectory).stream()
             .flatMap(file -> DependencyFileReader.readAllEntries(file).stream())
             .toList();
     boolean hasLockedRequirements =
