@@ -32,7 +32,10 @@ record LockedPackageSelector(
     String text =
         PipedInputBuffer.capturedText(file)
             .orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES));
-    return TomlTableReader.parse(file.toString(), text);
+    // These keys may repeat an index from the user's own settings. asaman finds a package's files
+    // on the configured indexes, and not at the locked locations.
+    return TomlTableReader.parse(file.toString(), text)
+        .rejectNetworkShares("registry", "index", "sdist", "wheels", "files", "options");
   }
 
   /// Returns the requirements for the selected groups and extras.

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.ShellTokenizer;
@@ -344,6 +345,7 @@ public final class PipCompileCommand {
     List<Path> inputs =
         arguments.stream()
             .filter(argument -> argument.matches("[^-].*\\.(in|txt|toml|py|cfg)"))
+            .filter(argument -> NetworkShares.find(argument).isEmpty())
             .flatMap(argument -> PortablePath.parse(argument).stream())
             .toList();
     return Stream.iterate(absolute.getParent(), Objects::nonNull, Path::getParent)

@@ -22,6 +22,7 @@ import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -259,7 +260,8 @@ final class PipfileLock implements ParsedLockFile {
     }
     boolean editable = entry.fields().path("editable").booleanValue(false);
     String key = sourceKey.get();
-    Optional<String> location = entry.text(key);
+    Optional<String> location =
+        entry.text(key).map(text -> NetworkShares.requireAllowed(text, file));
     Optional<String> projectPath =
         location
             .filter(_ -> key.equals("file") || key.equals("path"))

@@ -14,6 +14,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.ProjectSubdirectory;
 import org.asaman.formats.requirements.RequirementLine;
@@ -162,7 +163,9 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                 Optional.of(name),
                 version,
                 new TreeSet<>(),
-                archive.parseRequired("path", text -> folder.resolve(text).normalize()),
+                archive.parseRequired(
+                    "path",
+                    text -> folder.resolve(NetworkShares.requireAllowed(text, folder)).normalize()),
                 subdirectory,
                 marker)
             : new RequirementTarget.Url(

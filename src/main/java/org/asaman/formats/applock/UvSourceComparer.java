@@ -162,7 +162,8 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
 
   /// Resolves a path against the directory of the file that has it.
   private static Path resolve(TomlTableReader source, String key) {
-    return PathCanonicalizer.of(source.parseRequired(key, Path.of(source.file())::resolveSibling));
+    return PathCanonicalizer.of(
+        source.rejectNetworkShares().parseRequired(key, Path.of(source.file())::resolveSibling));
   }
 
   /// Removes the differences in spelling that uv ignores or rewrites.

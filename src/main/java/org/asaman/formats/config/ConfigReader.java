@@ -179,7 +179,7 @@ public record ConfigReader(Path folder) {
   }
 
   private ProjectConfig read(TomlTableReader table, String allowedKeys) {
-    table.rejectUnknownKeys(allowedKeys);
+    table.rejectNetworkShares("environment", "config-settings").rejectUnknownKeys(allowedKeys);
     TomlTableReader packages = table.tableOrEmpty("packages");
     TomlTableReader sync = table.tableOrEmpty("sync");
     return new ProjectConfig(

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.LocalProjectFolder;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -109,7 +110,10 @@ public final class FirstPartyProjectDetector {
                       return sources.keys().stream()
                           .filter(sources::isTable)
                           .flatMap(name -> sources.table(name).optionalString("path").stream())
-                          .filter(path -> PathCanonicalizer.of(root.resolve(path)).equals(folder))
+                          .filter(path ->
+                              PathCanonicalizer.of(
+                                      root.resolve(NetworkShares.requireAllowed(path, root)))
+                                  .equals(folder))
                           .findFirst();
                     })
                 .isPresent());

@@ -1,6 +1,7 @@
 package org.asaman.formats.project;
 
 import java.nio.file.Path;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -17,7 +18,7 @@ public final class VenvRedirect {
     String line = ProjectDependencyFiles.readPrefix(path, 4096).replaceFirst("\r?\n\\z", "");
     // Looking up a network path would make Windows log in to that host.
     return PortablePath.parse(line)
-        .filter(target -> !target.toString().startsWith("\\\\"))
+        .filter(target -> NetworkShares.find(target.toString()).isEmpty())
         .map(target -> PathCanonicalizer.of(path).resolveSibling(target))
         .filter(target -> FileAccessTracker.isRegularFile(target.resolve("pyvenv.cfg")))
         .map(PathCanonicalizer::of)

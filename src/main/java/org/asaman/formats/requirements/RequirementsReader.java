@@ -35,6 +35,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// - VCS URLs, except Git URLs with a full commit hash.
 /// - Archive URLs with `#subdirectory=`.
 /// - `-r` or `-c` with an HTTP URL, whose content can change.
+/// - Network shares, as [NetworkShares] decides.
 /// - Hashes of the wrong length, and weak URL hashes such as `#md5=`.
 /// - Files that are not UTF-8 and declare no encoding. pip would decode them using the locale.
 /// - Constraints with extras or a URL.
@@ -223,6 +224,10 @@ public record RequirementsReader(
               .substring(optionsStart)
               .split(" ; ", line.expandedText().matches("(-e|--editable).*") ? 2 : 1);
       List<PipOption.Occurrence> options = PipOption.parse(ShellTokenizer.split(parts[0]));
+      String _ = NetworkShares.requireAllowed(requirement, file);
+      for (PipOption.Occurrence occurrence : options) {
+        String _ = NetworkShares.requireAllowed(occurrence.value(), file);
+      }
       Optional<String> editableTarget =
           options.stream()
               .filter(occurrence -> occurrence.option() == PipOption.EDITABLE)

@@ -72,7 +72,10 @@ public record UrlOrPathRequirement(
       } else if (URL_PATTERN.matcher(location).matches()) {
         return Optional.empty();
       }
-      return Optional.of(workingFolder.resolve(path).toAbsolutePath());
+      return Optional.of(
+          workingFolder
+              .resolve(NetworkShares.requireAllowed(path, workingFolder))
+              .toAbsolutePath());
     } catch (InvalidPathException _) {
       return Optional.empty();
     }

@@ -3,4 +3,5 @@
 /// that is ambiguous or cannot be built reproducibly.
 ///
 /// Start at [RequirementsReader] for files, or at [Requirement] and [Version] for single values.
+/// [NetworkShares] keeps the paths in all of a project's files away from other machines.
 package org.asaman.formats.requirements;

@@ -35,6 +35,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.text.TextDecoder;
 import org.tomlj.Toml;
@@ -351,6 +352,30 @@ public final class TomlTableReader {
       case TomlTable subtable -> flatten(subtable);
       case TomlArray array -> array.toList().stream().map(TomlTableReader::flattenValue).toList();
       default -> value;
+    };
+  }
+
+  /// Returns this table of a project's file. Throws if a string in it, at any depth, names a share
+  /// that [NetworkShares] refuses.
+  ///
+  /// @param skippedKeys the keys whose values asaman never opens
+  public TomlTableReader rejectNetworkShares(String... skippedKeys) {
+    Path path = Path.of(file);
+    for (String text : stringsIn(table, Set.of(skippedKeys)).toList()) {
+      String _ = NetworkShares.requireAllowed(text, path);
+    }
+    return this;
+  }
+
+  private static Stream<String> stringsIn(Object value, Set<String> skippedKeys) {
+    return switch (value) {
+      case String text -> Stream.of(text);
+      case TomlArray array -> array.toList().stream().flatMap(item -> stringsIn(item, skippedKeys));
+      case TomlTable subtable ->
+          subtable.entrySet().stream()
+              .filter(entry -> !skippedKeys.contains(entry.getKey()))
+              .flatMap(entry -> stringsIn(entry.getValue(), skippedKeys));
+      default -> Stream.empty();
     };
   }
 

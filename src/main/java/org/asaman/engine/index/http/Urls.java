@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
 
@@ -89,13 +90,20 @@ public final class Urls {
   public static Optional<URI> resolveLink(URI page, String href) {
     try {
       URI url = page.resolve(parse(href));
-      boolean isLocalLink = isFile(url) && isFile(page) && url.getRawPath() != null;
+      boolean isLocalLink =
+          isFile(url) && isFile(page) && url.getRawPath() != null && staysOnShare(page, url);
       return (isValidHttpUrl(url) && isLinkAllowed(page, url)) || isLocalLink
           ? Optional.of(url)
           : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  /// Returns false if a local page links to a network share other than its own.
+  private static boolean staysOnShare(URI page, URI link) {
+    Optional<String> share = NetworkShares.find("file://" + link.getRawPath());
+    return share.isEmpty() || share.equals(NetworkShares.find("file://" + page.getRawPath()));
   }
 
   /// Returns true if `source` may link or redirect to `target`. Only a local source may point to

@@ -49,7 +49,8 @@ public record PackageManagerConfigReader(
     return readTomlIfExists(project.resolve("pyproject.toml"))
         .orElseGet(() -> TomlTableReader.parse("", ""))
         .tableOrEmpty("tool")
-        .tableOrEmpty(name);
+        .tableOrEmpty(name)
+        .rejectNetworkShares();
   }
 
   /// Returns a dependency's TOML value as a list of tables. The value may be one table or an array

@@ -40,6 +40,7 @@ import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -510,7 +511,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         name,
         table.has("url")
             ? table.httpUrl("url")
-            : table.parseRequired("path", text -> folder.resolve(text).normalize().toUri()),
+            : table.parseRequired(
+                "path",
+                text ->
+                    folder.resolve(NetworkShares.requireAllowed(text, folder)).normalize().toUri()),
         hashes,
         table.optionalInstant("upload-time"),
         size);

@@ -15,6 +15,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the index and build settings of PDM.
@@ -98,12 +99,21 @@ final class PdmSettingsAdapter implements PackageManagerSettingsAdapter {
                             .environmentVariable("PDM_PYPI_" + key)
                             .or(() -> PackageManagerConfigReader.firstString(configTables, key))
                         : Optional.empty());
+    boolean isUrlFromProject =
+        Stream.concat(tables.stream(), configTables.stream().filter(_ -> isDefault))
+            .filter(table ->
+                Stream.of("pyproject.toml", "pdm.toml")
+                    .map(settings.folder()::resolve)
+                    .anyMatch(Path.of(table.file())::equals))
+            .anyMatch(table -> table.optionalString("url").equals(lookup.apply("url")));
     Optional<IndexUrl> index =
         lookup
             .apply("url")
             .map(url ->
                 settings.expandVariables(
                     url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
+            .map(url ->
+                isUrlFromProject ? NetworkShares.requireAllowed(url, settings.folder()) : url)
             .map(url ->
                 PackageManagerConfigReader.parseIndexUrl(
                         url,

@@ -10,6 +10,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -41,7 +42,9 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
     List<ConfiguredPackageIndex> sources = new ArrayList<>();
     for (TomlTableReader entry : file.tables("source")) {
       String name = entry.optionalString("name").orElse("");
-      String text = settings.expandVariables(entry.string("url"));
+      String text =
+          NetworkShares.requireAllowed(
+              settings.expandVariables(entry.string("url")), settings.folder().resolve("Pipfile"));
       IndexUrl url = PackageManagerConfigReader.parseIndexUrl(text, settings.folder(), file.file());
       Optional<IndexUrl> index =
           url.equalsIgnoringCredentials(publicIndex.get()) ? mirror(settings) : Optional.of(url);

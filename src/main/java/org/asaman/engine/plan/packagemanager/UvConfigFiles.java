@@ -71,6 +71,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
 
   private static TomlTableReader readFromFolder(Path folder) {
     return PackageManagerConfigReader.readTomlIfExists(folder.resolve("uv.toml"))
+        .map(table -> table.rejectNetworkShares())
         .orElseGet(() -> PackageManagerConfigReader.readToolTable(folder, "uv"));
   }
 
