@@ -29,6 +29,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors.
@@ -112,8 +113,10 @@ public final class IndexHttpClient {
     this.connections = new Lazy<>(() -> new HttpConnectionPool(configuration, environment));
   }
 
-  /// Fetches a URL with the credentials that the user has configured for it.
-  public <T> T get(URI url, Request<T> request) {
+  /// Fetches a URL with the credentials that the user has configured for it. The URL may come from
+  /// a build lock, and have variables.
+  public <T> T get(URI storedUrl, Request<T> request) {
+    URI url = UrlVariables.expand(storedUrl).orElse(storedUrl);
     return getWithRetries(url, request, requestUrl -> credentials.authorization(requestUrl, url));
   }
 

@@ -21,6 +21,7 @@ import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -262,7 +263,8 @@ public final class LockedDistributionVerifier {
   /// This is the fallback check for a pinned version that the index does not list. The version may
   /// have been deleted from the index, or an attacker may have added it to the build lock.
   private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
-    URI url = PackageIndexClient.urlForLock(pin.url().orElseThrow());
+    URI lockedUrl = PackageIndexClient.urlForLock(pin.url().orElseThrow());
+    URI url = UrlVariables.expand(lockedUrl).orElse(lockedUrl);
     boolean hasSameOrigin =
         indexFiles.stream().anyMatch(file -> origin(file.url()).equals(origin(url)));
     if (pin.pinFile().strict()

@@ -37,6 +37,7 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -464,8 +465,14 @@ public final class PackageIndexClient {
   /// Downloads a file that a lock file pins by URL and hash. If the URL fails, looks for the same
   /// file in `--find-links` and on the index. All pinned hashes must match.
   public Digest downloadPinned(ProjectName project, DistributionFile file, DiskCacheStore store) {
+    // A variable in the URL is unknown if the project takes its index from elsewhere on this
+    // machine.
+    URI url =
+        UrlVariables.expand(file.url())
+            .or(() -> locateFile(project, file).map(DistributionFile::url))
+            .orElse(file.url());
     try {
-      return download(file, file.hashes(), store);
+      return download(file.withUrl(url), file.hashes(), store);
     } catch (AsamanException e) {
       if (isOffline()) {
         throw e;
@@ -650,10 +657,10 @@ public final class PackageIndexClient {
             });
   }
 
-  /// Returns the URL without credentials and query, so that it is safe to publish. Returns empty
-  /// for a local file.
+  /// Returns the URL as [#urlForLock] does, so that it is safe to publish. Returns empty for a
+  /// local file.
   public static Optional<URI> publicUrl(URI url) {
-    return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.redact(url)));
+    return Urls.isFile(url) ? Optional.empty() : Optional.of(urlForLock(url));
   }
 
   /// Returns `url` if it is an HTTPS URL of a remote host, and a placeholder URL otherwise. This
@@ -666,9 +673,11 @@ public final class PackageIndexClient {
   }
 
   /// Returns a URL that is safe to write to a lock file, with any credentials and query string
-  /// removed.
+  /// removed, and with each `${VARIABLE}` as the user wrote it.
   public static URI urlForLock(URI url) {
-    return Urls.isFile(url) ? Urls.toPath(url).toUri() : URI.create(Urls.redact(url));
+    return Urls.isFile(url)
+        ? Urls.toPath(url).toUri()
+        : UrlVariables.parse(UrlVariables.conceal(Urls.redact(url)));
   }
 
   /// Returns true if `url` is one of the indexes configured for a project. `url` must not contain

@@ -464,7 +464,8 @@ public record BuildLockStalenessReport(
                   ? "a patch has CRLF line ends, which `*.patch -text` in .gitattributes prevents"
                   : LockedSettingsTamperCheck.describeChanges(entry.settings(), currentSettings)));
     }
-    InstallerBuildSettings installerSettings = input.installer().forPackage(release.name());
+    InstallerBuildSettings installerSettings =
+        input.installer().forLockedPackage(release.name(), entry.installer());
     if (request.packages().isSynced()) {
       compareInstallerSettings(
           entry, entry.installer().withoutExcludeNewer(), installerSettings.withoutExcludeNewer());

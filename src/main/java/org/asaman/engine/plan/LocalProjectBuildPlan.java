@@ -53,8 +53,9 @@ public record LocalProjectBuildPlan(
   }
 
   public InstallerBuildSettings currentInstallerSettings() {
-    return installer.forPackage(
-        FirstPartyProjectDetector.readName(folder)
-            .orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
+    return installer.forLockedPackage(
+        FirstPartyProjectDetector.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()),
+        lock.map(buildLock -> buildLock.projectEntry().installer())
+            .orElse(InstallerBuildSettings.NONE));
   }
 }

@@ -29,9 +29,10 @@ public record Message(
   private static final int MAX_LISTED_ITEMS = 20;
 
   public Message {
-    causes = List.copyOf(causes);
-    output = List.copyOf(output);
-    details = List.copyOf(details);
+    summary = UrlVariables.conceal(summary);
+    causes = causes.stream().map(UrlVariables::conceal).toList();
+    output = output.stream().map(UrlVariables::conceal).toList();
+    details = details.stream().map(UrlVariables::conceal).toList();
     hints = hints.stream().distinct().toList();
   }
 

@@ -21,9 +21,11 @@ public final class SecretRedactor {
 
   private SecretRedactor() {}
 
-  /// Replaces the credentials in each URL with `LOGIN`, and each query string with `TOKEN`.
+  /// Replaces the credentials in each URL with `LOGIN`, and each query string with `TOKEN`. Also
+  /// puts back the variables that the user wrote.
   public static String redact(String text) {
-    String unambiguousText = AMBIGUOUS_URL_PATTERN.matcher(text).replaceAll("$1LOGIN");
+    String unambiguousText =
+        AMBIGUOUS_URL_PATTERN.matcher(UrlVariables.conceal(text)).replaceAll("$1LOGIN");
     return QUERY_PATTERN
         .matcher(CREDENTIALS_PATTERN.matcher(unambiguousText).replaceAll("$1LOGIN@"))
         .replaceAll("$1TOKEN");

@@ -3,9 +3,11 @@ package org.asaman.formats.requirements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.UrlVariables;
 
 /// A line of a requirements file, with continuation lines joined and comments removed.
 ///
@@ -54,12 +56,16 @@ record LogicalRequirementsLine(int number, String rawText, String expandedText) 
                 ? COMMENT_PATTERN.matcher(joinedLine).replaceFirst("")
                 : joinedLine);
     if (!rawText.isEmpty()) {
-      String expandedText =
-          rawText.contains("${")
-              ? VARIABLE_PATTERN
-                  .matcher(rawText)
-                  .replaceAll(variable -> expandVariable(variable, environment))
-              : rawText;
+      String expandedText = rawText;
+      if (rawText.contains("${")) {
+        UnaryOperator<String> expander =
+            text ->
+                VARIABLE_PATTERN
+                    .matcher(text)
+                    .replaceAll(variable -> expandVariable(variable, environment));
+        UrlVariables.remember(rawText, expander);
+        expandedText = expander.apply(rawText);
+      }
       lines.add(new LogicalRequirementsLine(number, rawText, expandedText));
     }
   }

@@ -222,7 +222,10 @@ public record PlannedWheel(
             LockedSettingsTamperCheck.findMismatch(
                     lockFile(false),
                     entry,
-                    target.input().installer().forPackage(entry.release().name()))
+                    target
+                        .input()
+                        .installer()
+                        .forLockedPackage(entry.release().name(), entry.installer()))
                 .isEmpty());
   }
 

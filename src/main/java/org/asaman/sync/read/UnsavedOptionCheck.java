@@ -71,7 +71,7 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
     }
   }
 
-  /// Warns about build settings from outside the project, such as `PIP_CONFIG_SETTINGS`. It finds
+  /// Warns if a variable such as `UV_NO_CONFIG` turns off build settings of the project. It finds
   /// them by reading the settings twice: with and without the environment variables.
   private void checkBuildSettings() {
     Set<String> here = readBuildSettings(project.files().environment());
@@ -80,11 +80,10 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
       listener.warn(
           Message.of("`asaman verify wheels` will fail on machines without your pip or uv settings")
               .withCause(
-                  "your variables or user configuration change the builds: "
+                  "your environment variables change the builds: "
                       + LockedSettingsTamperCheck.describeChanges(
                           List.copyOf(elsewhere), List.copyOf(here)))
-              .withHints(
-                  Hint.of("move these settings into the project's files, or sync without them")));
+              .withHints(Hint.of("unset `UV_NO_CONFIG` and `UV_CONFIG_FILE`, and sync again")));
     }
   }
 

@@ -19,6 +19,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.jline.terminal.impl.ffm.FfmTerminalProvider;
 import org.jline.terminal.spi.SystemStream;
@@ -79,10 +80,10 @@ public final class Console {
   }
 
   /// Escapes control characters and CI log commands, so that untrusted text cannot control a
-  /// terminal or a CI job.
+  /// terminal or a CI job. Also hides the values of variables in URLs.
   static String sanitize(String line) {
     return CI_LOG_COMMAND
-        .matcher(DisplayTextSanitizer.escape(line))
+        .matcher(DisplayTextSanitizer.escape(UrlVariables.conceal(line)))
         .replaceAll(match -> match.group(1) == null ? "\\\\u0023" : match.group(1) + "\\\\u003a");
   }
 

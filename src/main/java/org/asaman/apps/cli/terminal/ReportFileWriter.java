@@ -11,6 +11,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.UrlVariables;
 import picocli.CommandLine.Option;
 
 /// Declares the `--json` and `--html` options, and writes the report files that they request.
@@ -38,18 +39,20 @@ public final class ReportFileWriter {
   public void writeReports(
       Console console, Supplier<String> reportJson, Supplier<String> pageJson) {
     jsonFile.ifPresent(file -> writeJson(console, file, reportJson.get()));
-    htmlFile.ifPresent(
-        file -> writeFile(file, HtmlReportFormatter.render(pageJson.get()), "--html"));
+    htmlFile.ifPresent(file ->
+        writeFile(
+            file, HtmlReportFormatter.render(UrlVariables.conceal(pageJson.get())), "--html"));
   }
 
   /// Writes `text` to `file` atomically.
   ///
   /// @param optionName the option that named the file, such as `--html`, for the error hint
   public static void writeFile(Path file, String text, String optionName) {
+    byte[] content = UrlVariables.conceal(text).getBytes(StandardCharsets.UTF_8);
     ExceptionTranslator.write(
         file,
         Hint.of("pass a writable path to `" + optionName + "`"),
-        () -> AtomicFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
+        () -> AtomicFile.write(file, out -> out.write(content)));
   }
 
   public boolean writesJsonToStdout() {

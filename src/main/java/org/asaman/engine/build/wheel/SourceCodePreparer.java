@@ -187,7 +187,7 @@ public record SourceCodePreparer(
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
         yield applyLockEntry(
             pins,
-            plan.installer().forPackage(source.name()),
+            plan.installer().forLockedPackage(source.name(), pins.entry().installer()),
             requireListedOnIndex(pins.pinFile(), plan.sdistRequest(), source));
       }
     };

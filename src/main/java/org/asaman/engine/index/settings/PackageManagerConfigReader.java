@@ -16,6 +16,7 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SecretEnvironmentVariableFilter;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -134,6 +135,11 @@ public record PackageManagerConfigReader(
   /// Expands the environment variables `$NAME` and `${NAME}` in a URL. A value that lands in the
   /// URL's user name or password is percent-encoded.
   public String expandVariables(String url) {
+    UrlVariables.remember(url.replaceAll("\\$(\\w+)", "\\${$1}"), this::substituteVariables);
+    return substituteVariables(url);
+  }
+
+  private String substituteVariables(String url) {
     return VARIABLE_PATTERN
         .matcher(url)
         .replaceAll(match -> {

@@ -71,6 +71,16 @@ public final class PipConfigReader {
     return firstValue(name, ENVIRONMENT_SECTION, "install", "global");
   }
 
+  /// Returns a setting's value in its `PIP_*` environment variable.
+  public Optional<String> variableValue(String name) {
+    return firstValue(name, ENVIRONMENT_SECTION);
+  }
+
+  /// Returns the value that pip's configuration files give a setting of `pip install`.
+  public Optional<String> fileValue(String name) {
+    return firstValue(name, "install", "global");
+  }
+
   private Optional<String> firstValue(String name, String... sections) {
     return Stream.of(sections)
         .map(section -> values.getOrDefault(new Key(section, name), "").strip())

@@ -128,7 +128,11 @@ public record BuildLockDiff(
         changes.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
       }
       changes.addAll(diffValues(Kind.TOOL, toolVersions(oldEntry), toolVersions(entry)));
-      changes.addAll(diffValues(Kind.SETTING, settings(oldEntry), settings(entry)));
+      for (Pin pin : diffValues(Kind.SETTING, settings(oldEntry), settings(entry))) {
+        String name =
+            pin.after().isEmpty() ? LockedSettingsTamperCheck.hideValue(pin.name()) : pin.name();
+        changes.add(new Pin(Kind.SETTING, name, pin.before(), pin.after()));
+      }
       for (Pin pin : changes) {
         AffectedPackages affectedPackages =
             changedPins.computeIfAbsent(

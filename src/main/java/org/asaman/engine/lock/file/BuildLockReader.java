@@ -1,5 +1,6 @@
 package org.asaman.engine.lock.file;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
@@ -509,10 +511,17 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return new DistributionFile(
         name,
         table.has("url")
-            ? table.httpUrl("url")
+            ? readUrl(table)
             : table.parseRequired("path", text -> folder.resolve(text).normalize().toUri()),
         hashes,
         table.optionalInstant("upload-time"),
         size);
+  }
+
+  /// Reads a file's URL, in which a variable can stand for any part, even for the scheme and host.
+  private static URI readUrl(TomlTableReader table) {
+    return table.string("url").matches("(?i)(https?://.*)?\\$\\{\\w+}.*")
+        ? table.parseRequired("url", UrlVariables::parse)
+        : table.httpUrl("url");
   }
 }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlValueFormatter;
@@ -219,7 +220,7 @@ public final class BuildLockWriter {
           folder.map(base -> PortablePath.relativize(base, Path.of(url))).orElseGet(file::filename);
       fields.put("path", TomlValueFormatter.string(path));
     } else {
-      fields.put("url", TomlValueFormatter.string(url));
+      fields.put("url", TomlValueFormatter.string(UrlVariables.format(url)));
     }
     file.size().ifPresent(size -> fields.put("size", Long.toString(size)));
     fields.put("hashes", TomlValueFormatter.hashes(file.hashes()));

@@ -136,7 +136,8 @@ public record LockedPackage(
       case RequirementTarget.Unbuildable _ -> false;
       case RequirementTarget.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
       case RequirementTarget.Url url ->
-          PackageIndexClient.urlForLock(url.uri()).equals(sdist.url());
+          PackageIndexClient.urlForLock(url.uri())
+              .equals(PackageIndexClient.urlForLock(sdist.url()));
       case RequirementTarget.ArchivePath path -> {
         try {
           Digest digest = Digest.of(Files.readAllBytes(path.path()));

@@ -46,7 +46,7 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
         store.putValue(key, key);
       } else if (currentSettings.entries().stream().noneMatch(setting::hasSameName)
           && store.findValue(key).isEmpty()) {
-        untrustedSettings.add(setting.toString());
+        untrustedSettings.add(hideValue(setting.toString()));
       }
     }
     if (!untrustedSettings.isEmpty() && file.kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
@@ -83,6 +83,12 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
                 ""));
   }
 
+  /// Hides the value of a config setting that only the build lock has. asaman 1.2.0 or older may
+  /// have copied it there from a user's own configuration.
+  static String hideValue(String line) {
+    return line.replaceFirst("(?s)^(config-settings-package [^=]*=).*", "$1...");
+  }
+
   public static String describeChanges(List<String> lockedSettings, List<String> currentSettings) {
     List<String> changes =
         Stream.concat(
@@ -91,7 +97,7 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
                     .map(setting -> "added " + setting),
                 lockedSettings.stream()
                     .filter(setting -> !currentSettings.contains(setting))
-                    .map(setting -> "removed " + setting))
+                    .map(setting -> "removed " + hideValue(setting)))
             .toList();
     return changes.isEmpty()
         ? "in a different order"

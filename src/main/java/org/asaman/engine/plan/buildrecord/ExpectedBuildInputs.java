@@ -247,6 +247,8 @@ public record ExpectedBuildInputs(
   public Optional<Problem> findStaleSettings() {
     return lockedPins.flatMap(pins ->
         LockedSettingsTamperCheck.findMismatch(
-            pins.pinFile(), pins.entry(), installer.forPackage(wheel.name())));
+            pins.pinFile(),
+            pins.entry(),
+            installer.forLockedPackage(wheel.name(), pins.entry().installer())));
   }
 }

@@ -1,6 +1,8 @@
 package org.asaman.engine.plan.packagemanager;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,6 +27,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param globalSettings the settings that apply to all packages
 /// @param projectCutoffs the `exclude-newer` dates from the project's `uv.toml` or `[tool.uv]`
 ///   table. Dates from environment variables and user or system settings are left out
+/// @param userSettings the settings from outside the project, which no new build gets
 /// @param requirements the project's dependencies
 /// @param nonIndexSources the git, URL or path sources of packages. These packages must never be
 ///   fetched from an index
@@ -34,6 +37,7 @@ public record PackageManagerBuildConfig(
     List<Setting> globalSettings,
     List<Setting> projectCutoffs,
     SortedMap<ProjectName, List<Setting>> settingsByPackage,
+    List<UserSetting> userSettings,
     List<RequirementLine> requirements,
     SortedMap<ProjectName, NonIndexSource> nonIndexSources,
     ProjectConfig config,
@@ -44,6 +48,7 @@ public record PackageManagerBuildConfig(
           List.of(),
           new TreeMap<>(),
           List.of(),
+          List.of(),
           new TreeMap<>(),
           ProjectConfig.NONE,
           List.of());
@@ -53,6 +58,11 @@ public record PackageManagerBuildConfig(
   /// @param declaredIn the setting or file that declares the origin, such as `[tool.uv.sources]`
   /// @param folder the package's folder, if it is a local project
   public record NonIndexSource(String declaredIn, Optional<Path> folder) {}
+
+  /// A build setting from the user's own configuration. Its value may be a secret.
+  ///
+  /// @param project the package that it is for; empty for all packages
+  public record UserSetting(Optional<ProjectName> project, Setting setting) {}
 
   /// Returns a warning for each ignored setting that could have changed the result.
   ///
@@ -71,6 +81,21 @@ public record PackageManagerBuildConfig(
         Stream.concat(
                 settingsByPackage.getOrDefault(name, List.of()).stream(), globalSettings.stream())
             .toList());
+  }
+
+  /// Returns the current settings to compare an entry of the build lock with. A lock of asaman
+  /// 1.2.0 or older can hold settings from the user's own configuration. While the user still has
+  /// them, they count as current, so that the entry gives the same wheel until it is renewed.
+  public InstallerBuildSettings forLockedPackage(ProjectName name, InstallerBuildSettings locked) {
+    List<Setting> settings = new ArrayList<>(forPackage(name).entries());
+    for (UserSetting user : userSettings) {
+      if (user.project().map(name::equals).orElse(true)
+          && Collections.frequency(settings, user.setting())
+              < Collections.frequency(locked.entries(), user.setting())) {
+        settings.add(user.setting());
+      }
+    }
+    return new InstallerBuildSettings(List.copyOf(settings));
   }
 
   public Optional<RequirementLine> findRequirement(ProjectName name) {
@@ -153,6 +178,7 @@ public record PackageManagerBuildConfig(
         globalSettings,
         projectCutoffs,
         settingsByPackage,
+        userSettings,
         newRequirements,
         newSources,
         config,

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,6 +18,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig.NonIndexSource;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig.UserSetting;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettingsAdapter.BuildSettingsKind;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.InstallerBuildSettings.Constraint;
@@ -43,11 +45,17 @@ import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the build settings of uv and pip. In order of precedence, they come from environment
-/// variables and from the project, user and system configuration files.
+/// Reads the build settings of uv and pip.
+///
+/// A build takes its settings from the project, because they are stored in files that others read.
+/// Environment variables can only restrict the choice of build tools. Of the user's and the
+/// system's configuration files, only `exclude-newer` applies, which protects against fresh
+/// uploads.
 public final class PipAndUvSettingsReader {
   private static final Pattern URL_REQUIREMENT_PATTERN =
       Pattern.compile("^([A-Za-z0-9](?:[\\w.-]*[A-Za-z0-9])?) *(?:\\[[^\\]]*])? *@");
+
+  private static final String PIP_LOCATION = "pip's configuration";
 
   private final Path input;
   private final List<RequirementLine> requirements;
@@ -58,6 +66,7 @@ public final class PipAndUvSettingsReader {
   private final List<Setting> globalSettings = new ArrayList<>();
   private final List<Setting> projectCutoffs = new ArrayList<>();
   private final SortedMap<ProjectName, List<Setting>> settingsByPackage = new TreeMap<>();
+  private final List<UserSetting> userSettings = new ArrayList<>();
   private final SortedMap<ProjectName, NonIndexSource> nonIndexSources = new TreeMap<>();
 
   /// Creates a reader for the pip or uv settings that apply to one input file.
@@ -87,13 +96,13 @@ public final class PipAndUvSettingsReader {
         PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
     PipConfigReader pip = new PipConfigReader(Optional.empty(), settingsReader.environment());
-    Stream.of(
-            settingsReader.environmentVariable("UV_BUILD_CONSTRAINT"),
-            pip.installValue("build-constraint"))
-        .flatMap(Optional::stream)
-        .flatMap(paths -> Stream.of(paths.strip().split("\\s+")))
-        .distinct()
-        .forEach(this::readConstraints);
+    readConstraints(
+        Stream.of(
+                settingsReader.environmentVariable("UV_BUILD_CONSTRAINT"),
+                pip.variableValue("build-constraint"))
+            .flatMap(Optional::stream));
+    readUserSettings(
+        PIP_LOCATION, user -> user.readConstraints(pip.fileValue("build-constraint").stream()));
     if (kinds.contains(BuildSettingsKind.UV)) {
       readUv(kinds.contains(BuildSettingsKind.UV_PIP) && !input.endsWith("pyproject.toml"));
     }
@@ -121,6 +130,7 @@ public final class PipAndUvSettingsReader {
         globalSettings,
         projectCutoffs,
         settingsByPackage,
+        userSettings,
         requirements,
         nonIndexSources,
         config,
@@ -139,6 +149,32 @@ public final class PipAndUvSettingsReader {
             .collect(Collectors.toSet());
     return new PipAndUvSettingsReader(file, List.of(), environment, markers)
         .read(UnixFileOwnership.readConfigBeside(file), List.of(), nonIndexPackages);
+  }
+
+  /// Sets aside the settings that `action` reads from the user's own configuration, and warns of
+  /// them. A separate reader collects them, whose own warnings are dropped as they can quote
+  /// values.
+  private void readUserSettings(String location, Consumer<PipAndUvSettingsReader> action) {
+    PipAndUvSettingsReader user =
+        new PipAndUvSettingsReader(
+            input, requirements, settingsReader.environment(), settingsReader.markerEnvironment());
+    action.accept(user);
+    List<UserSetting> settings = new ArrayList<>();
+    user.settingsByPackage.forEach((name, values) ->
+        values.forEach(setting -> settings.add(new UserSetting(Optional.of(name), setting))));
+    user.globalSettings.forEach(
+        setting -> settings.add(new UserSetting(Optional.empty(), setting)));
+    settings.forEach(setting -> ignoredSettings.warnOfUserSetting(location, setting));
+    userSettings.addAll(settings);
+    // A tool that the user takes from a URL must still not come from an index.
+    nonIndexSources.putAll(user.nonIndexSources);
+  }
+
+  private void readConstraints(Stream<String> pathLists) {
+    pathLists
+        .flatMap(paths -> Stream.of(paths.strip().split("\\s+")))
+        .distinct()
+        .forEach(this::readConstraints);
   }
 
   private void readConstraints(String file) {
@@ -178,26 +214,29 @@ public final class PipAndUvSettingsReader {
   }
 
   private void readPip(PipConfigReader pip, List<PipOptionLine> options) {
-    String location = "pip's configuration";
     // Convert pip's value to a full timestamp. A bare date means the start of that day, and a
     // missing time zone is treated as UTC.
     pip.installValue("uploaded-prior-to")
         .map(text ->
             text.replaceFirst("^\\d{4}-..-..$", "$0T00:00:00")
                 .replaceFirst("[T ]\\d\\d:[\\d:.]+$", "$0Z"))
-        .ifPresent(text -> addOrWarn(globalSettings, location, Kind.EXCLUDE_NEWER, text));
-    pip.installValue("config-settings")
-        .ifPresent(text ->
-            Stream.of(text.split("\\s+"))
-                .forEach(pair ->
-                    addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
-    pip.installValue("no-binary").ifPresent(names -> addNoBinary(names, location));
+        .ifPresent(text -> addOrWarn(globalSettings, PIP_LOCATION, Kind.EXCLUDE_NEWER, text));
+    readUserSettings(PIP_LOCATION, user -> user.readPipUserSettings(pip));
+    pip.variableValue("no-binary").ifPresent(names -> addNoBinary(names, PIP_LOCATION));
     Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(options);
     RequirementsFileOptions.optionValues(options, PipOption.NO_BINARY).stream()
         .flatMap(names -> Stream.of(names.split(",")))
         .filter(name -> isNoBinary.test(ProjectName.normalize(name)))
         .forEach(name -> addNoBinary(name, input.toString()));
     ignoredSettings.checkPip(pip, options);
+  }
+
+  private void readPipUserSettings(PipConfigReader pip) {
+    pip.installValue("config-settings").stream()
+        .flatMap(text -> Stream.of(text.split("\\s+")))
+        .forEach(
+            pair -> addOrWarn(globalSettings, PIP_LOCATION, Kind.CONFIG_SETTINGS_PACKAGE, pair));
+    pip.fileValue("no-binary").ifPresent(names -> addNoBinary(names, PIP_LOCATION));
   }
 
   private void addNoBinary(String names, String location) {
@@ -234,17 +273,19 @@ public final class PipAndUvSettingsReader {
         .forEach(file -> projectCutoffs.addAll(readCutoffs(file)));
     List<TomlTableReader> files = uvTables(script, uvFiles.readAll(projectTable), includePipTables);
     for (TomlTableReader file : files) {
-      readUvTable(requireTrustedOwner(file));
-      if (file.file().equals(projectTable.file()) || script.filter(file::equals).isPresent()) {
-        readVariables(file);
-      } else if (file.has("extra-build-variables")) {
-        ignoredSettings.warn(
-            Message.of(
-                    "asaman does not apply `extra-build-variables` from this file",
-                    Hint.of("if they are not secret, move them to the project's `[tool.uv]` table"))
-                .at(file.file())
-                .withCause(
-                    "your private values would appear in the build lock and in .build.json files"));
+      if (isSameFile(requireTrustedOwner(file), projectTable)
+          || script.filter(file::equals).isPresent()) {
+        readUvConstraints(file);
+        globalSettings.addAll(readCutoffs(file));
+        readUvTable(file);
+      } else {
+        globalSettings.addAll(readCutoffs(file));
+        readUserSettings(
+            file.file(),
+            user -> {
+              user.readUvConstraints(file);
+              user.readUvTable(file);
+            });
       }
     }
     ignoredSettings.checkUv(files, settingsReader);
@@ -257,6 +298,13 @@ public final class PipAndUvSettingsReader {
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
+  }
+
+  private static boolean isSameFile(TomlTableReader first, TomlTableReader second) {
+    return Path.of(first.file())
+        .toAbsolutePath()
+        .normalize()
+        .equals(Path.of(second.file()).toAbsolutePath());
   }
 
   /// Returns uv's configuration tables, from highest to lowest priority.
@@ -322,8 +370,6 @@ public final class PipAndUvSettingsReader {
 
   private void readUvTable(TomlTableReader file) {
     String location = file.file();
-    readUvConstraints(file);
-    globalSettings.addAll(readCutoffs(file));
     readConfigSettings(file);
     readPerPackageSettings(
         file,
@@ -341,6 +387,7 @@ public final class PipAndUvSettingsReader {
     } else if (file.isTrue("no-binary")) {
       addNoBinary(":all:", location);
     }
+    readVariables(file);
   }
 
   private void readConfigSettings(TomlTableReader file) {

@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig.UserSetting;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -96,6 +98,25 @@ public final class UnsupportedSettingDetector {
 
   void warn(Message warning) {
     warnings.add(new Warning(warning, List.of()));
+  }
+
+  /// Warns of a setting from the user's own configuration, without showing its value.
+  void warnOfUserSetting(String location, UserSetting user) {
+    InstallerBuildSettings.Kind kind = user.setting().kind();
+    String key =
+        kind == InstallerBuildSettings.Kind.CONFIG_SETTINGS_PACKAGE && user.project().isEmpty()
+            ? "config-settings"
+            : kind.toString();
+    Message message =
+        Message.of(
+                "asaman does not apply `" + key + "` from outside the project",
+                Hint.of(
+                    "if a build needs it and it is no secret, move it to the project's settings"))
+            .at(location)
+            .withCause("its value would get into the build lock, and differ between machines")
+            .withDetail(
+                "a build lock that already has the value keeps it until you renew the lock");
+    warnings.add(new Warning(message, user.project().map(ProjectName::value).stream().toList()));
   }
 
   private void warnOfValue(String key, String value, Message warning) {

@@ -34,6 +34,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -236,9 +237,10 @@ public record SourceFetcher(
 
   /// Returns the cache key for what the index reports about an sdist, such as its upload time. The
   /// key includes the index URLs, so switching to another index does not reuse the old index's
-  /// data.
+  /// data. They have their variables unexpanded, as the cached URL of the sdist has.
   private Digest cacheKey(String sha256) {
-    return Digest.ofUtf8("sdist 3\n" + index.describeLocations() + "\n" + sha256);
+    return Digest.ofUtf8(
+        "sdist 3\n" + UrlVariables.conceal(index.describeLocations()) + "\n" + sha256);
   }
 
   private SdistFile fetchRequirement(RequirementLine line) {
