@@ -190,7 +190,13 @@ public final class CommandLineRunner {
             boolean isUnsafe =
                 argument.startsWith("--toolchain-mirror=")
                     && command.findOption("--toolchain") == null;
+            boolean isOverridden =
+                (argument.equals("--hermetic")
+                        && commandParseResult.hasMatchedOption("--no-hermetic"))
+                    || (argument.equals("--no-hermetic")
+                        && commandParseResult.hasMatchedOption("--hermetic"));
             return option != null
+                && !isOverridden
                 && !commandParseResult.hasMatchedOption(option)
                 && !isForOtherCommand
                 && !isUnsafe;

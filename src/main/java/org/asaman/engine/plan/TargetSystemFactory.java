@@ -293,6 +293,11 @@ public final class TargetSystemFactory {
     return new PythonDiscovery(resources.environment(), resources.fileCache(), Optional.empty());
   }
 
+  /// Returns the interpreters of this machine that the `--python` options select.
+  public List<PythonInterpreter> resolveOnHost(List<String> pythons) {
+    return pythons.stream().map(hostDiscovery()::resolve).toList();
+  }
+
   /// Throws if the sandbox that the request asks for does not work on this machine.
   public void requireSandbox(BuildRequest request) {
     resources.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());

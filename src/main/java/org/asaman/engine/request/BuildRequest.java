@@ -102,6 +102,13 @@ public record BuildRequest(
         .withPythons(targets.stream().map(PythonBuildTarget::python).distinct().toList());
   }
 
+  /// Returns the request that the same command line with `--hermetic` would give.
+  public BuildRequest withHermetic() {
+    return withRequirementsAndSettings(
+        requirements,
+        settings.withCutoffAndToolchain(settings.cutoff(), settings.toolchain().withHermetic()));
+  }
+
   public BuildRequest withFailedBuildPolicy(FailedBuildPolicy policy) {
     return withRequirementsAndSettings(requirements, settings.withFailedBuildPolicy(policy));
   }

@@ -7,17 +7,20 @@ import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 
-/// The values of `--toolchain`, `--toolchain-mirror`, `--hermetic` and `--platform`.
+/// The values of `--toolchain`, `--toolchain-mirror`, `--hermetic`, `--no-hermetic` and
+/// `--platform`.
 ///
 /// @param spec the compiler versions to download from conda-forge; empty to use the system's
 ///   compilers
 /// @param mirror the URL or folder of a conda-forge mirror
 /// @param hermetic true to also take Python and native libraries from conda-forge
+/// @param noHermetic true to build a release with machine code without `--hermetic`
 /// @param platforms the target platforms; empty if the user specified none
 public record ToolchainOptions(
     Optional<ToolchainSpec> spec,
     Optional<String> mirror,
     boolean hermetic,
+    boolean noHermetic,
     List<LinuxTargetPlatform> platforms) {
 
   public static final ToolchainOptions SYSTEM = ofCompilers(Optional.empty());
@@ -25,11 +28,20 @@ public record ToolchainOptions(
   /// Returns options with the given `--toolchain` value and defaults for everything else.
   public static ToolchainOptions ofCompilers(Optional<ToolchainSpec> spec) {
     return new ToolchainOptions(
-        spec, /* mirror= */ Optional.empty(), /* hermetic= */ false, /* platforms= */ List.of());
+        spec,
+        /* mirror= */ Optional.empty(),
+        /* hermetic= */ false,
+        /* noHermetic= */ false,
+        /* platforms= */ List.of());
   }
 
   public ToolchainOptions withPlatforms(List<LinuxTargetPlatform> newPlatforms) {
-    return new ToolchainOptions(spec, mirror, hermetic, newPlatforms);
+    return new ToolchainOptions(spec, mirror, hermetic, noHermetic, newPlatforms);
+  }
+
+  ToolchainOptions withHermetic() {
+    return new ToolchainOptions(
+        spec, mirror, /* hermetic= */ true, /* noHermetic= */ false, platforms);
   }
 
   /// Returns true if the toolchain in the build lock satisfies the `--hermetic` and `--toolchain`

@@ -344,10 +344,15 @@ final class BuildComponentFactory {
       indexes.configuration().prefetch();
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
-      return new ParallelBuildRunner<>(
-              prefetcher, settings, wheelBuilder, callback, listener, packages)
-          .run(jobs);
+      BuildCompletionCallback<Optional<T>> guarded = newReleaseCheck().guard(callback);
+      return HermeticReleaseCheck.requireAll(
+          new ParallelBuildRunner<>(prefetcher, settings, wheelBuilder, guarded, listener, packages)
+              .run(jobs));
     }
+  }
+
+  HermeticReleaseCheck newReleaseCheck() {
+    return new HermeticReleaseCheck(resources, plan, this::newProjectSdistBuilder, listener);
   }
 
   private BuildToolPrefetcher newPrefetcher(int jobs) {

@@ -237,8 +237,13 @@ public final class WheelBuildService implements AutoCloseable {
   /// build records to the output folder.
   public BuildResult run(BuildRequest request, ProgressListener listener)
       throws InterruptedException {
-    return FileAccessTracker.runWithChildThreads(
-        () -> run(newPlanner(request, deduplicateMessages(listener)), request));
+    ProgressListener progress = deduplicateMessages(listener);
+    return HermeticReleaseCheck.runOrRestart(
+        request,
+        progress,
+        attempt ->
+            FileAccessTracker.runWithChildThreads(
+                () -> run(newPlanner(attempt, progress), attempt)));
   }
 
   private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {
@@ -325,10 +330,16 @@ public final class WheelBuildService implements AutoCloseable {
       throws InterruptedException {
     List<LocalProjectSdist> sdists = new ArrayList<>();
     for (LocalProjectBuildPlan project : plan.projects()) {
-      sdists.add(
-          newLocalComponents(plan, listener)
-              .newProjectSdistBuilder()
-              .buildOrReuse(project, existingSdists.stream().skip(sdists.size()).findFirst()));
+      BuildComponentFactory components = newLocalComponents(plan, listener);
+      try {
+        sdists.add(
+            components
+                .newProjectSdistBuilder()
+                .buildOrReuse(project, existingSdists.stream().skip(sdists.size()).findFirst()));
+      } catch (AsamanException e) {
+        components.newReleaseCheck().restartIfToolsMayBeMissing(e.problem());
+        throw e;
+      }
     }
     return sdists;
   }
@@ -348,6 +359,21 @@ public final class WheelBuildService implements AutoCloseable {
       ProgressListener progress)
       throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
+    return HermeticReleaseCheck.runOrRestart(
+        request,
+        listener,
+        attempt -> buildAndRebuild(attempt, writeOutput, cachePolicy, callbackFactory, listener));
+  }
+
+  private <T> List<T> buildAndRebuild(
+      BuildRequest request,
+      boolean writeOutput,
+      CachePolicy cachePolicy,
+      BiFunction<
+              VariedConditionsWheelRebuilder, List<RemoteBuildClient>, BuildCompletionCallback<T>>
+          callbackFactory,
+      ProgressListener listener)
+      throws InterruptedException {
     BuildPlanner planner = newPlanner(request, listener);
     if (writeOutput) {
       writeMissingLocks(planner, request);

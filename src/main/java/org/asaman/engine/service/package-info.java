@@ -13,5 +13,6 @@
 /// - `openImportSession` lets `asaman sync` run the import test on the wheels that it reuses from
 ///   an earlier sync or another target.
 ///
-/// [BuildComponentFactory] constructs the objects that carry out a plan.
+/// [BuildComponentFactory] constructs the objects that carry out a plan. [HermeticReleaseCheck]
+/// restarts a release with machine code as a hermetic build.
 package org.asaman.engine.service;

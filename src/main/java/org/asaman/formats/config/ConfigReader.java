@@ -219,6 +219,9 @@ public record ConfigReader(Path folder) {
     Stream.of(BOOLEAN_OPTIONS.split(" "))
         .filter(table::isTrue)
         .forEach(key -> options.add("--" + key));
+    if (table.has("hermetic") && !table.isTrue("hermetic")) {
+      options.add("--no-hermetic");
+    }
     parseTimeout(table).ifPresent(timeout -> options.add("--timeout=" + timeout.toSeconds()));
     return options;
   }

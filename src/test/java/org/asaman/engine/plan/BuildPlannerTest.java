@@ -44,7 +44,12 @@ final class BuildPlannerTest {
   private static final PythonInterpreter PYTHON =
       PythonInterpreter.probe("python3", System.getenv());
   private static final ToolchainOptions HERMETIC =
-      new ToolchainOptions(Optional.empty(), Optional.empty(), /* hermetic= */ true, List.of());
+      new ToolchainOptions(
+          Optional.empty(),
+          Optional.empty(),
+          /* hermetic= */ true,
+          /* noHermetic= */ false,
+          List.of());
 
   @TempDir Path folder;
   private BuildPlanner planner;

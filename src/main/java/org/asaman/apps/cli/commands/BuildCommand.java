@@ -66,7 +66,8 @@ public final class BuildCommand extends AbstractCliCommand {
   @Option(
       names = "--release",
       description =
-          "Build your project's source distribution, and a wheel from it, ready to upload.")
+          "Build your project's source distribution, and a wheel from it, ready to upload."
+              + " A release with machine code is built as with `--hermetic`.")
   public boolean release;
 
   @Option(

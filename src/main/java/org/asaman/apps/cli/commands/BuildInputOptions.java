@@ -100,6 +100,14 @@ public final class BuildInputOptions {
       description = "Do not build the build dependencies from source. This is the default.")
   boolean skipBuildDeps;
 
+  @Option(
+      names = "--no-hermetic",
+      order = CommandHelpFormatter.BUILD_SECTION,
+      description =
+          "Use this machine's Python and compilers, even for a release with machine code. A"
+              + " hermetic build lock takes precedence.")
+  boolean noHermetic;
+
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
 
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
@@ -253,6 +261,9 @@ public final class BuildInputOptions {
         (bundle.isPresent() ? "`--bundle`" : "`--build-deps=source`")
             + " cannot be used with a project directory",
         Hint.of("pass a lock or requirements file instead, or remove the option"));
+    rejectConflict(
+        noHermetic && toolchainOptions.hermetic,
+        "`--hermetic` and `--no-hermetic` cannot be combined");
     rejectConflict(
         needsLock && noIsolation, "`" + option + "` and `--no-isolation` cannot be combined");
     rejectConflict(

@@ -318,6 +318,7 @@ public final class CommonCommandOptions {
                 toolchainMirror,
                 inputOptions.toolchainOptions.hermetic
                     || !inputOptions.toolchainOptions.platforms.isEmpty(),
+                inputOptions.noHermetic && inputOptions.toolchainOptions.platforms.isEmpty(),
                 inputOptions.toolchainOptions.platforms),
             FailedBuildPolicy.DELETE),
         pythons,

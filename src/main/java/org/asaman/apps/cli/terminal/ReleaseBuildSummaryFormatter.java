@@ -35,9 +35,6 @@ public final class ReleaseBuildSummaryFormatter {
           "Before you upload, remove these files, which are not from this build: "
               + String.join(", ", leftoverFiles));
     }
-    if (sha256ByFileName.keySet().stream().anyMatch(name -> name.contains("-linux_"))) {
-      lines.add("PyPI rejects wheels tagged `linux_*`. Pass `--repair` to get a manylinux wheel.");
-    }
     lines.add("To check it:  asaman verify " + ShellQuoter.quote(outputDirectory.toString()));
     lines.add("To upload it: twine upload " + outputDirectory + "/*");
     lines.add("With these files, your users can run:");

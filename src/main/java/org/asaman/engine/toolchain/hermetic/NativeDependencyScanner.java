@@ -102,6 +102,11 @@ public final class NativeDependencyScanner {
     return findExtensionFlags().stream().filter(SPEEDUP_FLAG_PATTERN.asMatchPredicate()).toList();
   }
 
+  /// Returns true if the source has code for any compiler, including that of Rust.
+  public boolean needsCompiler() {
+    return hasNativeCode() || hasRust();
+  }
+
   boolean hasNativeCode() {
     return hasFortran()
         || scan().nativeCode()
