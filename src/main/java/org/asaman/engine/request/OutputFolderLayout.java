@@ -10,10 +10,16 @@ public enum OutputFolderLayout {
   WITH_SOURCES,
   /// Writes only files that can be uploaded to an index. The build records go into a hidden
   /// subfolder.
-  RELEASE;
+  RELEASE,
+  /// Builds as for a release, but allows untracked files, as nothing is published.
+  RELEASE_TRIAL;
+
+  public boolean isRelease() {
+    return this == RELEASE || this == RELEASE_TRIAL;
+  }
 
   /// Returns the folder for build records and signatures.
   public Path recordsFolder(Path output) {
-    return this == RELEASE ? output.resolve(".records") : output;
+    return isRelease() ? output.resolve(".records") : output;
   }
 }

@@ -18,7 +18,6 @@ import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.request.ToolchainOptions;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.SharedBuildResources;
@@ -223,7 +222,7 @@ record HermeticReleaseCheck(
   }
 
   private boolean isRelease() {
-    return plan.request().settings().layout() == OutputFolderLayout.RELEASE;
+    return plan.request().settings().layout().isRelease();
   }
 
   private Path projectFolder() {

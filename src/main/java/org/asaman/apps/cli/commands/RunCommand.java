@@ -2,6 +2,7 @@ package org.asaman.apps.cli.commands;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.formats.problem.AsamanException;
@@ -55,7 +56,10 @@ public final class RunCommand extends SyncCommand {
 
   @Override
   protected void adaptSharedOptions() {
-    spec.remove(spec.mixins().get("inputFileOption").positionalParameters().getFirst());
+    spec.remove(
+        Objects.requireNonNull(spec.mixins().get("inputFileOption"))
+            .positionalParameters()
+            .getFirst());
     // The first two install nothing. The others read standard input or take an optional value, both
     // of which belong to the command.
     removeOptions("--dry-run", "--no-install", "--accept", "--reason", "--upgrade", "--check-all");

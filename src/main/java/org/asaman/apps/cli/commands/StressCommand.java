@@ -153,7 +153,7 @@ public final class StressCommand extends AbstractCliCommand {
             inputOptions,
             inputOptions.defaultReleaseDirectory(),
             false,
-            OutputFolderLayout.RELEASE,
+            OutputFolderLayout.RELEASE_TRIAL,
             repairOptions.toSettings(),
             servers)
         : commonOptions.createRequest(inputOptions, repairOptions.toSettings(), servers);

@@ -232,8 +232,7 @@ public record ValidatingWheelWriter(
   }
 
   private void writeSdist(SourcePackage.SdistFile sdist) {
-    if (output.layout() == OutputFolderLayout.RELEASE
-        && output.wouldReplace(sdist.fileName(), sdist.digest())) {
+    if (output.layout().isRelease() && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
           Message.of("replaced " + sdist.fileName() + ", which had different content")
               .withDetail("wheels from earlier runs may not match the new source distribution")

@@ -118,7 +118,11 @@ public record ProjectSdistBuilder(
       LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     Optional<PackedFileCheck> check =
-        PackedFileCheck.of(plan.folder(), isRelease(), resources.environment(), listener);
+        PackedFileCheck.of(
+            plan.folder(),
+            settings.layout() == OutputFolderLayout.RELEASE,
+            resources.environment(),
+            listener);
     LocalProjectSdist sdist = build(plan, snapshot, cutoff);
     if (check.isEmpty()) {
       return sdist;
@@ -237,7 +241,7 @@ public record ProjectSdistBuilder(
   }
 
   private boolean isRelease() {
-    return settings.layout() == OutputFolderLayout.RELEASE;
+    return settings.layout().isRelease();
   }
 
   /// Returns the cutoff date (as in uv's `exclude-newer`) for resolving the build tools of a

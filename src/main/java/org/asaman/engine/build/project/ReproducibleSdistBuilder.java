@@ -20,7 +20,6 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -144,8 +143,7 @@ public record ReproducibleSdistBuilder(
   /// rebuild with the same tool versions.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
-    if (settings.layout() != OutputFolderLayout.RELEASE
-        || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
+    if (!settings.layout().isRelease() || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
       return settings.epoch();
     }
     return requirements
