@@ -166,6 +166,9 @@ class ArchitectureTest {
         .resideInAnyPackage(EXECUTION_PACKAGES)
         .or()
         .resideInAPackage("..engine.service")
+        // This class runs no build. It changes the request, from which the planner chooses again.
+        .and()
+        .doNotHaveSimpleName("HermeticReleaseCheck")
         .should()
         .accessTargetWhere(
             describe(

@@ -25,6 +25,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -229,7 +230,9 @@ public final class PipConfiguration {
 
   private static IndexUrl parseIndexUrl(String url) {
     try {
-      return IndexUrl.of(url);
+      IndexUrl index = IndexUrl.of(url);
+      UrlVariables.rememberTokens(index.url());
+      return index;
     } catch (IllegalArgumentException e) {
       throw AsamanException.usage(
           Message.of(

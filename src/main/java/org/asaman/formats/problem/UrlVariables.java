@@ -11,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Remembers the URLs in which this process has expanded a `${VARIABLE}`, so that files and
 /// messages get the variable instead of its value, which may be a secret.
@@ -61,13 +62,28 @@ public final class UrlVariables {
           String scheme = expanded.group(1);
           rememberStart(
               written.replaceFirst("^[^/]*://", scheme), scheme, expanded.group(2), value);
-          if (segment.matches("\\$\\{\\w+}") && value.length() >= MIN_TOKEN_LENGTH) {
-            REPLACEMENTS.putIfAbsent(
-                "/" + value,
-                new Replacement(Pattern.compile("/" + toRegex(value) + "(?=/)"), "/" + segment));
+          if (segment.matches("\\$\\{\\w+}")) {
+            Stream.of(value.replaceFirst("^\\w+://[^/]*", "").split("/"))
+                .forEach(part -> rememberSegment(part, segment));
           }
         }
       }
+    }
+  }
+
+  /// Hides what may be a token in the path of an index that the user's own settings name: a long
+  /// segment with a digit. A file with such a URL is found again by its hash.
+  public static void rememberTokens(URI index) {
+    Stream.of(String.valueOf(index.getPath()).split("/"))
+        .filter(segment -> segment.matches(".*\\d.*") && index.getHost() != null)
+        .forEach(segment -> rememberSegment(segment, "${TOKEN}"));
+  }
+
+  private static void rememberSegment(String value, String written) {
+    if (value.length() >= MIN_TOKEN_LENGTH) {
+      // The segment must be in a remote URL, because a local directory may have the same name.
+      String regex = "/(?=%1$s/)(?<=https?://\\S{1,500})%1$s".formatted(toRegex(value));
+      REPLACEMENTS.putIfAbsent("/" + value, new Replacement(Pattern.compile(regex), "/" + written));
     }
   }
 

@@ -3,6 +3,7 @@ package org.asaman.proof.input;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -17,6 +18,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.venv.LockedProjectDependencies;
 import org.asaman.proof.result.LocalSdist;
 
 /// A wheel from the command line, and a local sdist of the same release.
@@ -42,7 +44,19 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
         .filter(file -> fits(wheel.path(), file))
         .findFirst()
         .filter(_ -> !ExpectedBuildInputsFinder.containsBuiltWheels(directory))
+        .filter(_ -> !isDependency(wheel.release(), directory.toAbsolutePath().normalize()))
         .map(sdist -> new LocalSdistPair(wheel, sdist, /* isNamed= */ false));
+  }
+
+  /// Whether the project around the directory locks this package. Only the index can vouch for a
+  /// dependency, or else a made-up version of it would pass.
+  private static boolean isDependency(Release release, Path directory) {
+    return Stream.of(directory, directory.resolveSibling(""))
+        .flatMap(folder ->
+            ExceptionTranslator.tryGet(() -> LockedProjectDependencies.findInDirectory(folder))
+                .flatMap(found -> found)
+                .stream())
+        .anyMatch(locked -> !locked.findLockedVersions(release.name()).isEmpty());
   }
 
   /// Returns the wheel with the local sdist as its source, or the wheel as it is if it must be
@@ -66,6 +80,10 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
   /// Returns true if the index answers that it does not have the release. Otherwise tells the user
   /// how to use the local sdist, unless the index lists that same file.
   private boolean isMissingFrom(PackageIndexClient index, ProgressListener listener) {
+    if (index.isIndexDisabled()) {
+      noteIgnored("no index can say whether this release is published", listener);
+      return false;
+    }
     // An installer takes `1.0+local` for `==1.0`, so a local version makes no new release.
     Release release = wheel.release().withoutLocal();
     List<DistributionFile> published;

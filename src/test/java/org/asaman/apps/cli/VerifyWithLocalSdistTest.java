@@ -52,6 +52,13 @@ final class VerifyWithLocalSdistTest {
           fixture.verify(directory.toString(), "--index-url", emptyIndex.toUri().toString());
       assertThat(unpublished.exitCode()).as(unpublished.out() + unpublished.err()).isZero();
       assertThat(unpublished.out()).contains("not on the index, so compared with");
+
+      // An index that was not asked says nothing, and a project's dependency is never unpublished.
+      assertThat(fixture.verify(directory.toString(), "--no-index").exitCode()).isEqualTo(1);
+      Files.writeString(tempDir.resolve("requirements.txt"), "tool==0.9\n");
+      Result locked =
+          fixture.verify(directory.toString(), "--index-url", emptyIndex.toUri().toString());
+      assertThat(locked.exitCode()).as(locked.out() + locked.err()).isEqualTo(1);
     }
   }
 }

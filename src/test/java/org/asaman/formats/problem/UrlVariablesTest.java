@@ -29,6 +29,18 @@ class UrlVariablesTest {
   }
 
   @Test
+  void hidesATokenInsideAWholeUrlOrInTheUsersOwnIndexButNotInALocalPath() {
+    UrlVariables.remember(
+        "${V}", text -> text.replace("${V}", "https://h.test/another-token/simple"));
+    UrlVariables.rememberTokens(
+        URI.create("https://i.test/the-mirror-name/own-token-4711/simple/"));
+    assertThat(UrlVariables.conceal("https://j.test/another-token/x.whl /home/another-token/x.whl"))
+        .isEqualTo("https://j.test/${V}/x.whl /home/another-token/x.whl");
+    assertThat(UrlVariables.conceal("https://i.test/the-mirror-name/own-token-4711/x.whl"))
+        .isEqualTo("https://i.test/the-mirror-name/${TOKEN}/x.whl");
+  }
+
+  @Test
   void hidesATokenOnAnotherHostButNeverSendsItThere() {
     UrlVariables.remember(
         "https://f.test/${V}/simple", text -> text.replace("${V}", "a-long-token=="));

@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.request.BuildSettings;
@@ -119,13 +117,7 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
   }
 
   private void requirePublishable(Path archive, long startNanos) {
-    ProgressListener listener =
-        event -> {
-          if (event instanceof ProgressEvent.Warning(Message message)) {
-            console.warning(message);
-          }
-        };
-    PackedFileCheck.of(Path.of("."), /* forRelease= */ false, console.environment(), listener)
+    PackedFileCheck.of(Path.of("."), /* forRelease= */ false, console.environment())
         .map(check -> new InPlaceBuildCheck(check, Instant.EPOCH.plusNanos(startNanos)))
         .ifPresent(check -> check.requirePublishable(archive));
   }

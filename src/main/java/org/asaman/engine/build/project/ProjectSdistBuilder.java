@@ -121,8 +121,7 @@ public record ProjectSdistBuilder(
         PackedFileCheck.of(
             plan.folder(),
             settings.layout() == OutputFolderLayout.RELEASE,
-            resources.environment(),
-            listener);
+            resources.environment());
     LocalProjectSdist sdist = build(plan, snapshot, cutoff);
     if (check.isEmpty()) {
       return sdist;

@@ -13,6 +13,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads which package indexes uv is configured to use. Environment variables take precedence,
@@ -49,6 +50,12 @@ public record UvIndexConfigReader(
       }
       candidates.addAll(readFromTable(file));
     }
+    List<ConfiguredPackageIndex> own =
+        readFromTable(script.orElseGet(uvFiles::readProjectSettings));
+    candidates.stream()
+        .filter(index -> !own.contains(index))
+        .flatMap(index -> index.index().stream())
+        .forEach(index -> UrlVariables.rememberTokens(index.url()));
     List<TomlTableReader> projects =
         script
             .map(List::of)

@@ -3,6 +3,7 @@ package org.asaman.engine.source.checkout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public record InPlaceBuildCheck(PackedFileCheck check, Instant started) {
     Set<String> files = listProject();
     for (String member : members.entries().keySet()) {
       members.findFile(member).ifPresent(content -> sizes.add(content.size()));
-      // This reaches into the caches and linked folders that the listing skips.
+      // This reaches into the caches that the listing skips.
       files.addAll(PackedFileCheck.placesOf(member));
     }
     Map<String, Digest> inputs = new TreeMap<>();
@@ -102,6 +103,8 @@ public record InPlaceBuildCheck(PackedFileCheck check, Instant started) {
     Set<String> files = new TreeSet<>();
     Files.walkFileTree(
         check.project(),
+        Set.of(FileVisitOption.FOLLOW_LINKS),
+        Integer.MAX_VALUE,
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {

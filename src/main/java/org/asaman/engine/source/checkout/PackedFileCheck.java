@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SourceTree;
@@ -90,12 +89,13 @@ public final class PackedFileCheck {
     workTree.ifPresent(untracked::add);
   }
 
-  /// Returns the check for a project, or empty for an unpacked sdist. The files of that were chosen
-  /// when it was built, whatever a repository around it ignores.
+  /// Returns the check for a project, or empty for an unpacked sdist. Its build has chosen its
+  /// files, whatever a repository around it ignores.
   ///
-  /// @param forRelease true to refuse untracked files too, and a repository that git cannot read
+  /// @param forRelease true to refuse untracked files too
+  /// @throws AsamanException if git cannot read the repository
   public static Optional<PackedFileCheck> of(
-      Path folder, boolean forRelease, Map<String, String> environment, ProgressListener listener) {
+      Path folder, boolean forRelease, Map<String, String> environment) {
     Path project = ExceptionTranslator.read(folder, () -> folder.toRealPath());
     boolean hasSdistMetadata = Files.exists(project.resolve("PKG-INFO"));
     Optional<GitWorkTree> workTree = Optional.empty();
@@ -108,12 +108,10 @@ public final class PackedFileCheck {
       Message message =
           Message.of("cannot tell whether the build packs files that git ignores")
               .withCause(ProblemFormatter.message(e.problem()))
-              .withHints(Hint.of("check that `git status` works in the project directory"));
+              .withHints(
+                  Hint.of("make `git status` work in the project, or build a copy without `.git`"));
       if (!hasSdistMetadata) {
-        if (forRelease) {
-          throw AsamanException.usage(message, e);
-        }
-        listener.warn(message);
+        throw AsamanException.usage(message, e);
       }
     }
     return hasSdistMetadata && workTree.filter(tree -> tree.tracksFileIn(project)).isEmpty()

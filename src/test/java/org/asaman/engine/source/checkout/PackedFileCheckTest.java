@@ -122,8 +122,7 @@ final class PackedFileCheckTest {
         Map.of(
             "PATH", System.getenv().getOrDefault("PATH", ""),
             "HOME", folder.toString(),
-            "XDG_CONFIG_HOME", folder.resolve("config").toString()),
-        _ -> {});
+            "XDG_CONFIG_HOME", folder.resolve("config").toString()));
   }
 
   /// Checks an archive that has each of these files under another name.
