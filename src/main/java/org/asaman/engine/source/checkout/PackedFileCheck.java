@@ -153,10 +153,13 @@ public final class PackedFileCheck {
             // Content that may be published anyway counts only at the refused file's own place.
             boolean isDistinctive =
                 content.size() > MAX_BLANK_BYTES && !publishable.contains(content);
-            refused.getOrDefault(content, Map.of()).entrySet().stream()
-                .map(file -> new PackedFile(member, file.getKey(), file.getValue()))
-                .filter(file -> isDistinctive || file.isInPlace())
-                .forEach(found::add);
+            List<PackedFile> origins =
+                refused.getOrDefault(content, Map.of()).entrySet().stream()
+                    .map(file -> new PackedFile(member, file.getKey(), file.getValue()))
+                    .toList();
+            // Of several files with this content, blame the one at the member's place.
+            boolean mayBeCopy = isDistinctive && origins.stream().noneMatch(PackedFile::isInPlace);
+            origins.stream().filter(file -> mayBeCopy || file.isInPlace()).forEach(found::add);
           } else if (entry instanceof SourceTree.Entry.Symlink
               && Files.isSymbolicLink(project.resolve(member))) {
             findReason(member)
