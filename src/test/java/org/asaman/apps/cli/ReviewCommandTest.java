@@ -298,7 +298,7 @@ class ReviewCommandTest extends ReviewTestBase {
   }
 
   @Test
-  void verifyFailsIfOnlyTheCheckOfUpdatesNeedsTheIndexThatIsDown() throws Exception {
+  void verifyFailsIfOnlyTheOldReleaseNeedsTheIndexThatIsDown() throws Exception {
     start(demo.publish("1.0"));
     project.lock(demo.publish("1.1"));
     List<String> verify =
@@ -306,9 +306,9 @@ class ReviewCommandTest extends ReviewTestBase {
     assertExitCode(0, project.run(verify));
     demo.index.close();
 
-    assertExitCode(0, project.run(verify, "--since", "HEAD"));
+    assertExitCode(1, project.run(verify, "--since", "HEAD"), "with the old release");
     assertExitCode(
-        1, project.run(verify, "--since", "HEAD", "--check-updates"), "index unreachable");
+        1, project.run(verify, "--since", "HEAD", "--check-updates"), "cannot be reached");
   }
 
   @Test

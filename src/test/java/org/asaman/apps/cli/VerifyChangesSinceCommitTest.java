@@ -156,12 +156,14 @@ class VerifyChangesSinceCommitTest {
       assertThat(listWheelsCheckedAfterChange("pylock.toml", oldLock, newLock)).hasSize(1);
       assertThat(lastOutput).doesNotContain("verifying all packages");
     }
+    // Poetry installs `dev` by default, so the old lock has selected this wheel too.
     assertThat(
             listWheelsCheckedAfterChange(
                 "poetry.lock",
                 formatLockFile("poetry.lock").replace("main", "dev"),
                 formatLockFile("poetry.lock")))
-        .hasSize(1);
+        .isEmpty();
+    assertThat(verify("poetry.lock", "HEAD", "--no-dev").path("wheels")).hasSize(1);
     assertThat(
             listWheelsCheckedAfterChange(
                 REQUIREMENTS_FILE,
@@ -339,10 +341,14 @@ class VerifyChangesSinceCommitTest {
     return Files.writeString(projectDir.resolve(name), text).toString();
   }
 
-  private JsonNode verify(String name, String baseline) throws IOException {
+  private JsonNode verify(String name, String baseline, String... options) throws IOException {
     Path json = sharedTempDir.resolve("result.json");
     Files.deleteIfExists(json);
-    CliTestRunner.Result result = run(name, baseline, "--json=" + json);
+    CliTestRunner.Result result =
+        run(
+            name,
+            baseline,
+            Stream.concat(Stream.of("--json=" + json), Stream.of(options)).toArray(String[]::new));
     lastOutput = CliTestRunner.unwrapLines(result.out() + result.err());
     assertThat(json).as(lastOutput).exists();
     return JsonMapper.shared().readTree(json);
