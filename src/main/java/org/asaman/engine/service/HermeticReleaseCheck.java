@@ -79,7 +79,8 @@ record HermeticReleaseCheck(
 
       @Override
       public Optional<Optional<T>> findExisting(SourcePackage source) {
-        return callback.findExisting(source).map(Optional::of);
+        Optional<T> existing = callback.findExisting(source);
+        return existing.isPresent() ? Optional.of(existing) : Optional.empty();
       }
 
       @Override
