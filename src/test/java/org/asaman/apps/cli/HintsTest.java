@@ -60,7 +60,7 @@ class HintsTest {
               "ReleaseBuildSummaryFormatter|WheelRepairOptions|WheelWithBuildRecord|WheelBuildService",
               "build"),
           mapFilesToCommands(
-              "BuildInputOptions|AuditwheelDownloader|Build(?:Fix|Requirement|Python)Advisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
+              "BuildInputOptions|AuditwheelDownloader|Build(?:Fix|Requirement|Python)Advisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner|HermeticReleaseCheck",
               "build stress"),
           mapFilesToCommands(
               "ToolchainPlanner|TargetSystemFactory|CompilerPinningOptions", "build stress lock"),
