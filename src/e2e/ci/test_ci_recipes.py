@@ -11,7 +11,7 @@ from ci.workflows import WorkflowSimulator, publish_package_with_build_counter
 from harness import CHECKOUT
 from harness.packages import IN_TREE_BACKEND
 
-ADD_PATCH_SCRIPT = r"""printf '[tool.asaman.packages."web==2"]\npatches = ["web.patch"]\n' >> pyproject.toml
+ADD_PATCH_SCRIPT = r"""printf '[tool.asaman.packages."web==2"]\npatches = [{ path = "web.patch", allow-unused = ["backend.py"] }]\n' >> pyproject.toml
     printf -- '--- a/backend.py\n+++ b/backend.py\n@@ -1,2 +1,2 @@\n-ORIGIN = "ours"\n+ORIGIN = "patched"\n import http.client\n' > web.patch"""
 
 
