@@ -105,6 +105,13 @@ final class PackedFileCheckTest {
                         line -> line.contains(".env (packed as settings.txt): git ignores it")));
   }
 
+  @Test
+  void failsIfGitCannotReadTheRepository() throws Exception {
+    write(".git/config", "[core]\nrepositoryformatversion = 1\n[extensions]\nunknown = true\n");
+    assertThatThrownBy(() -> open(project(), /* forRelease= */ false))
+        .isInstanceOf(AsamanException.class);
+  }
+
   private Path project() {
     return folder.resolve("project");
   }
