@@ -108,7 +108,8 @@ public record SharedModuleCheck(SyncPlan plan) {
                 .withHints(Hint.of("remove one of the two packages from your dependencies"))));
   }
 
-  /// Returns the path in `site-packages` of a module or start-up file that is no test.
+  /// Returns where a wheel's member goes in `site-packages`, if it is a module or a file that
+  /// Python runs at startup. Returns empty for tests and all other files.
   private static Optional<String> toModule(String member) {
     return Optional.of(WheelPath.installLocationKey(member))
         .filter(key -> key.startsWith("purelib/"))

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /// empty line between them. A line has a key and its values, separated by tabs. Python would take
 /// several milliseconds to import a parser for JSON.
 record GuardState(Map<String, List<String>> fields) {
-  /// The keys. All paths start at `site-packages`, so they survive a move of the project.
+  /// The key that starts a line of the state file. Paths in its values are relative to
+  /// `site-packages`, so they stay right when the project moves.
   enum Field {
     /// The lock or requirements file.
     INPUT,

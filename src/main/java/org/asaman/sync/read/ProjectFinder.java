@@ -187,7 +187,7 @@ public final class ProjectFinder {
         : onlyInput(folder);
   }
 
-  /// Returns the lock in the current folder that counts only if there is no [#defaultInput].
+  /// Returns the lock in the current folder to fall back on when [#defaultInput] finds no file.
   public static Optional<Path> lowPriorityLock() {
     Path folder = Path.of("");
     return requireTrusted(DependencyFileFinder.findLowPriorityLock(folder), folder);

@@ -78,12 +78,13 @@ public record ProductionFile(SyncPlan plan, Path path) {
         VerifiedFile.join(parts, index -> targets.get(index).markers(), selection)
             .beside(plan.wheels().stream().map(PlannedWheel::lockedRelease).toList())
             .withComments(Map.of(), Map.of());
-    // Without these comments, the text changes only with the wheels, so an image keeps its layers.
+    // Leave out the comments on each wheel. The text then changes only when a wheel does, so
+    // Docker can reuse the layer that installs it.
     String text = VerifiedComments.withoutWheelComments(OutputFormat.REQUIREMENTS.text(file, path));
     return Optional.of(new GeneratedFile(path, OutputFormat.REQUIREMENTS, text, () -> text));
   }
 
-  /// Whether a sync can leave the file as it is.
+  /// Returns true if the production file is up to date, so that a sync need not write it.
   public boolean isCurrent() {
     Optional<GeneratedFile> expected = render();
     if (expected.isEmpty() || !exists()) {

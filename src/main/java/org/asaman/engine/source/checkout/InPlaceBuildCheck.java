@@ -50,7 +50,7 @@ public record InPlaceBuildCheck(PackedFileCheck check, Instant started) {
     Set<String> files = listProject();
     for (String member : members.entries().keySet()) {
       members.findFile(member).ifPresent(content -> sizes.add(content.size()));
-      // This reaches into the caches that the listing skips.
+      // listProject skips generated directories, so also add the paths this member may come from.
       files.addAll(PackedFileCheck.placesOf(member));
     }
     Map<String, Digest> inputs = new TreeMap<>();
