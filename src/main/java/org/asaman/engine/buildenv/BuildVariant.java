@@ -31,6 +31,7 @@ public record BuildVariant(
   private static final String UMASK_OPTION = "umask";
   private static final String CRATES_OPTION = "crates";
   private static final String FRESH_PROCESSES_OPTION = "fresh_processes";
+  private static final String PARALLEL_OPTION = "parallel";
 
   public BuildVariant {
     variables = Collections.unmodifiableSortedMap(new TreeMap<>(variables));
@@ -89,6 +90,15 @@ public record BuildVariant(
 
   public boolean usesFreshProcesses() {
     return runnerOptions.containsKey(FRESH_PROCESSES_OPTION);
+  }
+
+  /// Returns a copy that runs Cython and the compilers of a setuptools build in parallel.
+  public BuildVariant withParallelCompilers() {
+    return withRunnerOption(PARALLEL_OPTION, true);
+  }
+
+  public boolean usesParallelCompilers() {
+    return runnerOptions.containsKey(PARALLEL_OPTION);
   }
 
   /// Returns a copy that gives the source files fixed modification times. The newest file normally

@@ -38,9 +38,11 @@ public enum HermeticBuildRules {
   /// Revision 4 builds as pip does:
   /// - each hook of the build backend gets a fresh process
   /// - the source files keep the order of their modification times
-  FOURTH("defaults.toml", "defaults-3.toml");
+  FOURTH("defaults.toml", "defaults-3.toml"),
+  /// Revision 5 runs Cython and the compilers of a setuptools build in parallel.
+  FIFTH("defaults.toml", "defaults-3.toml");
 
-  public static final HermeticBuildRules NEWEST = FOURTH;
+  public static final HermeticBuildRules NEWEST = FIFTH;
 
   @SuppressWarnings("ImmutableEnumChecker") // only lazily loaded, never modified
   private final Map<LinuxTargetPlatform, Supplier<BuiltInPackageSettings>> defaults =
@@ -138,6 +140,12 @@ public enum HermeticBuildRules {
     return compareTo(FOURTH) >= 0;
   }
 
+  /// Returns true if a setuptools build runs Cython and its compilers in parallel. Each Cython
+  /// module then gets a fresh process, which can change its C code.
+  public boolean usesParallelCompilers() {
+    return compareTo(FIFTH) >= 0;
+  }
+
   /// Returns the environment variables to set in every hermetic build for `platform`.
   Map<String, String> environmentVariables(LinuxTargetPlatform platform) {
     Map<String, String> variables = new HashMap<>();
@@ -165,6 +173,7 @@ public enum HermeticBuildRules {
       case SECOND -> "2";
       case THIRD -> "3";
       case FOURTH -> "4";
+      case FIFTH -> "5";
     };
   }
 }

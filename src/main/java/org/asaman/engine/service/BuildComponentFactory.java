@@ -176,6 +176,7 @@ final class BuildComponentFactory {
             sourceFetcher,
             environmentFactory,
             settings.failedBuilds(),
+            resources.processors(),
             listener);
     actionFactory =
         new BuildActionFactory(

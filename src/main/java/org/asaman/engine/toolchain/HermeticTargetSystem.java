@@ -162,6 +162,11 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
+  public boolean usesParallelCompilers() {
+    return rules().usesParallelCompilers();
+  }
+
+  @Override
   public boolean bundlesLibraries() {
     return true;
   }

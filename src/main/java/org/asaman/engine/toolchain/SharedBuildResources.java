@@ -6,7 +6,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.execution.sandbox.SandboxPreflightCheck;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.PerKeyMutex;
+import org.asaman.engine.host.concurrent.ProcessorBudget;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.python.PythonInterpreter;
@@ -23,7 +25,8 @@ public record SharedBuildResources(
     DiskCacheStore store,
     Map<String, String> environment,
     SandboxPreflightCheck sandboxCheck,
-    PerKeyMutex<Digest> sourceLocks) {
+    PerKeyMutex<Digest> sourceLocks,
+    ProcessorBudget processors) {
 
   public SharedBuildResources(
       String program, Path uv, DiskCacheStore store, Map<String, String> environment) {
@@ -33,7 +36,8 @@ public record SharedBuildResources(
         store,
         TrackedEnvironmentVariables.of(environment),
         new SandboxPreflightCheck(store, environment),
-        new PerKeyMutex<>());
+        new PerKeyMutex<>(),
+        new ProcessorBudget(new Lazy<>(ProcessorBudget::countCompilerSlots)));
   }
 
   /// Returns the on-disk cache that avoids rehashing unchanged files on this machine, such as the

@@ -246,6 +246,12 @@ public sealed interface TargetSystem
     return true;
   }
 
+  /// Returns true if a setuptools build runs Cython and its compilers in parallel. Hermetic builds
+  /// do so from revision 5 of the build rules on.
+  default boolean usesParallelCompilers() {
+    return true;
+  }
+
   /// Returns true if builds link against shared libraries that users will not have. These libraries
   /// must then be copied into each wheel, as `auditwheel repair` does.
   default boolean bundlesLibraries() {

@@ -45,6 +45,8 @@ class Variant(Build):  # noqa: F821
     def prepare(self):
         if not self.variant.get("random_temporary_names"):
             super().prepare()
+        if self.variant.get("parallel") and sys.platform == "linux":
+            self.compile_in_parallel()
         if self.variant.get("terminal"):
             use_terminal()
         if self.variant.get("zip_system") == 0:
@@ -64,10 +66,22 @@ class Variant(Build):  # noqa: F821
         if self.variant.get("fresh_processes"):
             self.isolate_hooks()
 
+    def load_script(self, name: str) -> dict:
+        script = {"__name__": name, "__file__": os.path.join(os.path.dirname(self.out), name + ".py")}
+        with open(script["__file__"], encoding="utf-8") as file:
+            exec(compile(file.read(), file.name, "exec"), script)
+        return script
+
+    def compile_in_parallel(self) -> None:
+        share = self.load_script("processors")["ProcessorShare"]()
+        if sys.version_info < (3, 9):  # Older Pythons do not report every side effect to an audit hook.
+            return
+        self.load_script("parallel_cython")["ParallelCython"](share.run_all).install()
+        if share.limit > 1:
+            self.load_script("lookahead")["Lookahead"](os.path.join(os.path.dirname(self.out), "compiled-ahead"), share.run_all).install()
+
     def isolate_hooks(self):
-        hooks = {"__name__": "hooks", "__file__": os.path.join(os.path.dirname(self.out), "hooks.py")}
-        with open(hooks["__file__"], encoding="utf-8") as file:
-            exec(compile(file.read(), file.name, "exec"), hooks)
+        hooks = self.load_script("hooks")
         runner = Build.run.__globals__  # noqa: F821
         load_backend = runner["load_backend"]
         runner["load_backend"] = lambda name, paths: hooks["IsolatedBackend"](load_backend, name, paths)

@@ -135,6 +135,11 @@ public final class BuildActionFactory {
     if (variant.usesFreshProcesses()) {
       addScript(inputRoot, workingDirectory, "hooks.py");
     }
+    if (variant.usesParallelCompilers()) {
+      for (String scriptName : List.of("processors.py", "lookahead.py", "parallel_cython.py")) {
+        addScript(inputRoot, workingDirectory, scriptName);
+      }
+    }
     for (String scriptName : List.of("compiler", "with_mypyc")) {
       if (variant.runnerOptions().containsKey(scriptName)) {
         addScript(inputRoot, workingDirectory, scriptName + ".py");
@@ -206,6 +211,9 @@ public final class BuildActionFactory {
   /// Adds the options for `variant.py` that the build rules and the package's patches require.
   private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
     BuildVariant newVariant = system.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
+    if (system.usesParallelCompilers()) {
+      newVariant = newVariant.withParallelCompilers();
+    }
     if (source.regeneratesCythonFiles()) {
       newVariant = newVariant.withRunnerOption("cython", source.cythonFiles().outputs());
     }

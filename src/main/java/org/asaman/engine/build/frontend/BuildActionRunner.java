@@ -18,6 +18,8 @@ import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ProcessorBudget;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.request.FailedBuildPolicy;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -38,6 +40,7 @@ public final class BuildActionRunner {
   private final SourceFetcher sourceFetcher;
   private final BuildEnvironmentFactory environmentFactory;
   private final FailedBuildPolicy failedBuilds;
+  private final ProcessorBudget processors;
   private final ProgressListener listener;
   private final ActionResultCache cache;
   private final Supplier<SystemToolchain> systemToolchain;
@@ -48,12 +51,14 @@ public final class BuildActionRunner {
       SourceFetcher sourceFetcher,
       BuildEnvironmentFactory environmentFactory,
       FailedBuildPolicy failedBuilds,
+      ProcessorBudget processors,
       ProgressListener listener) {
     this.system = system;
     this.executionCluster = cluster.filter(RemoteBuildClient::executesActions);
     this.sourceFetcher = sourceFetcher;
     this.environmentFactory = environmentFactory;
     this.failedBuilds = failedBuilds;
+    this.processors = processors;
     this.listener = listener;
     this.cache =
         new ActionResultCache(sourceFetcher.store(), cluster.map(RemoteBuildClient::actionCache));
@@ -84,7 +89,7 @@ public final class BuildActionRunner {
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), phase));
     return executeWithObserver(
-        source, action, environment, progressObserver(source.subject(), phase));
+        source, action, environment, progressObserver(source.subject(), phase, Optional.empty()));
   }
 
   /// Runs a package's build and saves how long it took. The progress display uses the saved
@@ -113,12 +118,31 @@ public final class BuildActionRunner {
     return executeBackend(source, action, environment);
   }
 
-  /// Calls a build backend. After a failure, the result says whether the build directory was kept.
+  /// Calls a build backend, which meanwhile holds a share of the processors.
   private BuildActionResult executeBackend(
       SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
-    BuildActionExecutor.Observer observer =
-        progressObserver(source.subject(), BuildActionExecutor.BUILD_PHASE);
+    try (ProcessorBudget.Share share = processors.join()) {
+      // Only the scripts for parallel compilers read the share, and those run only on Linux.
+      boolean readsShare = system.usesParallelCompilers() && OperatingSystem.current() == OperatingSystem.LINUX;
+      return executeBackend(
+          source,
+          action,
+          environment,
+          progressObserver(
+              source.subject(),
+              BuildActionExecutor.BUILD_PHASE,
+              Optional.of(share).filter(_ -> readsShare)));
+    }
+  }
+
+  /// After a failure, the result says whether the build directory was kept.
+  private BuildActionResult executeBackend(
+      SourcePackage source,
+      BuildAction action,
+      Optional<PreparedEnvironment> environment,
+      BuildActionExecutor.Observer observer)
+      throws InterruptedException {
     boolean isLocal = runsLocally(action);
     if (failedBuilds == FailedBuildPolicy.KEEP && isLocal) {
       LocalActionExecutor executor = localExecutor(source.pins());
@@ -155,11 +179,16 @@ public final class BuildActionRunner {
   public BuildActionResult execute(String subject, String phase, BuildAction action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
-    return executorFor(subject, PackagePins.NONE).execute(action, progressObserver(subject, phase));
+    return executorFor(subject, PackagePins.NONE).execute(action, progressObserver(subject, phase, Optional.empty()));
   }
 
-  private BuildActionExecutor.Observer progressObserver(String subject, String phase) {
+  private BuildActionExecutor.Observer progressObserver(String subject, String phase, Optional<ProcessorBudget.Share> share) {
     return new BuildActionExecutor.Observer() {
+      @Override
+      public Optional<ProcessorBudget.Share> processorShare() {
+        return share;
+      }
+
       @Override
       public void onPhase(String executorPhase) {
         String label =

@@ -1,8 +1,6 @@
 package org.asaman.engine.build.scheduler;
 
-import com.sun.management.OperatingSystemMXBean;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -22,6 +20,7 @@ import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ProcessorBudget;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -34,7 +33,6 @@ import org.asaman.formats.problem.Problem;
 /// package.
 public final class PackageBuildPipeline {
   private static final long SDIST_BYTES_PER_COST_UNIT = 256 << 10;
-  private static final long COMPILER_MEMORY_BYTES = 900L << 20;
 
   private final SourceCodePreparer sourcePreparer;
   private final List<PackageBuildPlan> plans;
@@ -100,12 +98,7 @@ public final class PackageBuildPipeline {
   /// process per core. A second build uses the cores that the first leaves idle, so two are allowed
   /// if there is memory for both.
   private static int maxMultiCoreBuilds() {
-    long totalMemoryBytes =
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    return totalMemoryBytes / Runtime.getRuntime().availableProcessors()
-            >= 2 * COMPILER_MEMORY_BYTES
-        ? 2
-        : 1;
+    return ProcessorBudget.countCompilersThatFitMemory() >= 2L * Runtime.getRuntime().availableProcessors() ? 2 : 1;
   }
 
   /// Processes at most `jobs` packages at a time, and blocks until all have finished or failed.

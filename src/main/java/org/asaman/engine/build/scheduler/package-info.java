@@ -10,7 +10,8 @@
 /// [TaskScheduler] starts the longest build first. It compares builds by their [TaskEstimate],
 /// which comes from `ExpectedBuildTime`.
 ///
-/// The scheduler never divides the processors among builds, so that the bytes of a wheel cannot
-/// depend on what else is building. Instead, [TaskScheduler] limits how many builds that use all
-/// processors run at once.
+/// Every build sees all processors, so that the bytes of a wheel cannot depend on what else is
+/// building. A setuptools build starts as many compilers as its share of the `ProcessorBudget`
+/// allows. Ninja and Cargo use all processors, so [TaskScheduler] limits how many such builds run
+/// at once.
 package org.asaman.engine.build.scheduler;

@@ -1,5 +1,8 @@
 package org.asaman.engine.execution.action;
 
+import java.util.Optional;
+import org.asaman.engine.host.concurrent.ProcessorBudget;
+
 /// Runs build steps ([BuildAction]), such as a call to a build backend. A step gives the same
 /// result whether it runs on this machine or on a remote server.
 public interface BuildActionExecutor {
@@ -20,6 +23,12 @@ public interface BuildActionExecutor {
     /// Called when the log of a running build shows new progress. Only builds on this machine
     /// report progress.
     default void onProgress(BuildStepProgress progress) {}
+
+    /// Returns the share of this machine's processors that the step reads from its standard input.
+    /// Without one, that input is empty.
+    default Optional<ProcessorBudget.Share> processorShare() {
+      return Optional.empty();
+    }
   }
 
   /// Makes a directory available as an input to later build commands. By default, stores its files

@@ -401,7 +401,12 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     if (!outputReader.hasFileServer()) {
-      ChildProcess.writeStdin(process, parsedAction.stdin);
+      parsedAction
+          .observer
+          .processorShare()
+          .ifPresentOrElse(
+              share -> share.reportTo(process.getOutputStream()),
+              () -> ChildProcess.writeStdin(process, parsedAction.stdin));
     }
     int exitCode =
         awaitExitCode(process, outputReader, parsedAction.action.timeouts(), parsedAction.observer);
