@@ -9,12 +9,15 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
 /// Recognizes machine code by a file's name or first bytes. Each method matches slightly different
 /// files, so replacing one method with another changes which files pass a check.
 public final class MachineCode {
+  private static final int MAX_NAME_BYTES = 255;
+
   static final Pattern EXTENSION_SUFFIX_PATTERN =
       Pattern.compile("(\\.(abi3t?(-[\\w-]+)?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
 
@@ -119,5 +122,27 @@ public final class MachineCode {
   /// Turns `a.abi3.so` or `a.cpython-314-x86_64-linux-gnu.so` into `a.so`.
   public static String withoutAbiTag(String path) {
     return EXTENSION_SUFFIX_PATTERN.matcher(path).replaceFirst(".so");
+  }
+
+  /// Passes on each C string of an ELF file that could be a name. Other files have none.
+  public static void readElfStrings(InputStream content, Consumer<String> consumer)
+      throws IOException {
+    if (!isElf(content)) {
+      return;
+    }
+    StringBuilder text = new StringBuilder();
+    byte[] buffer = new byte[1 << 16];
+    for (int length = content.read(buffer); length >= 0; length = content.read(buffer)) {
+      for (int i = 0; i < length; i++) {
+        if (buffer[i] > ' ' && text.length() < MAX_NAME_BYTES) {
+          text.append((char) buffer[i]);
+        } else {
+          if (buffer[i] == 0 && text.length() > "lib.so".length()) {
+            consumer.accept(text.toString());
+          }
+          text.setLength(0);
+        }
+      }
+    }
   }
 }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +30,6 @@ import org.asaman.formats.wheel.MachineCode;
 ///
 /// @param modules the links of the package's own binaries, taken together
 record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
-  private static final int MAX_NAME_BYTES = 255;
   private static final Pattern SYMBOL_VERSION_PATTERN =
       Pattern.compile("[A-Z]+_\\d{1,4}([._]\\d{1,4}){1,2}");
 
@@ -61,7 +59,7 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
                 : modules;
         if (links != null) {
           try (InputStream content = archive.read(member)) {
-            readElfStrings(
+            MachineCode.readElfStrings(
                 content,
                 text -> {
                   if (graftsByName.containsKey(text)) {
@@ -77,28 +75,6 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
       throw AsamanException.unreadable(wheel, e);
     }
     return new WheelLinkGraph(modules, libraries);
-  }
-
-  /// Passes on each C string of an ELF file that could be a name. Other files have none.
-  private static void readElfStrings(InputStream content, Consumer<String> consumer)
-      throws IOException {
-    if (!MachineCode.isElf(content)) {
-      return;
-    }
-    StringBuilder text = new StringBuilder();
-    byte[] buffer = new byte[1 << 16];
-    for (int length = content.read(buffer); length >= 0; length = content.read(buffer)) {
-      for (int i = 0; i < length; i++) {
-        if (buffer[i] > ' ' && text.length() < MAX_NAME_BYTES) {
-          text.append((char) buffer[i]);
-        } else {
-          if (buffer[i] == 0 && text.length() > "lib.so".length()) {
-            consumer.accept(text.toString());
-          }
-          text.setLength(0);
-        }
-      }
-    }
   }
 
   Links linksOf(BuildRecord.Graft library) {

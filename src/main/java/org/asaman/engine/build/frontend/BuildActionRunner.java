@@ -124,7 +124,8 @@ public final class BuildActionRunner {
       throws InterruptedException {
     try (ProcessorBudget.Share share = processors.join()) {
       // Only the scripts for parallel compilers read the share, and those run only on Linux.
-      boolean readsShare = system.usesParallelCompilers() && OperatingSystem.current() == OperatingSystem.LINUX;
+      boolean readsShare =
+          system.usesParallelCompilers() && OperatingSystem.current() == OperatingSystem.LINUX;
       return executeBackend(
           source,
           action,
@@ -179,10 +180,12 @@ public final class BuildActionRunner {
   public BuildActionResult execute(String subject, String phase, BuildAction action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
-    return executorFor(subject, PackagePins.NONE).execute(action, progressObserver(subject, phase, Optional.empty()));
+    return executorFor(subject, PackagePins.NONE)
+        .execute(action, progressObserver(subject, phase, Optional.empty()));
   }
 
-  private BuildActionExecutor.Observer progressObserver(String subject, String phase, Optional<ProcessorBudget.Share> share) {
+  private BuildActionExecutor.Observer progressObserver(
+      String subject, String phase, Optional<ProcessorBudget.Share> share) {
     return new BuildActionExecutor.Observer() {
       @Override
       public Optional<ProcessorBudget.Share> processorShare() {

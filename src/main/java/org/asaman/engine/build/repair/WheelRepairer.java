@@ -1,11 +1,18 @@
 package org.asaman.engine.build.repair;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -15,12 +22,17 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.sandbox.SystemLibraryInspector;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.wheel.MachineCode;
 import tools.jackson.databind.JsonNode;
 
 /// Repairs platform wheels with auditwheel and strips their binaries, after the build.
@@ -34,6 +46,12 @@ public record WheelRepairer(
     BuildEnvironmentFactory environmentFactory,
     AuditwheelRunner runner,
     ProgressListener listener) {
+  /// The libraries of glibc, and GCC's helper library, which every manylinux system has.
+  private static final Set<String> GLIBC_LIBRARIES =
+      Set.of("libc", "libdl", "libgcc_s", "libm", "libpthread", "librt", "libutil");
+
+  private static final Inspection NOTHING_TO_BUNDLE =
+      new Inspection(Optional.of(WheelRepairSettings.AUTO), List.of(), /* cached= */ true);
 
   private record Library(
       String path, String sha256, List<String> sonames, Optional<BuildRecord.Owner> owner) {
@@ -105,25 +123,39 @@ public record WheelRepairer(
     BuildEnvironmentFactory.PreparedEnvironment environment =
         environmentFactory.prepare(
             source.subject(), bundlesLibraries ? auditwheelDownloader.fetchWheels() : List.of());
-    Inspection inspection =
-        bundlesLibraries
-            ? inspect(source, wheel, settings, environment)
-            : new Inspection(Optional.empty(), List.of(), /* cached= */ true);
-    Map<String, Object> request = new HashMap<>();
-    request.put("goal", "repair");
-    request.put("platform", inspection.platformTag().orElse(null));
-    request.put("wanted", settings.platform().orElse(null));
-    request.put("strip", settings.strip());
-    request.put("libraries", inspection.libraries().stream().map(Library::toJson).toList());
-    AuditwheelRunner.Response response =
-        runner.execute(
-            source,
-            wheel,
-            request,
-            "result.json",
-            environment,
-            variant,
-            _ -> cachePolicy == CachePolicy.USE);
+    ParallelTasks.InterruptibleFunction<Inspection, AuditwheelRunner.Response> repairStep =
+        found ->
+            runner.execute(
+                source,
+                wheel,
+                createRepairRequest(found, settings),
+                "result.json",
+                environment,
+                variant,
+                _ -> cachePolicy == CachePolicy.USE);
+    Inspection inspection;
+    if (!bundlesLibraries) {
+      inspection = new Inspection(Optional.empty(), List.of(), /* cached= */ true);
+    } else if (cachePolicy == CachePolicy.USE
+        && settings.platformTag().isEmpty()
+        && needsOnlyGlibc(wheel)) {
+      // The inspection will very likely find nothing to bundle, so that repair can start now. The
+      // repair below reuses its result only if the real inspection leads to the same cache key.
+      AtomicReference<Inspection> result = new AtomicReference<>();
+      ParallelTasks.runAll(
+          () -> result.set(inspect(source, wheel, settings, environment)),
+          () -> {
+            try {
+              AuditwheelRunner.Response _ = repairStep.apply(NOTHING_TO_BUNDLE);
+            } catch (AsamanException _) {
+              // The inspection or the real repair reports the cause.
+            }
+          });
+      inspection = Objects.requireNonNull(result.get());
+    } else {
+      inspection = inspect(source, wheel, settings, environment);
+    }
+    AuditwheelRunner.Response response = repairStep.apply(inspection);
     String fileName = response.json().path("wheel").asString("");
     BuildBackendResponse.Built repairedWheel =
         BuildBackendResponse.findWheel(response.result(), fileName)
@@ -139,6 +171,42 @@ public record WheelRepairer(
         collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
         bundledPackages,
         response.cached() && inspection.cached());
+  }
+
+  private static Map<String, Object> createRepairRequest(
+      Inspection inspection, WheelRepairSettings settings) {
+    Map<String, Object> request = new HashMap<>();
+    request.put("goal", "repair");
+    request.put("platform", inspection.platformTag().orElse(null));
+    request.put("wanted", settings.platform().orElse(null));
+    request.put("strip", settings.strip());
+    request.put("libraries", inspection.libraries().stream().map(Library::toJson).toList());
+    return request;
+  }
+
+  /// Returns true if the wheel's binaries name the C library, and no library that may be bundled.
+  private boolean needsOnlyGlibc(BuildBackendResponse.Built wheel) {
+    Path file = runner.store().verifiedPath(wheel.digest());
+    Set<String> names = new HashSet<>();
+    try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
+      for (ZipMember member : archive.members()) {
+        try (InputStream content = archive.read(member)) {
+          MachineCode.readElfStrings(
+              content,
+              text -> {
+                if (text.startsWith("lib") && text.contains(".so.")) {
+                  names.add(text.substring(0, text.indexOf('.')));
+                }
+              });
+        }
+        if (!GLIBC_LIBRARIES.containsAll(names)) {
+          return false;
+        }
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    }
+    return names.contains("libc");
   }
 
   private static RepairedWheel.BundledPackage parsePackage(JsonNode entry) {

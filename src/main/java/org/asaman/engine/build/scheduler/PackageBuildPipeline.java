@@ -98,7 +98,10 @@ public final class PackageBuildPipeline {
   /// process per core. A second build uses the cores that the first leaves idle, so two are allowed
   /// if there is memory for both.
   private static int maxMultiCoreBuilds() {
-    return ProcessorBudget.countCompilersThatFitMemory() >= 2L * Runtime.getRuntime().availableProcessors() ? 2 : 1;
+    return ProcessorBudget.countCompilersThatFitMemory()
+            >= 2L * Runtime.getRuntime().availableProcessors()
+        ? 2
+        : 1;
   }
 
   /// Processes at most `jobs` packages at a time, and blocks until all have finished or failed.

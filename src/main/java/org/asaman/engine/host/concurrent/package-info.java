@@ -1,5 +1,6 @@
 /// Concurrency utilities: parallel tasks, values that are computed once, per-key locks, retry
-/// backoff and the budget of processors. Their waits are interruptible, so that Ctrl-C cancels a run promptly.
+/// backoff and the budget of processors. Their waits are interruptible, so that Ctrl-C cancels a
+/// run promptly.
 ///
 /// Start at [ParallelTasks].
 ///
