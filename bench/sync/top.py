@@ -1,0 +1,236 @@
+"""Builds the newest release of each popular project for Python 3.14 without settings, and builds it again in a second set-up.
+
+    sudo python3 -m bench.sync.top FOLDER --index URL [--list FILE] [--minutes 15] [--skip NAME...]
+
+The first set-up runs `asaman sync` in a new project for each release. It then installs the wheel with the published wheels of its
+dependencies, and imports each of its top-level packages without a network.
+
+The second set-up runs `asaman stress` on a copy of that project, as another user, in another directory, with another sandbox and on
+one processor. The script hands that user the same cache, so no file is downloaded twice. The rebuilds do not reuse the cached build.
+Builds that took less than a minute of processor time get two fake clocks. Longer ones are rebuilt only once, with the real clock.
+
+Every user must be able to read FOLDER and asaman's checkout. The script saves each result in FOLDER, and resumes where it stopped.
+It prints the tables for docs/reference/popular-packages.md, and the lines for `build-times.txt`.
+"""
+
+import argparse
+import hashlib
+import json
+import os
+import queue
+import re
+import shutil
+import signal
+import subprocess
+import threading
+import urllib.request
+import zipfile
+from collections import Counter
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+import tomllib
+from packaging.specifiers import SpecifierSet
+from packaging.utils import parse_sdist_filename, parse_wheel_filename
+from packaging.version import Version
+
+from bench.measure import own_seconds
+from bench.sync.packages import CHECKOUT, SCRIPT_DIR
+
+PYTHON = "3.14"
+SECOND_USER = 4242
+MAX_SECONDS_FOR_FAKE_CLOCKS = 60
+MIN_LISTED_SECONDS = 5
+
+
+@dataclass
+class Result:
+    name: str
+    version: str
+    hashes: list[str]
+    has_machine_code: bool
+    outcome: str = ""  # One of: no sdist, not for Linux, too long, failed, built. Is empty before the first build.
+    minutes: float = 0  # The time limit of the first build.
+    seconds: float = 0  # The processor time of the sync's child processes.
+    settings: list[str] = field(default_factory=list)  # The settings that the sync added by itself.
+    sha256: str = ""
+    loads: bool = False
+    is_same: bool | None = None
+
+    def save(self, folder: Path) -> None:
+        (folder / "results" / f"{self.name}.json").write_text(json.dumps(asdict(self)))
+
+
+def find_newest_release(index_url: str, name: str) -> Result:
+    """Returns the newest final release that allows the Python under test. Takes a pre-release if the project has no other."""
+    request = urllib.request.Request(f"{index_url.rstrip('/')}/{name}/", headers={"Accept": "application/vnd.pypi.simple.v1+json"})
+    with urllib.request.urlopen(request) as response:
+        files = json.load(response)["files"]
+    hashes_by_version: dict[Version, dict[str, str]] = {}
+    for file in files:
+        try:
+            parse = parse_wheel_filename if file["filename"].endswith(".whl") else parse_sdist_filename
+            if not file.get("yanked") and f"{PYTHON}.0" in SpecifierSet(file.get("requires-python") or ""):
+                hashes_by_version.setdefault(parse(file["filename"])[1], {})[file["filename"]] = file["hashes"]["sha256"]
+        except ValueError:  # Old releases have eggs and invalid versions.
+            continue
+    version = max(hashes_by_version, key=lambda each: (not each.is_prerelease, each))
+    hashes = hashes_by_version[version]
+    wheels = [file for file in hashes if file.endswith(".whl")]
+    result = Result(name, str(version), list(hashes.values()), any(not wheel.endswith("-any.whl") for wheel in wheels))
+    if len(wheels) == len(hashes):
+        result.outcome = "no sdist"
+    elif wheels and not any("linux" in wheel or wheel.endswith("-any.whl") for wheel in wheels):
+        result.outcome = "not for Linux"
+    return result
+
+
+def run_logged(command: list[str | Path], project: Path, minutes: float) -> tuple[int | None, float]:
+    """Returns the exit code, or None after a timeout, and the processor time of the command's child processes."""
+    with (project / "log").open("ab") as log:
+        process = subprocess.Popen(command, cwd=project, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    timer = threading.Timer(minutes * 60, os.kill, [process.pid, signal.SIGTERM])
+    timer.start()
+    own = own_seconds(process.pid)
+    timed_out = timer.finished.is_set()
+    timer.cancel()
+    _, status, usage = os.wait4(process.pid, 0)
+    process.returncode = os.waitstatus_to_exitcode(status)
+    return None if timed_out else process.returncode, usage.ru_utime + usage.ru_stime - own
+
+
+def list_top_level_modules(wheel: Path) -> list[str]:
+    """Lists the public modules and packages that are inside no other package. A namespace such as `google` does not count as one."""
+    with zipfile.ZipFile(wheel) as archive:
+        modules = {match[1] for name in archive.namelist() if (match := re.fullmatch(r"([\w/]+?)(/__init__)?(\.[\w-]+)?\.(py|so)", name))}
+    outermost = [module for module in modules if not any(str(parent) in modules for parent in Path(module).parents)]
+    depth = min((module.count("/") for module in outermost), default=0)
+    return sorted(module.replace("/", ".") for module in outermost if module.count("/") == depth and not module.startswith(("_", "test")))
+
+
+def check_that_wheel_loads(wheel: Path, project: Path) -> bool:
+    uv, environment = next(CHECKOUT.glob(".tools/uv-*/uv")), project / "load"
+    imports = "".join(f"import {module}\n" for module in list_top_level_modules(wheel))
+    commands: list[list[str | Path]] = [
+        [uv, "venv", "--quiet", "--no-python-downloads", "--python", PYTHON, environment],
+        [uv, "pip", "install", "--quiet", "--system-certs", "--no-build", "--python", environment, wheel],
+        ["bwrap", "--ro-bind", "/", "/", "--dev", "/dev", "--tmpfs", "/tmp", "--ro-bind", environment, environment, "--unshare-all"],
+    ]
+    commands[-1] += [environment / "bin/python", "-IB", "-c", imports]
+    loads = all(run_logged(command, project, 10)[0] == 0 for command in commands)
+    shutil.rmtree(environment)
+    return loads
+
+
+def build(result: Result, options: argparse.Namespace) -> None:
+    project = options.folder / "first" / result.name
+    shutil.rmtree(project, ignore_errors=True)
+    project.mkdir()
+    (project / "requirements.txt").write_text(f"{result.name}=={result.version} {' '.join(f'--hash=sha256:{each}' for each in result.hashes)}\n")
+    command = [options.asaman, "sync", "--no-install", "--python", PYTHON, "--cache-dir", options.folder / "first/.cache"]
+    exit_code, result.seconds = run_logged(command, project, options.minutes)
+    result.outcome, result.minutes = "too long" if exit_code is None else "failed" if exit_code else "built", options.minutes
+    if exit_code == 0:
+        (wheel,) = project.glob("wheels/*.whl")
+        result.settings = [key for table in tomllib.loads((project / "asaman.toml").read_text()).get("packages", {}).values() for key in table]
+        result.sha256, result.loads = hashlib.sha256(wheel.read_bytes()).hexdigest(), check_that_wheel_loads(wheel, project)
+
+
+def rebuild(result: Result, processor: int, options: argparse.Namespace) -> None:
+    home = options.folder / "second"
+    project = home / f"copy of {result.name}"
+    shutil.rmtree(project, ignore_errors=True)
+    shutil.copytree(options.folder / "first" / result.name, project, ignore=shutil.ignore_patterns("log", "wheels"))
+    change_owner(project, SECOND_USER)
+    as_second_user = ["setpriv", f"--reuid={SECOND_USER}", f"--regid={SECOND_USER}", "--clear-groups", "env", f"HOME={home}", "PATH=/usr/bin:/bin"]
+    variation = "clock" if result.seconds < MAX_SECONDS_FOR_FAKE_CLOCKS else "nothing"
+    command = ["taskset", "--cpu-list", str(processor), *as_second_user, options.asaman, "stress", "requirements.txt", "--locked"]
+    run_logged([*command, "--vary", variation, "--sandbox", "unshare", "--json", "stress.json", "--cache-dir", home / ".cache"], project, 600)
+    report = project / "stress.json"
+    wheels = json.loads(report.read_text())["wheels"] if report.exists() else []
+    result.is_same = {each.get("sha256") for wheel in wheels for each in wheel.get("rebuilds", [])} == {result.sha256}
+
+
+def change_owner(path: Path, user: int) -> None:
+    subprocess.run(["chown", "-R", f"{user}:{user}", path], check=True)
+
+
+def hand_over_cache(old_home: Path, new_home: Path, user: int) -> None:
+    if (old_home / ".cache").exists():
+        change_owner((old_home / ".cache").rename(new_home / ".cache"), user)
+
+
+def run_on_each_processor(results: list[Result], step: Callable[[Result, int], None], options: argparse.Namespace) -> None:
+    free_processors: queue.Queue[int] = queue.Queue()
+    for number in os.sched_getaffinity(0):
+        free_processors.put(number)
+
+    def run_step(result: Result) -> None:
+        processor = free_processors.get()
+        try:
+            step(result, processor)
+        finally:
+            free_processors.put(processor)
+        result.save(options.folder)
+        print(f"{result.name}: {result.outcome}, {result.seconds:.0f} s, loads: {result.loads}, same bytes: {result.is_same}", flush=True)
+
+    with ThreadPoolExecutor(options.jobs) as pool:
+        list(pool.map(run_step, results))
+
+
+def print_tables(results: list[Result]) -> None:
+    print("\n| releases | all | tried | build | load | same bytes |\n| --- | ---: | ---: | ---: | ---: | ---: |")
+    for label, has_machine_code in (("pure Python", False), ("with machine code", True)):
+        group = [result for result in results if result.has_machine_code == has_machine_code]
+        outcomes = Counter(result.outcome for result in group)
+        loading, same = sum(result.loads for result in group), sum(result.is_same is True for result in group)
+        print(f"| {label} | {len(group)} | {outcomes['built'] + outcomes['failed']} | {outcomes['built']} | {loading} | {same} |")
+    print("\n| release | result |\n| --- | --- |")
+    for result in results:
+        remarks = [result.outcome or "skipped"] if result.outcome != "built" else []
+        remarks += ["does not load"] * (result.outcome == "built" and not result.loads) + ["differs"] * (result.is_same is False)
+        if remarks or result.settings:
+            print(f"| {result.name} {result.version} | {', '.join([*remarks, *result.settings])} |")
+    print()
+    for result in sorted(results, key=lambda each: each.name):
+        if result.outcome == "built" and result.has_machine_code and result.seconds >= MIN_LISTED_SECONDS:
+            print(result.name, round(result.seconds))
+
+
+def main(options: argparse.Namespace) -> None:
+    first, second = options.folder / "first", options.folder / "second"
+    for directory in (first, second, options.folder / "results"):
+        directory.mkdir(parents=True, exist_ok=True)
+    os.chown(second, SECOND_USER, SECOND_USER)
+
+    def load_or_find(name: str) -> Result:
+        file = options.folder / "results" / f"{name}.json"
+        result = Result(**json.loads(file.read_text())) if file.exists() else find_newest_release(options.index, name)
+        result.save(options.folder)
+        return result
+
+    with ThreadPoolExecutor(8) as pool:
+        results = list(pool.map(load_or_find, re.findall(r"(?m)^[\w.-]+", options.list.read_text())))
+    selected = [result for result in results if result.name not in options.skip]
+    unbuilt = [each for each in selected if not each.outcome or (each.outcome == "too long" and each.minutes < options.minutes)]
+    if unbuilt:
+        hand_over_cache(second, first, os.getuid())
+        run_on_each_processor(unbuilt, lambda result, _: build(result, options), options)
+    hand_over_cache(first, second, SECOND_USER)
+    untested = sorted((each for each in selected if each.outcome == "built" and each.is_same is None), key=lambda each: -each.seconds)
+    run_on_each_processor(untested, lambda result, processor: rebuild(result, processor, options), options)
+    print_tables(results)
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.top", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("folder", type=lambda text: Path(text).resolve())
+    parser.add_argument("--index", required=True, help="the address of the package index that asaman uses")
+    parser.add_argument("--list", type=Path, default=SCRIPT_DIR / "top.txt")
+    parser.add_argument("--minutes", type=float, default=15, help="gives up a first build after this time")
+    parser.add_argument("--skip", nargs="*", default=[], metavar="NAME", help="leaves these projects for a later run")
+    parser.add_argument("--jobs", type=int, default=1, help="how many releases to build at once")
+    parser.add_argument("--asaman", type=lambda text: Path(text).resolve(), default=CHECKOUT / "asaman")
+    main(parser.parse_args())
