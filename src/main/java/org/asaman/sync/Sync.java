@@ -20,6 +20,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.FetchStep;
+import org.asaman.sync.build.LongBuildPolicy;
 import org.asaman.sync.build.MuslImageCheck;
 import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.EnvironmentReport;
@@ -65,7 +66,8 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command,
-    boolean checksAll) {
+    boolean checksAll,
+    LongBuildPolicy longBuilds) {
   /// Runs every step of a sync: read, plan, build, ask the gate, render, write, install.
   private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
@@ -83,7 +85,7 @@ public record Sync(
     UpdateStep updates = new UpdateStep(engine, log);
     try {
       plan =
-          new SyncBuilder(engine, log, command, new GateStep(engine, log, updates)::run)
+          new SyncBuilder(engine, log, command, longBuilds, new GateStep(engine, log, updates)::run)
               .build(
                   plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
       // The build may have pinned new tools, which the first plan did not know.

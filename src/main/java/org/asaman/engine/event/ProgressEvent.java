@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -33,8 +34,9 @@ public sealed interface ProgressEvent {
   /// A backend is about to build a wheel. It starts only when the listener returns.
   ///
   /// @param declaresExtensions reads the source, and returns true if its scripts compile something
-  /// @param isLong reads the source, and returns true if compiling it would probably take minutes
-  record BuildStarting(Release release, BooleanSupplier declaresExtensions, BooleanSupplier isLong)
+  /// @param compileTime reads the source, and predicts how long compiling it would take
+  record BuildStarting(
+      Release release, BooleanSupplier declaresExtensions, Supplier<Duration> compileTime)
       implements ProgressEvent {}
 
   /// Reports that a package has entered a new phase, such as `fetch`, `resolve` or `build`.

@@ -1,12 +1,14 @@
 package org.asaman.sync.build;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -21,6 +23,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -33,11 +36,13 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
 /// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`. Before any
-/// compiler starts, it also prints a note that lists the packages which will take long to compile.
+/// compiler starts, it also prints a note that lists the packages which will take long to compile,
+/// or ends the sync so that the user can be asked.
 ///
 /// The sdists are analyzed in the background, so that downloads and pure Python builds do not wait.
 final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   private static final String INSTRUCTION = "press Ctrl-C and run";
+  private static final Duration MAX_TIME_WITHOUT_QUESTION = Duration.ofMinutes(10);
 
   /// What a sync has to do for a package. If its targets differ, the later constant counts.
   private enum Work {
@@ -63,7 +68,8 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   private final BuildNoteFormatter formatter;
   private final ExecutorService background = Executors.newSingleThreadExecutor();
   private final CountDownLatch notesPrinted = new CountDownLatch(1);
-  private final Set<ProjectName> named = ConcurrentHashMap.newKeySet();
+  private final LongBuildPolicy policy;
+  private final Map<ProjectName, Duration> named = new ConcurrentHashMap<>();
   private final AtomicBoolean hasAnnouncedBuilds = new AtomicBoolean();
   private volatile BuildForecast forecast;
   private volatile Optional<BuildEffortEstimator> estimator = Optional.empty();
@@ -74,14 +80,15 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
       PublishedWheelFinder publishedWheels,
       DiskCacheStore store,
       SyncLog log,
-      List<String> command) {
+      List<String> command,
+      LongBuildPolicy policy) {
+    this.policy = policy;
     this.plan = plan;
     this.publishedWheels = publishedWheels;
     this.store = store;
     this.log = log;
     this.listener = log.console();
-    this.formatter =
-        new BuildNoteFormatter(plan, publishedWheels, store, new SyncCommandLine(command));
+    this.formatter = new BuildNoteFormatter(plan, publishedWheels, new SyncCommandLine(command));
     this.forecast = new BuildForecast(plan, store);
   }
 
@@ -107,13 +114,19 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
                     PlannedWheel::subject,
                     work::get,
                     BinaryOperator.maxBy(Comparator.<Work>naturalOrder())));
+    BuildEffortEstimator efforts =
+        new BuildEffortEstimator(
+            plan, builds, publishedWheels, store, DownloadPolicy.REUSED_BY_BUILDS);
+    if (policy == LongBuildPolicy.ASK) {
+      throwIfTooLong(efforts);
+    }
     if (!plan.hasAllWheels() || workByPackage.containsValue(Work.RELOCK)) {
       listener.onEvent(new ProgressEvent.Overview(formatCounts(workByPackage, compiledCount)));
     }
     hasAnnouncedBuilds.set(workByPackage.containsValue(Work.BUILD));
-    BuildEffortEstimator efforts =
-        new BuildEffortEstimator(
-            plan, builds, publishedWheels, store, DownloadPolicy.REUSED_BY_BUILDS);
+    if (policy == LongBuildPolicy.ANSWERED) {
+      return;
+    }
     estimator = Optional.of(efforts);
     Runnable task =
         () -> {
@@ -129,6 +142,15 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
       background.execute(task);
     } else {
       task.run();
+    }
+  }
+
+  private void throwIfTooLong(BuildEffortEstimator efforts) throws InterruptedException {
+    SortedMap<ProjectName, Duration> longBuilds = efforts.find(Effort.LONG);
+    if (BuildNoteFormatter.sum(longBuilds.values()).compareTo(MAX_TIME_WITHOUT_QUESTION) > 0) {
+      List<OnlyBinaryOptionValue> offers = formatter.listOffers(longBuilds);
+      throw new LongBuildsException(
+          BuildNoteFormatter.describe(longBuilds), offers, formatter.buildLaterHint(offers));
     }
   }
 
@@ -184,7 +206,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   /// Also names a long build whose source could not be read in advance, such as one from git.
   private void beforeBuild(BuildEffortEstimator efforts, ProgressEvent.BuildStarting build) {
     ProjectName name = build.release().name();
-    if (efforts.estimate(name) == Effort.NONE) {
+    if (efforts.effortOf(name) == Effort.NONE) {
       return;
     }
     try {
@@ -192,17 +214,18 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while looking for long builds");
     }
-    if (efforts.isLong(build)) {
-      printNote(List.of(name));
-    }
+    efforts.findLateEstimate(build).ifPresent(time -> printNote(Map.of(name, time)));
   }
 
   /// The command covers the packages of earlier notes too, so that the last one is enough.
-  private void printNote(List<ProjectName> longBuilds) {
-    List<ProjectName> newLongBuilds = longBuilds.stream().filter(log::markAnnounced).toList();
+  private void printNote(Map<ProjectName, Duration> longBuilds) {
+    SortedMap<ProjectName, Duration> newLongBuilds = new TreeMap<>(longBuilds);
+    newLongBuilds.keySet().removeIf(name -> !log.markAnnounced(name));
     if (!newLongBuilds.isEmpty()) {
-      named.addAll(newLongBuilds);
-      listener.note(formatter.note(newLongBuilds, named, INSTRUCTION));
+      named.putAll(newLongBuilds);
+      listener.note(
+          BuildNoteFormatter.describe(newLongBuilds)
+              .withHints(formatter.offerHints(named, List.of(), INSTRUCTION)));
     }
   }
 

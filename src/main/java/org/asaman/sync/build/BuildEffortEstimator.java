@@ -1,8 +1,7 @@
 package org.asaman.sync.build;
 
 import java.time.Duration;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,12 +14,13 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.CompileTimeEstimator;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -30,9 +30,9 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Finds the packages of a plan that will probably take long to compile, over all its targets.
+/// Predicts how long each package of a plan takes to compile, over all its targets.
 ///
-/// It downloads an sdist only if the package may compile, and `long-builds.txt` lacks it.
+/// It downloads an sdist only if the package may compile, and its time was never measured.
 final class BuildEffortEstimator {
   /// How much a package compiles. If its targets differ, the later constant counts.
   enum Effort {
@@ -41,6 +41,20 @@ final class BuildEffortEstimator {
     /// The source could not be read in advance.
     UNKNOWN,
     LONG
+  }
+
+  /// @param time zero unless the effort is [Effort#SHORT] or [Effort#LONG]
+  private record Estimate(Effort effort, Duration time) {
+    static final Estimate NONE = new Estimate(Effort.NONE, Duration.ZERO);
+    static final Estimate UNKNOWN = new Estimate(Effort.UNKNOWN, Duration.ZERO);
+
+    static Estimate of(Duration time) {
+      return new Estimate(ExpectedBuildTime.isLong(time) ? Effort.LONG : Effort.SHORT, time);
+    }
+
+    Estimate plus(Estimate other) {
+      return new Estimate(Collections.max(List.of(effort, other.effort)), time.plus(other.time));
+    }
   }
 
   /// Which sdists may be downloaded.
@@ -55,7 +69,7 @@ final class BuildEffortEstimator {
   private final DiskCacheStore store;
   private final DownloadPolicy downloads;
   private final SortedMap<ProjectName, List<PlannedWheel>> builds;
-  private final ComputeOnceMap<ProjectName, Effort> efforts = new ComputeOnceMap<>();
+  private final ComputeOnceMap<ProjectName, Estimate> estimates = new ComputeOnceMap<>();
 
   /// After one failure, no other download waits for the index.
   private volatile boolean indexFailed;
@@ -81,42 +95,62 @@ final class BuildEffortEstimator {
                     Collectors.toList()));
   }
 
-  /// Returns the sorted names of the packages with this effort. It waits for all downloads.
-  List<ProjectName> find(Effort effort) throws InterruptedException {
-    List<Effort> _ = ParallelTasks.mapIo(List.copyOf(builds.keySet()), this::estimate);
-    return builds.keySet().stream().filter(name -> estimate(name) == effort).toList();
+  /// Returns the time of each package with this effort. It waits for all downloads.
+  SortedMap<ProjectName, Duration> find(Effort effort) throws InterruptedException {
+    List<Estimate> _ = ParallelTasks.mapIo(List.copyOf(builds.keySet()), this::estimate);
+    SortedMap<ProjectName, Duration> times = new TreeMap<>();
+    builds.keySet().stream()
+        .filter(name -> effortOf(name) == effort)
+        .forEach(name -> times.put(name, estimate(name).time()));
+    return times;
   }
 
   /// Returns [Effort#UNKNOWN] for a package that is not planned, such as a build tool.
-  Effort estimate(ProjectName name) {
-    return efforts.get(
+  Effort effortOf(ProjectName name) {
+    return estimate(name).effort();
+  }
+
+  private Estimate estimate(ProjectName name) {
+    return estimates.get(
         name,
         () ->
             builds.getOrDefault(name, List.of()).stream()
-                .map(this::tryEstimate)
-                .max(Comparator.naturalOrder())
-                .orElse(Effort.UNKNOWN));
+                .collect(Collectors.toMap(this::buildKey, this::tryEstimate, (first, _) -> first))
+                .values()
+                .stream()
+                .reduce(Estimate::plus)
+                .orElse(Estimate.UNKNOWN));
   }
 
-  /// Judges a build that is about to start. If its source could not be read before, it can be now.
-  boolean isLong(ProgressEvent.BuildStarting build) {
+  /// Returns equal values for wheels that one build makes. One `abi3` wheel serves all Pythons.
+  private List<Object> buildKey(PlannedWheel planned) {
+    PythonBuildTarget target = planned.target().key();
+    boolean servesAllPythons =
+        publishedWheels.publishedFor(planned.line()).orElse(List.of()).stream()
+            .anyMatch(wheel -> wheel.fileName().contains("-abi3-"));
+    return List.of(planned.line(), servesAllPythons ? target.platform() : target);
+  }
+
+  /// Returns the time of a build that is about to start, if it is long and its source could not be
+  /// read before.
+  Optional<Duration> findLateEstimate(ProgressEvent.BuildStarting build) {
     Release release = build.release();
-    Effort effort = estimate(release.name());
-    if (effort != Effort.UNKNOWN) {
-      return effort == Effort.LONG;
+    if (effortOf(release.name()) != Effort.UNKNOWN) {
+      return Optional.empty();
     }
     List<PlannedWheel> planned = builds.getOrDefault(release.name(), List.of());
     return ExceptionTranslator.tryGet(() ->
-            (build.declaresExtensions().getAsBoolean()
-                    || planned.stream().anyMatch(this::hasPublishedWheel))
-                && build.isLong().getAsBoolean()
-                && !(planned.isEmpty()
-                    && hasOnlyPureWheels(release.name(), release.version()::equals)))
-        .orElse(false);
+            build.declaresExtensions().getAsBoolean()
+                    || planned.stream().anyMatch(this::hasPublishedWheel)
+                ? build.compileTime().get()
+                : Duration.ZERO)
+        .filter(ExpectedBuildTime::isLong)
+        .filter(_ ->
+            !planned.isEmpty() || !hasOnlyPureWheels(release.name(), release.version()::equals));
   }
 
   /// Hides every error, as the build meets it again and reports it in full.
-  private Effort tryEstimate(PlannedWheel planned) {
+  private Estimate tryEstimate(PlannedWheel planned) {
     try {
       return estimateWithoutSdist(planned).orElseGet(() -> estimateFromSdist(planned));
     } catch (CancellationException e) {
@@ -127,7 +161,7 @@ final class BuildEffortEstimator {
               && error.problem().rootCause() instanceof Problem.IndexFailed)) {
         indexFailed = true;
       }
-      return Effort.UNKNOWN;
+      return Estimate.UNKNOWN;
     }
   }
 
@@ -138,39 +172,45 @@ final class BuildEffortEstimator {
         .anyMatch(planned -> estimateWithoutSdist(planned).isEmpty());
   }
 
-  /// Goes by the build lock, the published wheels and the list. Returns empty if they do not tell.
-  private Optional<Effort> estimateWithoutSdist(PlannedWheel planned) {
+  /// Goes by the build lock, the published wheels and measured times. Returns empty if they do not
+  /// tell.
+  private Optional<Estimate> estimateWithoutSdist(PlannedWheel planned) {
     if (publishedWheels.compiles(planned)) {
-      return Optional.of(Effort.LONG).filter(_ -> isListed(planned));
+      return planned
+          .line()
+          .project()
+          .flatMap(new ExpectedBuildTime(store)::findByName)
+          .map(Estimate::of);
     }
     if (planned.entry().isPresent() && plan.request().kind().hermetic()) {
-      return Optional.of(Effort.NONE); // The lock pins no compiler for it.
+      return Optional.of(Estimate.NONE); // The lock pins no compiler for it.
     }
     if (publishedWheels.publishedFor(planned.line()).isEmpty()) {
-      return Optional.of(Effort.UNKNOWN); // The index does not answer.
+      return Optional.of(Estimate.UNKNOWN); // The index does not answer.
     }
-    return Optional.of(Effort.NONE).filter(_ -> hasPublishedWheel(planned));
+    return Optional.of(Estimate.NONE).filter(_ -> hasPublishedWheel(planned));
   }
 
-  private Effort estimateFromSdist(PlannedWheel planned) {
+  private Estimate estimateFromSdist(PlannedWheel planned) {
     // A lock may omit the wheels, as after `--no-binary`.
     if (planned.line().target() instanceof RequirementTarget.Named(Requirement requirement)
         && !hasPublishedWheel(planned)
         && hasOnlyPureWheels(requirement.name(), planned.line().target()::allows)) {
-      return Effort.NONE;
+      return Estimate.NONE;
     }
     SdistPrefetcher sdists = new SdistPrefetcher(store, publishedWheels.index());
     if (indexFailed
         || !SdistPrefetcher.hasArchive(planned.line())
         || (downloads == DownloadPolicy.REUSED_BY_BUILDS && !sdists.isReusedByBuild(planned))) {
-      return Effort.UNKNOWN;
+      return Estimate.UNKNOWN;
     }
-    CompileTimeEstimator estimator = new CompileTimeEstimator(sdists.fetch(planned), store);
+    SourcePackage source = sdists.fetch(planned);
     // A published wheel with machine code shows that it compiles, whatever its scripts look like.
-    if (!estimator.declaresExtensions() && !hasPublishedWheel(planned)) {
-      return Effort.NONE;
+    if (!new CompileTimeEstimator(source, store).declaresExtensions()
+        && !hasPublishedWheel(planned)) {
+      return Estimate.NONE;
     }
-    return isListed(planned) || estimator.isLong() ? Effort.LONG : Effort.SHORT;
+    return Estimate.of(new ExpectedBuildTime(store).ofCompiling(source));
   }
 
   /// Returns true if the index has wheels of these versions, and none is for just one platform.
@@ -183,25 +223,7 @@ final class BuildEffortEstimator {
     return !wheels.isEmpty() && wheels.stream().allMatch(WheelName::isForAnyPlatform);
   }
 
-  private static boolean isListed(PlannedWheel planned) {
-    return planned.line().project().filter(ExpectedBuildTime::isKnownAsLong).isPresent();
-  }
-
   private boolean hasPublishedWheel(PlannedWheel planned) {
     return !publishedWheels.publishedFor(planned.line()).orElse(List.of()).isEmpty();
-  }
-
-  /// Returns a phrase such as `about 3 minutes`. It goes by the last builds here, or else by the
-  /// known processor time.
-  static String expectedTime(Collection<ProjectName> names, DiskCacheStore store) {
-    List<Duration> times =
-        names.stream()
-            .flatMap(name -> new ExpectedBuildTime(store).findMeasured(name).stream())
-            .toList();
-    long minutes = Math.ceilDiv(times.stream().mapToLong(Duration::toSeconds).sum(), 60);
-    return times.isEmpty()
-        ? "minutes"
-        : (times.size() < names.size() ? "more than " : "about ")
-            + ProblemFormatter.pluralize(minutes, "minute");
   }
 }

@@ -1,48 +1,93 @@
 package org.asaman.sync.build;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Formats the note about long compilations, for which the user may prefer published wheels.
+/// Formats the note about long compilations. It offers the published wheels of the longest ones.
 record BuildNoteFormatter(
-    SyncPlan plan,
-    PublishedWheelFinder publishedWheels,
-    DiskCacheStore store,
-    SyncCommandLine commandLine) {
+    SyncPlan plan, PublishedWheelFinder publishedWheels, SyncCommandLine commandLine) {
+  /// A shorter build is not worth giving up.
+  private static final Duration MAX_TIME_WITHOUT_OFFER = Duration.ofMinutes(3);
 
-  /// Returns the note, with a command that uses published wheels instead.
-  ///
-  /// @param suggested the packages for which that command passes `--only-binary`
-  /// @param instruction the words that introduce the command, such as `run`
-  Message note(
-      List<ProjectName> longBuilds, Collection<ProjectName> suggested, String instruction) {
-    return Message.of(
+  /// Returns the note without hints.
+  static Message describe(SortedMap<ProjectName, Duration> longBuilds) {
+    Message note =
+        Message.of(
             "compiling "
-                + longBuilds.stream().map(ProjectName::toString).collect(Collectors.joining(", "))
+                + longBuilds.keySet().stream()
+                    .map(ProjectName::toString)
+                    .collect(Collectors.joining(", "))
                 + " may take "
-                + BuildEffortEstimator.expectedTime(longBuilds, store))
-        .withHints(command(suggested, instruction).stream().toList());
+                + formatTime(sum(longBuilds.values())));
+    return longBuilds.size() == 1
+        ? note
+        : note.withDetails(
+            longBuilds.entrySet().stream()
+                .map(build -> build.getKey() + ": " + formatTime(build.getValue()))
+                .toList());
   }
 
-  /// Returns the command that takes the published wheel of each package that has a fitting one.
-  /// There is none under `--locked`, as `--only-binary` would have to change the settings.
-  private Optional<Hint> command(Collection<ProjectName> names, String instruction) {
-    List<OnlyBinaryOptionValue> entries =
-        names.stream().distinct().sorted().flatMap(this::fittingEntries).toList();
-    if (entries.isEmpty() || plan.request().locked()) {
-      return Optional.empty();
+  static Duration sum(Collection<Duration> times) {
+    return times.stream().reduce(Duration.ZERO, Duration::plus);
+  }
+
+  private static String formatTime(Duration time) {
+    long minutes = Math.max(1, time.plusSeconds(30).toMinutes());
+    return "about " + ProblemFormatter.pluralize(minutes, "minute");
+  }
+
+  /// Returns the `only-binary` entries of the longest builds that have a fitting published wheel.
+  /// There are none under `--locked`, as `--only-binary` would have to change the settings.
+  List<OnlyBinaryOptionValue> listOffers(Map<ProjectName, Duration> longBuilds) {
+    return longBuilds.entrySet().stream()
+        .filter(build ->
+            build.getValue().compareTo(MAX_TIME_WITHOUT_OFFER) > 0 && !plan.request().locked())
+        .map(Map.Entry::getKey)
+        .sorted()
+        .flatMap(this::fittingEntries)
+        .toList();
+  }
+
+  /// Returns the command that takes the offered wheels, and the one that builds them later.
+  ///
+  /// @param unbuildable the packages for which the first command needs `--only-binary` too
+  /// @param instruction the words that introduce that command, such as `run`
+  List<Hint> offerHints(
+      Map<ProjectName, Duration> longBuilds,
+      Collection<ProjectName> unbuildable,
+      String instruction) {
+    List<OnlyBinaryOptionValue> offers = listOffers(longBuilds);
+    if (offers.isEmpty()) {
+      return List.of();
     }
-    return Optional.of(commandLine.onlyBinaryHint(entries, instruction));
+    List<OnlyBinaryOptionValue> entries =
+        Stream.concat(offers.stream(), unbuildable.stream().flatMap(this::fittingEntries))
+            .sorted()
+            .toList();
+    return List.of(commandLine.onlyBinaryHint(entries, instruction), buildLaterHint(offers));
+  }
+
+  Hint buildLaterHint(List<OnlyBinaryOptionValue> offers) {
+    String names =
+        offers.stream()
+            .map(entry -> entry.name().value())
+            .distinct()
+            .collect(Collectors.joining(","));
+    return plan.request()
+        .syncHint("to build from source later, run", "--no-binary", List.of(names));
   }
 
   /// Returns the package's plain `only-binary` entry, or else one for each Python that has a wheel.

@@ -16,6 +16,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.crates.CrateUpdate;
 import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
@@ -27,7 +28,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
-/// Carries out `--upgrade NAME` for Rust crates.
+/// Carries out `--upgrade NAME` for Rust crates, and `--fix` for an outdated `Cargo.lock`.
 ///
 /// A package's `Cargo.lock` chooses its crates, and the build lock only repeats that choice. So the
 /// upgrade is a patch of `Cargo.lock`, which people review like any other.
@@ -75,6 +76,36 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
     return patches;
   }
 
+  /// Returns a patch for each failed package whose `Cargo.lock` lacks crates that its manifests
+  /// need. It writes nothing.
+  List<CratePatch> completeLocks(BuildResults results) throws InterruptedException {
+    SyncPlan plan = results.plan();
+    Map<Release, PlannedWheel> packages = new TreeMap<>();
+    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.BUILD)) {
+      if (planned.entry().isPresent() && results.hasFailed(planned.line())) {
+        packages.putIfAbsent(planned.lockedRelease(), planned);
+      }
+    }
+    List<CratePatch> patches = new ArrayList<>();
+    for (PlannedWheel planned : packages.values()) {
+      Release release = planned.lockedRelease();
+      BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
+      try {
+        CrateUpdate update =
+            engine.updateCrates(buildPlan(plan, planned, planner), Set.of(), planner);
+        if (!update.patch().isEmpty()) {
+          listener.note(
+              Message.of(release.displayName() + ": trying again with a patch")
+                  .withCause("its Cargo.lock is out of date"));
+          patches.add(createPatch(plan.request(), release, update));
+        }
+      } catch (AsamanException _) {
+        // The error of the package's build is reported instead.
+      }
+    }
+    return patches;
+  }
+
   private void warnOfPublishedCrates(PlannedWheel planned, Set<ProjectName> names) {
     planned.wheel().filter(WheelFile::exists).stream()
         .flatMap(wheel -> WheelSbom.read(wheel.file()).components().stream())
@@ -108,7 +139,9 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
             .limit(3)
             .map(change -> "-" + change.name() + "-" + change.newVersion())
             .collect(Collectors.joining());
-    String stem = (release.name() + "-" + release.version() + crates).replaceAll("[^\\w.-]", "_");
+    String stem =
+        (release.name() + "-" + release.version() + (crates.isEmpty() ? "-crates" : crates))
+            .replaceAll("[^\\w.-]", "_");
     String name = PATCH_DIRECTORY + "/" + stem + ".patch";
     for (int number = 2;
         Files.exists(settings.resolveSibling(name), LinkOption.NOFOLLOW_LINKS);

@@ -1,9 +1,12 @@
 package org.asaman.sync.build;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.BuildPlanner;
@@ -40,7 +43,7 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
     published.requireOnlyBinaryWheels();
     BuildForecast forecast = new BuildForecast(plan, store);
     List<PlannedWheel> uncached = builds.stream().filter(forecast::needsBuild).toList();
-    BuildResults unbuildable = new UnbuildablePackageFinder(plan, published, store).find(builds);
+    BuildResults unbuildable = new UnbuildablePackageFinder(plan, published, planner).find(builds);
     BuildEffortEstimator estimator =
         new BuildEffortEstimator(
             plan,
@@ -53,7 +56,7 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
             .toList(),
         planner.listener());
     List<Message> notes = new ArrayList<>();
-    List<ProjectName> unknown = estimator.find(Effort.UNKNOWN);
+    Set<ProjectName> unknown = estimator.find(Effort.UNKNOWN).keySet();
     if (!unknown.isEmpty()) {
       notes.add(
           Message.of(
@@ -62,9 +65,10 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
                           unknown.stream().map(ProjectName::value).toList(), MAX_NAMED_PACKAGES))
               .withCause("their source is in git, or could not be downloaded or read"));
     }
-    List<ProjectName> longBuilds = estimator.find(Effort.LONG);
+    SortedMap<ProjectName, Duration> longBuilds = estimator.find(Effort.LONG);
     List<ProjectName> compiled =
-        Stream.concat(estimator.find(Effort.SHORT).stream(), longBuilds.stream()).toList();
+        Stream.concat(estimator.find(Effort.SHORT).keySet().stream(), longBuilds.keySet().stream())
+            .toList();
     new MuslImageCheck(plan, planner)
         .run(planned ->
             published.compiles(planned)
@@ -79,13 +83,11 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
               .toList());
     }
     if (!longBuilds.isEmpty()) {
-      // The suggested command must pass `--only-binary` for the unbuildable packages too, or it
-      // would fail.
-      List<ProjectName> names =
-          Stream.concat(unbuildable.failedOn().keySet().stream(), longBuilds.stream()).toList();
       notes.add(
-          new BuildNoteFormatter(plan, published, store, new SyncCommandLine(command))
-              .note(longBuilds, names, "run"));
+          BuildNoteFormatter.describe(longBuilds)
+              .withHints(
+                  new BuildNoteFormatter(plan, published, new SyncCommandLine(command))
+                      .offerHints(longBuilds, unbuildable.failedOn().keySet(), "run")));
     }
     return new Result(notes, FailureSummary.of(unbuildable, command, published, store));
   }

@@ -34,6 +34,8 @@ record FailureSummary(
     Map<ProjectName, PythonBuildTarget> failedOn) {
   private static final int MAX_NAMED_PACKAGES = 4;
   private static final String FIX = "--fix";
+  static final Hint OTHER_VERSION_HINT =
+      Hint.of("lock another version of the package, or use another Python version");
 
   /// Returns one error that describes all failed packages, or empty if none has failed.
   static Optional<AsamanException> of(
@@ -96,7 +98,7 @@ record FailureSummary(
           });
     }
     if (hints.stream().allMatch(FailedBuildDirectory.KEEP_HINT::equals) && !details.isEmpty()) {
-      hints.add(Hint.of("lock another version of the package, or use another Python version"));
+      hints.add(OTHER_VERSION_HINT);
     }
     RepositoryHintFinder repositories = new RepositoryHintFinder(plan, publishedWheels, store);
     affected.forEach(failure ->
@@ -104,6 +106,9 @@ record FailureSummary(
             .project()
             .flatMap(name -> repositories.forFailure(name, failure.problem()))
             .ifPresent(hints::add));
+    if (hints.contains(PublishedWheelFinder.MARKER_HINT)) {
+      hints.remove(OTHER_VERSION_HINT);
+    }
     return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
   }
 

@@ -17,6 +17,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
@@ -40,6 +41,9 @@ import org.asaman.sync.plan.SyncPlan;
 /// Finds the published wheels of the packages that a plan builds, for hints such as
 /// `--only-binary`. It asks the index only if the application's lock names no files.
 final class PublishedWheelFinder {
+  static final Hint MARKER_HINT =
+      Hint.of(
+          "the package is only for other systems, so limit its requirement with a marker such as `; sys_platform == \"win32\"`");
 
   private final SyncPlan plan;
   private final Lazy<SdistFinder> finder;
@@ -249,7 +253,13 @@ final class PublishedWheelFinder {
       PlannedWheel planned, OnlyBinaryOptionValue name, Hint buildHint) {
     Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
     List<Hint> hints = new ArrayList<>(lockWheelHints(name));
-    hints.add(buildHint);
+    if (!lacksSdist(planned)) {
+      hints.add(buildHint);
+    } else if (isOnlyForOtherSystems(planned.line())) {
+      hints.add(MARKER_HINT);
+    } else if (hints.isEmpty()) {
+      hints.add(FailureSummary.OTHER_VERSION_HINT);
+    }
     platform.ifPresent(tag -> hints.add(tag.noWheelHint(planned.target().python().platform())));
     Hint[] all = hints.toArray(Hint[]::new);
     return AsamanException.notFound(
@@ -275,6 +285,23 @@ final class PublishedWheelFinder {
             && !ExceptionTranslator.tryGet(
                     () -> finder.get().hasSdistCandidate(line.project().orElseThrow(), line))
                 .orElse(true));
+  }
+
+  /// Whether the requirement has published wheels, and none is for an operating system that this
+  /// sync builds for. Without an sdist, that shows that the package cannot run there.
+  boolean isOnlyForOtherSystems(RequirementLine line) {
+    List<WheelName> published = publishedFor(line).orElse(List.of());
+    String system =
+        plan.request().kind().hermetic()
+            ? "linux"
+            : switch (OperatingSystem.current()) {
+              case LINUX -> "linux";
+              case MACOS -> "macosx";
+              case WINDOWS -> "-win";
+            };
+    return !published.isEmpty()
+        && published.stream()
+            .noneMatch(wheel -> wheel.isForAnyPlatform() || wheel.fileName().contains(system));
   }
 
   /// Whether a package has an extension module, judging by its compilers or published wheels.

@@ -1,5 +1,6 @@
 package org.asaman.sync.build;
 
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -20,7 +22,8 @@ import org.asaman.proof.check.repository.ReleaseRepositoryFinder.Repository;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
-/// Suggests locking the git repository of a release that has no usable sdist.
+/// Suggests where to get the source of a release that has no usable sdist: from a new lock, or from
+/// its git repository.
 record RepositoryHintFinder(
     SyncPlan plan, PublishedWheelFinder publishedWheels, DiskCacheStore store) {
 
@@ -41,11 +44,26 @@ record RepositoryHintFinder(
     };
   }
 
-  /// Returns empty if the release has an sdist that the application's lock merely omits.
-  Optional<Hint> forMissingSdist(RequirementLine line) {
-    return releaseFiles(line).stream().allMatch(DistributionFile::isWheel)
-        ? hint(line)
-        : Optional.empty();
+  private Optional<Hint> forMissingSdist(RequirementLine line) {
+    List<DistributionFile> files = releaseFiles(line);
+    Optional<DistributionFile> sdist = files.stream().filter(file -> !file.isWheel()).findFirst();
+    if (sdist.isPresent()) {
+      return sdist.filter(file -> !file.isPermittedBy(line)).map(file -> lockSdistHint(line, file));
+    }
+    return publishedWheels.isOnlyForOtherSystems(line)
+        ? Optional.of(PublishedWheelFinder.MARKER_HINT)
+        : hint(line);
+  }
+
+  private Hint lockSdistHint(RequirementLine line, DistributionFile sdist) {
+    ProjectName name = line.project().orElseThrow();
+    Path lock = plan.request().input();
+    String purpose = "to build " + name + " from " + sdist.filename() + ", which the index has";
+    return lock.endsWith("uv.lock")
+        ? PackageManager.UV
+            .lockAdapter()
+            .pinHint(purpose, lock, List.of(new Release(name, sdist.version(name).orElseThrow())))
+        : Hint.of(purpose + ", lock it again so that " + lock + " lists that file");
   }
 
   private Optional<Hint> hint(RequirementLine line) {

@@ -8,6 +8,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
+import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -22,7 +23,11 @@ import org.asaman.sync.write.WriteStep;
 /// @param command the command line, for hints that add an option to it
 /// @param review gets the finished plan before any file is written, and may throw to stop the sync
 public record SyncBuilder(
-    WheelBuildService engine, SyncLog log, List<String> command, Review review) {
+    WheelBuildService engine,
+    SyncLog log,
+    List<String> command,
+    LongBuildPolicy longBuilds,
+    Review review) {
   public interface Review {
     void run(SyncPlan plan) throws InterruptedException;
   }
@@ -40,13 +45,14 @@ public record SyncBuilder(
     SyncRequest request = plan.request();
     BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
-    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log, command);
+    BuildAnnouncer announcer =
+        new BuildAnnouncer(plan, published, engine.store(), log, command, longBuilds);
     log.setObserver(announcer);
     log.setMessageAdapter(
         new OnlyBinaryHintAdapter(plan, published, new SyncCommandLine(command))::adapt);
     published.requireOnlyBinaryWheels();
     BuildResults unbuildable =
-        new UnbuildablePackageFinder(plan, published, engine.store())
+        new UnbuildablePackageFinder(plan, published, planner)
             .find(plan.wheels(PlannedWheel.Action.BUILD));
     Optional<AsamanException> refusal =
         FailureSummary.of(unbuildable, command, published, engine.store());
@@ -76,6 +82,13 @@ public record SyncBuilder(
               .run(results);
     }
     new BuildForecast(results.plan(), engine.store()).markNewWheelsCached();
+    List<CratePatch> patches =
+        request.fixesBuilds()
+            ? new CrateUpgradeStep(engine, log).completeLocks(results)
+            : List.of();
+    if (!patches.isEmpty()) {
+      return buildAgain(SettingsWriter.saveAndRead(patches, log), replanner);
+    }
     SyncProject project = results.plan().project();
     PlannedWheelChecker checker =
         new PlannedWheelChecker(engine, engine.newPlanner(project.files(), log), results);
@@ -94,9 +107,8 @@ public record SyncBuilder(
                   "the wheel of "
                       + unloadable.getFirst().subject()
                       + " cannot be imported in all of them"));
-      return build(
-          replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
-          replanner);
+      return buildAgain(
+          SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log), replanner);
     }
 
     if (!failures.isEmpty()) {
@@ -104,6 +116,12 @@ public record SyncBuilder(
           .of(failures);
     }
     return new BuildTagStep(engine.store()).run(results.plan());
+  }
+
+  private SyncPlan buildAgain(ProjectConfig settings, Replanner replanner)
+      throws InterruptedException {
+    return new SyncBuilder(engine, log, command, LongBuildPolicy.ANSWERED, review)
+        .build(replanner.plan(settings), replanner);
   }
 
   private BuildResults retry(BuildResults start, BuildAnnouncer announcer)

@@ -7,7 +7,13 @@ import org.asaman.engine.build.loadtest.EmbeddedPythonAdvisor;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.MatchingLibraryCheck;
+import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
@@ -22,7 +28,7 @@ import org.asaman.sync.plan.SyncPlan;
 /// If a build looks likely to fail, this class fetches its source just as the build would. So it
 /// reports the same error as the build, and accepts an sdist that exists only in the cache.
 record UnbuildablePackageFinder(
-    SyncPlan plan, PublishedWheelFinder publishedWheels, DiskCacheStore store) {
+    SyncPlan plan, PublishedWheelFinder publishedWheels, BuildPlanner planner) {
 
   /// Returns one failure for each package that cannot be built, for the first target on which it
   /// fails.
@@ -33,7 +39,7 @@ record UnbuildablePackageFinder(
     for (int i = 0; i < builds.size(); i++) {
       PlannedWheel planned = builds.get(i);
       if (failures.get(i).isPresent() && !results.hasFailed(planned.line())) {
-        results = results.with(planned.target().key(), List.of(failures.get(i).get()), store);
+        results = results.with(planned.target().key(), List.of(failures.get(i).get()), store());
       }
     }
     return results;
@@ -46,12 +52,12 @@ record UnbuildablePackageFinder(
     SdistFetchRequest request = SdistPrefetcher.request(planned);
     Optional<Problem> problem;
     try {
+      SourcePackage source = new SdistPrefetcher(store(), publishedWheels.index()).fetch(planned);
       problem =
-          new EmbeddedPythonAdvisor(
-                  new SdistPrefetcher(store, publishedWheels.index()).fetch(planned),
-                  planned.target().key().python())
+          new EmbeddedPythonAdvisor(source, planned.target().key().python())
               .predictFailure()
-              .filter(_ -> embedsPython(planned));
+              .filter(_ -> embedsPython(planned))
+              .or(() -> findMissingLibrary(planned, source).map(request::addContext));
     } catch (AsamanException e) {
       // Ignore an index failure, because the index may be back when the build runs.
       problem =
@@ -71,11 +77,42 @@ record UnbuildablePackageFinder(
     RequirementLine line = planned.line();
     return line.target() instanceof RequirementTarget.Unbuildable
         || embedsPython(planned)
+        || needsMatchingLibrary(planned)
         || publishedWheels.lacksSdist(planned)
         // This release has never been built, so the user's patches may not apply to it.
         || (planned.isFromIndex()
             && planned.entry().isEmpty()
             && planned.target().input().isPatched(line));
+  }
+
+  private DiskCacheStore store() {
+    return planner.resources().store();
+  }
+
+  private BuiltInPackageSettings defaults(PlannedWheel planned) {
+    return plan.request().kind().rules().defaults(planned.target().key().platform());
+  }
+
+  /// Returns true if the package is about to be locked with a library of its own version.
+  private boolean needsMatchingLibrary(PlannedWheel planned) {
+    return plan.request().kind().hermetic()
+        && planned.entry().isEmpty()
+        && planned
+            .expectedRelease()
+            .filter(release ->
+                !MatchingLibraryCheck.listLibraries(release, defaults(planned).forRelease(release))
+                    .isEmpty())
+            .isPresent();
+  }
+
+  private Optional<Problem> findMissingLibrary(PlannedWheel planned, SourcePackage source) {
+    if (!needsMatchingLibrary(planned)) {
+      return Optional.empty();
+    }
+    PythonBuildTarget target = planned.target().key();
+    BuildRequest request = plan.request().build().withTargets(List.of(target));
+    return new MatchingLibraryCheck(planner.condaProvider(request), target.platform())
+        .findProblem(source.release(), source.withDefaults(defaults(planned)).config());
   }
 
   /// Returns true if the package is known to embed a Python interpreter, and this sync's build
@@ -85,6 +122,6 @@ record UnbuildablePackageFinder(
         && plan.request().kind().rules().requiresLoadTest()
         && planned.isFromIndex()
         && planned.line().project().filter(EmbeddedPythonAdvisor::isKnown).isPresent()
-        && !new BuildForecast(plan, store).mayKeepAfterRelock(planned);
+        && !new BuildForecast(plan, store()).mayKeepAfterRelock(planned);
   }
 }

@@ -9,7 +9,7 @@ import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 
-/// A patch of one package's `Cargo.lock`, which `--upgrade NAME` adds to the project.
+/// A patch of one package's `Cargo.lock`, which `--upgrade NAME` or `--fix` adds to the project.
 ///
 /// @param name the patch's path, relative to the settings file
 public record CratePatch(Release release, Path settings, String name, CrateUpdate update) {

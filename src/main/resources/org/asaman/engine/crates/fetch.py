@@ -65,7 +65,7 @@ def pinning(crates):
 
 
 def fetch(manifest):
-    """maturin leaves members of a workspace out of an sdist, but their crates stay in the lock. Such a lock may only shrink."""
+    """maturin leaves members of a workspace out of an sdist, but their crates stay in the lock. Only the listed crates are fetched."""
     with open(lock_of(manifest), encoding="utf-8") as file:
         from_git = FROM_GIT in file.read()
     code = 1 if from_git else cargo("fetch", "--locked", "--manifest-path", manifest)
@@ -75,7 +75,7 @@ def fetch(manifest):
     whole = os.path.join(tempfile.mkdtemp(dir="."), "Cargo.toml")
     shutil.copyfile(lock_of(manifest), lock_of(whole))
     os.chmod(lock_of(manifest), 0o644)
-    if not from_git and (cargo("update", "--workspace", "--quiet", "--manifest-path", manifest) or not locked(manifest) <= listed):
+    if not from_git and cargo("update", "--workspace", "--quiet", "--manifest-path", manifest):
         return code
     with open(whole, "wb") as file:
         file.write(PACKAGE + pinning(listed))

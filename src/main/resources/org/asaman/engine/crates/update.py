@@ -1,4 +1,5 @@
 """Updates some crates in the Cargo.lock files of a source, as `cargo update NAME` does. Nothing of the source is run.
+If it gets no crate, it adds those that the manifests need and a lock lacks.
 
 It runs beside fetch.py, with the same `input` and standard input. `request.json` lists the `manifests`, the `crates` and the
 latest publication `date`, which may be empty. Each new lock goes to `out/NUMBER.lock`. `out/held-back.json` lists the crates
@@ -110,6 +111,12 @@ class Updater:
             self.lock.write_bytes(text)
         return allowed
 
+    def complete(self) -> None:
+        """Adds the missing crates. A lock that only has too many stays as it is, because it builds."""
+        text = self.lock.read_bytes()
+        if fetch.cargo("update", "--workspace", "--manifest-path", self.manifest) or self.crates() <= self.original or not self.lower_additions():
+            self.lock.write_bytes(text)
+
     def dependents(self, name: str, version: str) -> list[str]:
         dependency = re.compile(rf'(?m)^ "{re.escape(name)}( {re.escape(version)}\b.*)?",$')
         return [entry.split('"')[1] for entry in self.lock.read_text("utf-8").split("[[package]]")[1:] if dependency.search(entry)]
@@ -127,6 +134,8 @@ class Updater:
         return [{"name": name, "version": version, "newest": newest, "reason": reason, "dependents": self.dependents(name, version)}]
 
     def run(self, names: list[str]) -> list[dict[str, object]]:
+        if not names:
+            self.complete()
         allowed = []
         for name, version in sorted(self.original):
             # The update of another crate may already have moved this one.

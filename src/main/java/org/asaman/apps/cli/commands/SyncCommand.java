@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.LongBuildPrompt;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.cli.terminal.SyncChangeFormatter;
 import org.asaman.apps.cli.terminal.SyncReportFormatter;
@@ -42,6 +43,8 @@ import org.asaman.sync.Sync;
 import org.asaman.sync.SyncReport;
 import org.asaman.sync.SyncResult;
 import org.asaman.sync.SyncStoppedException;
+import org.asaman.sync.build.LongBuildPolicy;
+import org.asaman.sync.build.LongBuildsException;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.EmptyRequirementsCheck;
 import org.asaman.sync.read.ProjectFinder;
@@ -173,6 +176,8 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
 
   final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
 
+  private LongBuildPolicy longBuilds = LongBuildPolicy.ANNOUNCE;
+
   /// Returns the project's settings as command-line arguments.
   @Override
   public List<String> readDefaultArguments() {
@@ -202,7 +207,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
   public Integer call() throws InterruptedException {
     for (boolean mayAccept = acceptOptions.enabled; ; mayAccept = false) {
       try {
-        return sync();
+        return askAndSync();
       } catch (SyncStoppedException e) {
         Path input = projectLayout.get().input();
         if (!mayAccept) {
@@ -213,6 +218,32 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
         acceptOptions.updateAcceptedFindings(
             AcceptedFindingsStore.forUpdates(input, e.policy()), e.run(), console);
       }
+    }
+  }
+
+  /// Runs the sync. On a terminal, it first asks whether to compile for more than ten minutes,
+  /// unless `--no-binary` has just said so.
+  private int askAndSync() throws InterruptedException {
+    if (longBuilds == LongBuildPolicy.ANNOUNCE
+        && !commonOptions.quiet
+        && noBinaryOption.values.isEmpty()
+        && LongBuildPrompt.canAsk(console)) {
+      longBuilds = LongBuildPolicy.ASK;
+    }
+    try {
+      return sync();
+    } catch (LongBuildsException e) {
+      longBuilds = LongBuildPolicy.ANSWERED;
+      if (!LongBuildPrompt.confirmsCompiling(e, console)) {
+        if (e.offers().isEmpty()) {
+          return ExitCode.FAILED;
+        }
+        packageOptions.onlyBinary =
+            Stream.concat(
+                    packageOptions.onlyBinary.stream(), e.offers().stream().map(Object::toString))
+                .toList();
+      }
+      return sync();
     }
   }
 
@@ -339,7 +370,8 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
                 commonOptions.quiet,
                 this::createSyncRequest,
                 redactCommandLine(),
-                checkAllOption.enabled)
+                checkAllOption.enabled,
+                longBuilds)
             .run(projectLayout.get(), /* silentIfIdle= */ !commandToRun().isEmpty());
     if (result.nextRun().isPresent()) {
       SyncResult.NextRun next = result.nextRun().get();

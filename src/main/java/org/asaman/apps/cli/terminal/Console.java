@@ -289,6 +289,10 @@ public final class Console {
     return new FfmTerminalProvider().isSystemStream(SystemStream.Input);
   }
 
+  static boolean isStderrTerminal() {
+    return new FfmTerminalProvider().isSystemStream(SystemStream.Error);
+  }
+
   /// Prints a prompt to standard error without a trailing newline.
   void printPrompt(String text) {
     err.print(messagePrinter().escapeLine(text));

@@ -10,6 +10,8 @@ import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.UnoptimizedBuildDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.buildenv.BuildEnvironmentVariables;
+import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.event.ProgressEvent;
@@ -66,6 +68,7 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
                   ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES))
               .withHints(Hint.of("use the wheel only if you trust the publisher of these files")));
     }
+    findBuildPathWarning(wheel).ifPresent(warnings::add);
     PackageBuildConfig settings = source.config();
     if (!context.system().rules().bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
@@ -105,6 +108,28 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
         .ifPresent(
             warning -> context.listener().onEvent(new ProgressEvent.VerboseMessage(warning)));
     return Optional.empty();
+  }
+
+  private Optional<Message> findBuildPathWarning(BuiltWheel wheel) {
+    String directory =
+        "/"
+            + BuildEnvironmentVariables.workingDirectory(
+                wheel.source().release(), BuildVariant.NONE);
+    List<String> files =
+        BuildPathFinder.findIn(context.logs().store().verifiedPath(wheel.digest()), directory);
+    return files.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Message.of("the wheel points into the build directory, which no longer exists")
+                .withCause(
+                    directory
+                        + " is in "
+                        + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES))
+                .withHints(
+                    wheel.source().isLocalProject()
+                        ? Hint.of("write no absolute path into installed files")
+                        : Hint.of(
+                            "if a program follows that path, correct the build with the `patches` setting")));
   }
 
   private static Message latestToolsWarning(

@@ -16,6 +16,7 @@ import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.hermetic.CompileTimeEstimator;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettings;
@@ -190,6 +191,11 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
   Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
     SourcePackage source = wheel.source();
     if (missingFiles.stream().anyMatch(MachineCode::isExtensionModule)) {
+      if (new CompileTimeEstimator(source, store).compilesNothing()) {
+        return Message.of(
+            "the sdist's build compiles nothing, so the publisher made them with other tools",
+            publishedWheelHint(wheel));
+      }
       return diagnoseFailedExtension(wheel)
           .or(() -> diagnoseUnsetSwitch(source))
           .or(() -> diagnoseMissingProgram(wheel, missingFiles, List.of()))

@@ -75,6 +75,11 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
       case "do" -> BuildFailureHint.of(parseDiagnosis(capturedText), Optional.empty());
       case "requires" -> advisor.buildRequirements().suggestBuildRequirement(expandedArgument);
       case "bound" -> advisor.buildRequirements().suggestVersionBound(Requirement.parse(argument));
+      case "cython" ->
+          advisor.cythonModules().get().contains(capturedText)
+              ? advisor.buildRequirements().suggestVersionBound(Requirement.parse(argument))
+              : BuildFailureHint.UNKNOWN;
+      case "crates" -> advisor.explainOutdatedCargoLock(capturedText);
       case "older" -> advisor.systemPackages().suggestOlderProgram(argument);
       case "removed" -> advisor.pythons().explainRemovedFeature(capturedText, argument);
       case "exception" -> advisor.pythons().suggestOlderPython();

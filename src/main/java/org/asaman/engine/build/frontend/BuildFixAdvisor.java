@@ -3,6 +3,8 @@ package org.asaman.engine.build.frontend;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.DistroPackageLookup;
@@ -30,6 +32,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 /// @param olderPythons the values of `build-python` that could build this package, oldest first
 /// @param installed the conda-forge packages and files that the build already had
+/// @param cythonModules lists the names of the source's `.pyx` files, without directory and suffix
 record BuildFixAdvisor(
     Release release,
     PackageBuildConfig config,
@@ -39,7 +42,8 @@ record BuildFixAdvisor(
     DistroPackageLookup distro,
     Map<ProjectName, VersionSpecifierSet> applicationPackages,
     List<String> olderPythons,
-    InstalledCondaPackages installed) {
+    InstalledCondaPackages installed,
+    Supplier<Set<String>> cythonModules) {
   /// Python's default compiler flags. When asaman suggests a `CFLAGS` value to the user, it must
   /// include these flags, because setuptools drops them once `CFLAGS` is set.
   static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
@@ -162,6 +166,16 @@ record BuildFixAdvisor(
                 ConfigReader.isSafeRelativePath(name)
                     ? BuildHints.sourcesWith("to", name)
                     : BuildHints.SOURCES_TEMPLATE));
+  }
+
+  /// Returns the hint for a `Cargo.lock` that lacks a crate, or the version that a manifest needs.
+  BuildFailureHint explainOutdatedCargoLock(String crate) {
+    return BuildFailureHint.of(
+        "its Cargo.lock is out of date, and lacks a fitting version of the crate " + crate,
+        toolSource == BuildToolSource.PROJECT
+            ? Hint.of("run `cargo update --workspace`, and commit Cargo.lock")
+            : Hint.of(
+                "add a patch of Cargo.lock to `patches`, which `asaman sync --fix` can write"));
   }
 
   /// Returns the hint for a build that tried to use the network.

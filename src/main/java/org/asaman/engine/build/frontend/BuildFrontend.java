@@ -372,7 +372,9 @@ public record BuildFrontend(
       CompileTimeEstimator estimator = new CompileTimeEstimator(source, store);
       listener.onEvent(
           new ProgressEvent.BuildStarting(
-              source.release(), estimator::declaresExtensions, estimator::isLong));
+              source.release(),
+              estimator::declaresExtensions,
+              () -> new ExpectedBuildTime(store).ofCompiling(source)));
     }
     BuildActionResult result =
         cachedResult.isPresent()

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -17,11 +19,14 @@ import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -98,7 +103,18 @@ public record BuildLogReporter(
                 source.pins().packages().stream()
                     .map(CondaPackage::name)
                     .collect(Collectors.toSet()),
-                () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs))));
+                () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs)),
+            new Lazy<>(() -> listCythonModules(source))));
+  }
+
+  private Set<String> listCythonModules(SourcePackage source) {
+    Set<String> modules = new HashSet<>();
+    source.readTextFiles(
+        new SourceTextFileReader(
+            path -> path.endsWith(".pyx"),
+            (path, _) -> modules.add(ArchiveMemberPaths.fileName(path).replace(".pyx", ""))),
+        store);
+    return modules;
   }
 
   /// Returns the package's release. For a project directory, replaces the placeholder name with the

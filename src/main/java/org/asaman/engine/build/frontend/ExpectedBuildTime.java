@@ -1,10 +1,13 @@
 package org.asaman.engine.build.frontend;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ProcessorBudget;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.CompileTimeEstimator;
 import org.asaman.formats.digest.Digest;
@@ -12,61 +15,61 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Predicts how long a package takes to compile. Uses its last build on this machine, or else
-/// `long-builds.txt`, or else an estimate from its source.
+/// Predicts how long a package takes to compile on this machine. Uses its last build here, or else
+/// `build-times.txt`, or else an estimate from its source.
 ///
 /// A prediction may affect the display and the build order, but never what is built.
 public record ExpectedBuildTime(DiskCacheStore store) {
-  /// The projects that take long, some with their minutes of processor time.
-  private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
-      ClasspathResources.lines("engine/frontend/long-builds.txt")
+  private static final Map<ProjectName, Duration> MEASURED_PROCESSOR_TIMES =
+      ClasspathResources.lines("engine/frontend/build-times.txt")
           .map(line -> line.split(" ", 2))
           .collect(
               Collectors.toMap(
                   fields -> ProjectName.of(fields[0]),
-                  fields ->
-                      fields.length == 1
-                          ? Optional.empty()
-                          : Optional.of(Duration.ofMinutes(Long.parseLong(fields[1])))));
+                  fields -> Duration.ofSeconds(Long.parseLong(fields[1]))));
 
-  /// Parts of each build use one processor, so more than these save little time.
-  private static final int MAX_USEFUL_PROCESSORS = 4;
+  /// A build that needs this much processor time counts as long.
+  private static final Duration MIN_LONG_PROCESSOR_TIME = Duration.ofMinutes(1);
+
+  /// About a third of a build runs on one processor, such as its checks and its largest file, but
+  /// seldom more than this.
+  private static final Duration MAX_SERIAL_TIME = Duration.ofMinutes(2);
 
   private static final Duration MIN_STORED_DURATION = Duration.ofSeconds(30);
 
-  public static boolean isKnownAsLong(ProjectName name) {
-    return KNOWN_AS_LONG.containsKey(name);
+  public static boolean isLong(Duration time) {
+    return time.compareTo(onThisMachine(MIN_LONG_PROCESSOR_TIME)) >= 0;
   }
 
-  /// Returns the duration of the package's last long build on this machine. Falls back to its CPU
-  /// time in `long-builds.txt`, divided by the number of useful processors.
-  public Optional<Duration> findMeasured(ProjectName name) {
-    int processors = Math.min(Runtime.getRuntime().availableProcessors(), MAX_USEFUL_PROCESSORS);
-    return findLastBuild(name)
-        .or(() ->
-            KNOWN_AS_LONG
-                .getOrDefault(name, Optional.empty())
-                .map(time -> time.dividedBy(processors)));
+  /// Converts processor time to the time that a build takes with all of this machine's processors.
+  private static Duration onThisMachine(Duration processorTime) {
+    Duration serial = Collections.min(List.of(processorTime.dividedBy(3), MAX_SERIAL_TIME));
+    return serial.plus(processorTime.minus(serial).dividedBy(ProcessorBudget.countCompilerSlots()));
   }
 
   /// Predicts the time from the package's name alone. Returns empty if the source must be scanned.
   public Optional<Duration> findByName(ProjectName name) {
-    Optional<Duration> listedTime = KNOWN_AS_LONG.getOrDefault(name, Optional.empty());
     return findLastBuild(name)
-        .or(() -> listedTime)
         .or(() ->
-            Optional.of(CompileTimeEstimator.TYPICAL_LONG_BUILD).filter(_ -> isKnownAsLong(name)));
+            Optional.ofNullable(MEASURED_PROCESSOR_TIMES.get(name))
+                .map(ExpectedBuildTime::onThisMachine));
+  }
+
+  /// Predicts the time of a package that is known to compile something.
+  public Duration ofCompiling(SourcePackage source) {
+    return findByName(source.name())
+        .orElseGet(() -> onThisMachine(new CompileTimeEstimator(source, store).estimate()));
   }
 
   /// Predicts the compile time. Returns zero if the package compiles nothing, or if its source is
   /// unreadable, which the build reports later.
   public Duration of(SourcePackage source) {
-    CompileTimeEstimator estimator = new CompileTimeEstimator(source, store);
     return findByName(source.name())
         .or(() ->
             ExceptionTranslator.tryGet(() ->
-                source.pins().hasCompiler() || estimator.declaresExtensions()
-                    ? estimator.estimate()
+                source.pins().hasCompiler()
+                        || new CompileTimeEstimator(source, store).declaresExtensions()
+                    ? ofCompiling(source)
                     : Duration.ZERO))
         .orElse(Duration.ZERO);
   }

@@ -1,5 +1,6 @@
 package org.asaman.engine.build.loadtest;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.hermetic.CompileTimeEstimator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.wheel.BundledLibrary;
 
@@ -61,15 +63,20 @@ record WheelLoadFixAdvisor(TargetSystem system, BuildLogReporter logs) {
               source.settingsHint(
                   "or, if the package also searches its own directory",
                   includeSettings(defect, source)));
-      default ->
-          List.of(
-              logs.workaroundHint(source),
+      default -> {
+        List<Hint> hints = new ArrayList<>(List.of(logs.workaroundHint(source)));
+        if (!new CompileTimeEstimator(source, logs.store()).compilesNothing()) {
+          hints.add(
               source.settingsHint(
                   "to supply a library or set a build option",
-                  BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE),
-              Hint.of("or fix the source with the `patches` setting"),
-              source.settingsHint(
-                  "to accept the wheel without the import test", Map.of("imports", List.of())));
+                  BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE));
+        }
+        hints.add(Hint.of("or fix the source with the `patches` setting"));
+        hints.add(
+            source.settingsHint(
+                "to accept the wheel without the import test", Map.of("imports", List.of())));
+        yield hints;
+      }
     };
   }
 

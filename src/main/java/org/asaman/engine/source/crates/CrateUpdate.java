@@ -3,7 +3,7 @@ package org.asaman.engine.source.crates;
 import java.util.List;
 import org.asaman.formats.problem.Message;
 
-/// What `--upgrade NAME` does to the Rust crates of one package.
+/// What `--upgrade NAME` or `--fix` does to the Rust crates of one package.
 ///
 /// @param patch the changes to its `Cargo.lock` files, as a unified diff; empty if no crate moves
 /// @param changes the crates that are new or have a new version

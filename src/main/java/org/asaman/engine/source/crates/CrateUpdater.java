@@ -23,6 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param request the package. Its constraints give the latest publication time
 public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request) {
   /// Updates the crates as far as the manifests allow. Other crates move only if these need it.
+  ///
+  /// @param names if this is empty, only adds the crates that the source's own `Cargo.lock` lacks
   public CrateUpdate update(LockedCrates lockedCrates, Set<ProjectName> names)
       throws InterruptedException {
     List<Message> heldBack = new ArrayList<>();
@@ -50,7 +52,7 @@ public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request
           heldBack.add(
               cannotUpdate(
                   crate, "other crates come from git, which asaman does not let Cargo contact")));
-    } else if (!crates.isEmpty()) {
+    } else if (names.isEmpty() ? !request.cargoFiles().locks().isEmpty() : !crates.isEmpty()) {
       return runCargo(oldLocks, crates, heldBack);
     }
     return new CrateUpdate("", List.of(), heldBack);

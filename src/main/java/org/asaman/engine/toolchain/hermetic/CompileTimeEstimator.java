@@ -13,10 +13,13 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 
 /// Estimates the CPU time needed to compile an sdist, without running any of the package's code.
 public final class CompileTimeEstimator {
-  /// The time to assume for a slow build whose code size cannot be measured, such as a Rust build.
-  public static final Duration TYPICAL_LONG_BUILD = Duration.ofMinutes(3);
+  private static final Duration CONFIGURE_TIME = Duration.ofMinutes(1);
 
-  private static final Duration MIN_LONG_BUILD = Duration.ofMinutes(1);
+  /// The time for each crate in `Cargo.lock`. It lists crates for other systems and for tests too.
+  private static final Duration TIME_PER_CRATE = Duration.ofMillis(1000);
+
+  /// The time for a Rust package without a `Cargo.lock`.
+  private static final Duration TYPICAL_RUST_BUILD = Duration.ofSeconds(90);
 
   /// Calibrated on Pillow, which has about 20,000 statements and compiles in a minute.
   private static final Duration TIME_PER_STATEMENT = Duration.ofMillis(3);
@@ -31,6 +34,8 @@ public final class CompileTimeEstimator {
               + "|mesonpy|scikit[_-]build|skbuild|py[_-]build[_-]cmake"
               + "|"
               + CompiledPythonFiles.SCRIPT_SETTING_PATTERN.pattern());
+
+  private static final Pattern PURE_BACKEND_PATTERN = Pattern.compile("(flit_core|uv_build)\\b.*");
 
   private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
@@ -50,16 +55,21 @@ public final class CompileTimeEstimator {
     return scanner.hasRust() || EXTENSION_PATTERN.matcher(readBuildScripts()).find();
   }
 
-  /// Returns true if [#estimate] is a minute or more.
-  public boolean isLong() {
-    return estimate().compareTo(MIN_LONG_BUILD) >= 0;
+  /// Returns true if no library or compiler can change the wheel: the backend cannot compile, or
+  /// the source has nothing to compile.
+  public boolean compilesNothing() {
+    return PURE_BACKEND_PATTERN.matcher(source.buildSystem().backend()).matches()
+        || !(declaresExtensions()
+            || scanner.hasNativeCode()
+            || !scanner.findSpeedupFlags().isEmpty());
   }
 
   /// Returns the estimated CPU time of the build, assuming that the build compiles something.
   public Duration estimate() {
     // The sdist of a Rust package is small, but its build compiles every crate that it uses.
     if (scanner.hasRust()) {
-      return TYPICAL_LONG_BUILD;
+      long crates = scanner.countLockedCrates();
+      return crates == 0 ? TYPICAL_RUST_BUILD : TIME_PER_CRATE.multipliedBy(crates);
     }
     if (source.isFolder()) {
       return MIN_TIME;
@@ -74,7 +84,7 @@ public final class CompileTimeEstimator {
             || (size.hasArchive() && readBuildScripts().contains("configure"));
     return TIME_PER_STATEMENT
         .multipliedBy(size.statements())
-        .plus(runsConfigure ? MIN_LONG_BUILD : MIN_TIME);
+        .plus(runsConfigure ? CONFIGURE_TIME : MIN_TIME);
   }
 
   /// Returns the first 1 MiB of a file in the sdist, or `""` if there is no such file. Reads the

@@ -15,7 +15,6 @@ import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
-import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
@@ -24,14 +23,12 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
-import org.asaman.formats.requirements.Version;
 
 /// Chooses the conda compilers and native libraries for building one Python package. Each Python
 /// package is resolved independently of the others.
@@ -171,7 +168,8 @@ public record CondaDependencyResolver(
         throw e;
       }
       throw new AsamanException(
-          diagnoseMissingLibraryVersion(source, requirements)
+          new MatchingLibraryCheck(toolchainProvider, sharedToolchain.spec().platform())
+              .findProblem(source.release(), source.config())
               .orElseGet(() ->
                   new Problem.NotFound(
                       source.subject()
@@ -187,41 +185,6 @@ public record CondaDependencyResolver(
                       Optional.empty())),
           e);
     }
-  }
-
-  /// Returns a specific error if conda-forge lacks a library whose version must match the Python
-  /// package. For example, pyarrow 25.0 needs libarrow 25.0, which may be published later.
-  private Optional<Problem> diagnoseMissingLibraryVersion(
-      SourcePackage source, Set<CondaRequirement> requirements) {
-    Version version = source.release().version().withoutLocal();
-    NativeOrCrossBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
-    for (CondaRequirement requirement : requirements) {
-      String library = PackageBuildConfig.libraryName(requirement.requirement());
-      if (!requirement.requirement().equals(library + "==" + version)) {
-        continue;
-      }
-      List<Version> availableVersions =
-          toolchainProvider.listVersions(library, sharedToolchain.spec().platform());
-      if (!availableVersions.contains(version)) {
-        List<Hint> hints = new ArrayList<>();
-        if (!availableVersions.isEmpty()) {
-          hints.add(
-              Hint.of(
-                  "require %s==%s, which matches the newest %s on conda-forge"
-                      .formatted(source.name(), availableVersions.getLast(), library)));
-        }
-        hints.add(strategy.onlyBinaryHint(source.name()));
-        return Optional.of(
-            new Problem.BuildFailed(
-                source.subject(),
-                Message.of(
-                    strategy.describeFailure(
-                        "it needs %s %s, which is not on conda-forge%s"
-                            .formatted(library, version, toolchainProvider.describeCutoff())),
-                    hints.toArray(Hint[]::new))));
-      }
-    }
-    return Optional.empty();
   }
 
   /// Tells the user if `asaman lock --upgrade` would give this package newer default build

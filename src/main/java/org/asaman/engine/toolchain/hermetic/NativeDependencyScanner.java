@@ -136,6 +136,14 @@ public final class NativeDependencyScanner {
             .anyMatch(path -> readText(path).contains("name = \"" + name + "\""));
   }
 
+  /// Returns the number of crates in the source's largest `Cargo.lock`.
+  long countLockedCrates() {
+    return source.cargo().locks().stream()
+        .mapToLong(path -> readText(path).lines().filter("[[package]]"::equals).count())
+        .max()
+        .orElse(0);
+  }
+
   /// Returns true if `setup.py` mentions `program` and no build requirement provides it.
   boolean needsExternalProgram(String program) {
     return readSetupPy().contains(program) && !hasBuildRequirement(program);
