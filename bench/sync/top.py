@@ -3,7 +3,7 @@
     sudo python3 -m bench.sync.top FOLDER --index URL [--list FILE] [--minutes 15] [--skip NAME...]
 
 The first set-up runs `asaman sync` in a new project for each release. It then installs the wheel with the published wheels of its
-dependencies, and imports each of its top-level packages without a network.
+dependencies, and imports each of its top-level packages without a network. An import may fail only as it does with the published wheel.
 
 The second set-up runs `asaman stress` on a copy of that project, as another user, in another directory, with another sandbox and on
 one processor. The script hands that user the same cache, so no file is downloaded twice. The rebuilds do not reuse the cached build.
@@ -42,7 +42,15 @@ from bench.sync.packages import CHECKOUT, SCRIPT_DIR
 PYTHON = "3.14"
 SECOND_USER = 4242
 MAX_SECONDS_FOR_FAKE_CLOCKS = 60
-MIN_LISTED_SECONDS = 5
+MIN_LISTED_SECONDS = 10
+IMPORT_EACH = """
+import sys
+for module in sys.argv[1:]:
+    try:
+        __import__(module)
+    except Exception as error:
+        print(module, repr(error))
+"""
 
 
 @dataclass
@@ -110,18 +118,24 @@ def list_top_level_modules(wheel: Path) -> list[str]:
     return sorted(module.replace("/", ".") for module in outermost if module.count("/") == depth and not module.startswith(("_", "test")))
 
 
-def check_that_wheel_loads(wheel: Path, project: Path) -> bool:
+def list_import_errors(requirement: str | Path, modules: list[str], project: Path) -> str | None:
+    """Installs a wheel with its dependencies, and returns a line for each import that fails. Returns None after a crash."""
     uv, environment = next(CHECKOUT.glob(".tools/uv-*/uv")), project / "load"
-    imports = "".join(f"import {module}\n" for module in list_top_level_modules(wheel))
-    commands: list[list[str | Path]] = [
-        [uv, "venv", "--quiet", "--no-python-downloads", "--python", PYTHON, environment],
-        [uv, "pip", "install", "--quiet", "--system-certs", "--no-build", "--python", environment, wheel],
-        ["bwrap", "--ro-bind", "/", "/", "--dev", "/dev", "--tmpfs", "/tmp", "--ro-bind", environment, environment, "--unshare-all"],
-    ]
-    commands[-1] += [environment / "bin/python", "-IB", "-c", imports]
-    loads = all(run_logged(command, project, 10)[0] == 0 for command in commands)
+    subprocess.run([uv, "venv", "--quiet", "--clear", "--no-python-downloads", "--python", PYTHON, environment], check=True)
+    if run_logged([uv, "pip", "install", "--quiet", "--system-certs", "--no-build", "--python", environment, requirement], project, 10)[0] != 0:
+        return None
+    offline: list[str | Path] = ["bwrap", "--ro-bind", "/", "/", "--dev", "/dev", "--tmpfs", "/tmp", "--ro-bind", environment, environment]
+    command = [*offline, "--unshare-all", environment / "bin/python", "-IB", "-c", IMPORT_EACH, *modules]
+    process = subprocess.run(command, capture_output=True, text=True, check=False)
     shutil.rmtree(environment)
-    return loads
+    return process.stdout if process.returncode == 0 else None
+
+
+def check_that_wheel_loads(wheel: Path, result: Result, project: Path) -> bool:
+    """An import may fail only as it does with the published wheel, such as for lack of an optional dependency."""
+    modules = list_top_level_modules(wheel)
+    errors = list_import_errors(wheel, modules, project)
+    return errors is not None and (not errors or errors == list_import_errors(f"{result.name}=={result.version}", modules, project))
 
 
 def build(result: Result, options: argparse.Namespace) -> None:
@@ -135,7 +149,7 @@ def build(result: Result, options: argparse.Namespace) -> None:
     if exit_code == 0:
         (wheel,) = project.glob("wheels/*.whl")
         result.settings = [key for table in tomllib.loads((project / "asaman.toml").read_text()).get("packages", {}).values() for key in table]
-        result.sha256, result.loads = hashlib.sha256(wheel.read_bytes()).hexdigest(), check_that_wheel_loads(wheel, project)
+        result.sha256, result.loads = hashlib.sha256(wheel.read_bytes()).hexdigest(), check_that_wheel_loads(wheel, result, project)
 
 
 def rebuild(result: Result, processor: int, options: argparse.Namespace) -> None:

@@ -11,8 +11,13 @@ from harness.scripted import scripted_sdist
 pytestmark = pytest.mark.cargo
 SYNC_NO_INSTALL = "asaman sync --no-install"
 # This script replaces the build of each Rust test package. It skips the slow compilation, and only records the crate list in the wheel.
+# As with maturin, Cargo runs only in the hook that builds the wheel.
 LIST_CRATES_SCRIPT = """import subprocess
-MADE = sorted({" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:]})"""
+class Crates:
+    def __repr__(self):
+        lines = subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()
+        return repr(sorted({" ".join(line.split()[:2]) for line in lines[1:]}))
+MADE = Crates()"""
 
 
 @pytest.fixture
@@ -65,6 +70,17 @@ def test_upgrading_rust_crate_rebuilds_only_wheels_that_use_that_crate(project, 
     assert built_wheel_hashes(project)["bystander-1.0-py3-none-any.whl"] == bystander_hash
     assert f'patches = ["{patch}"]' in project.read("asaman.toml")
     project.run("asaman verify wheels --since HEAD; asaman affected 'small-vec<1.1'", "same    demo 1.0")
+
+
+def test_fix_patches_cargo_lock_that_lacks_a_crate_and_keeps_the_locked_ones(project, index, crate_registry):
+    prepare = """cargo generate-lockfile -q; echo 'other = "1"' >> Cargo.toml"""
+    publish_packages_and_write_project(project, index, make_rust_sdist(project, "demo", 'leaf = "1"', prepare=prepare))
+    crate_registry.add("leaf", "1.1.0", "2025-02-01")
+    project.write({"verified-requirements.txt": ""})  # A first sync would apply the fix by itself.
+    assert "allow-network" not in project.run(SYNC_NO_INSTALL, "its Cargo.lock is out of date", "`asaman sync --fix`", code=1)
+
+    project.run(f"{SYNC_NO_INSTALL} --fix; asaman verify wheels", "wrote patches/demo-1.0-crates.patch", "same    demo 1.0")
+    assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.0.0", "other v1.0.0"]
 
 
 @pytest.mark.heavy

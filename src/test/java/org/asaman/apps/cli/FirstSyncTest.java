@@ -502,20 +502,20 @@ final class FirstSyncTest {
   void warnsBeforeBuildingPackageThatCompilesSlowly() {
     Path wheel =
         fixture.publishWheel(
-            "orjson-1.0-py3-none-"
+            "grpcio-1.0-py3-none-"
                 + "manylinux2014_"
                 + System.getProperty("os.arch").replace("amd64", "x86_64")
                 + ".whl",
-            "orjson",
+            "grpcio",
             "1.0",
             LockAndBuildCommandFixture.SDIST_UPLOAD_TIME);
     writeRequirements(
-        formatPinnedRequirement("orjson", fixture.publishSdist("orjson", "1.0"), wheel));
+        formatPinnedRequirement("grpcio", fixture.publishSdist("grpcio", "1.0"), wheel));
 
     assertThat(sync().err())
         .startsWith("1 package: 1 to build (1 with compiled code)\n")
-        .contains("note: compiling orjson may take minutes")
-        .contains(" --only-binary orjson\n");
+        .contains("note: compiling grpcio may take about")
+        .contains(" --only-binary grpcio\n");
   }
 
   @Test

@@ -27,6 +27,9 @@ final class SyncAnnouncementTest {
       "manylinux2014_" + System.getProperty("os.arch").replace("amd64", "x86_64");
   private static final String MUCH_C = "int x;\n".repeat(30_000);
 
+  /// Takes more than three minutes on any machine, so a published wheel is offered for it.
+  private static final String HUGE_C = ";".repeat(5_000_000);
+
   @TempDir Path tempDir;
   private LockAndBuildCommandFixture fixture;
 
@@ -102,7 +105,7 @@ final class SyncAnnouncementTest {
   void namesAllPackagesOnceBeforeAnyCompiles() {
     writeRequirements(
         publish("bundler", sdist("bundler").file("vendor/lib/configure", ""), PLATFORM),
-        publish("large", sdist("large").file("src/large.c", MUCH_C), PLATFORM),
+        publish("large", sdist("large").file("src/large.c", HUGE_C), PLATFORM),
         publish("small", sdist("small").file("small.c", "int x;\n"), PLATFORM));
 
     String output = assertExitCode(0, sync("-v", "--fix"));
@@ -110,11 +113,16 @@ final class SyncAnnouncementTest {
     assertThat(output)
         .containsOnlyOnce("compiling ")
         .containsOnlyOnce("press Ctrl-C and run:\n")
-        .contains("note: compiling bundler, large may take minutes\n");
+        .containsPattern(
+            "note: compiling bundler, large may take about \\d+ minutes\n"
+                + "  bundler: about 1 minute\n  large: about \\d+ minutes\n");
     for (String name : List.of("bundler", "large", "small")) {
       assertThat(output)
           .containsSubsequence(
-              "--no-install -v --fix", " --only-binary bundler,large\n", "build  " + name + " 1.0");
+              "--no-install -v --fix",
+              " --only-binary large\n",
+              "asaman sync --no-binary large ",
+              "build  " + name + " 1.0");
       assertThat(downloadsOf(name)).isOne();
     }
     assertExitCode(
@@ -149,22 +157,22 @@ final class SyncAnnouncementTest {
   void dryRunNamesThemWithoutRunningOrWritingAnything() throws IOException {
     writeRequirements(
         publish(
-            "large", sdist("large").file("a.c", MUCH_C).appendToBackend("assert False"), PLATFORM),
-        publish("orjson", sdist("orjson"), PLATFORM),
+            "large", sdist("large").file("a.c", HUGE_C).appendToBackend("assert False"), PLATFORM),
+        publish("grpcio", sdist("grpcio"), PLATFORM),
         publish("pure", sdist("pure").file("data/a.c", MUCH_C), "any"),
         publishWheelOnly("closed"));
 
     assertThat(assertExitCode(1, sync("--dry-run", "-v")))
         .containsSubsequence(
-            "note: compiling large, orjson may take minutes\n",
-            " --only-binary closed,large,orjson\n",
+            "note: compiling grpcio, large may take about",
+            " --only-binary closed,grpcio,large\n",
             "error: cannot build closed 1.0\n",
             "  closed @ git+URL@COMMIT\n",
             "hint: to use the published wheel instead, run:\n",
             " --only-binary closed\n")
         .doesNotContain("--dry-run", "build  large");
 
-    assertThat(List.of(downloadsOf("large"), downloadsOf("orjson"), downloadsOf("pure")))
+    assertThat(List.of(downloadsOf("large"), downloadsOf("grpcio"), downloadsOf("pure")))
         .containsExactly(1L, 0L, 0L);
     try (Stream<Path> files = Files.list(tempDir.resolve("app"))) {
       assertThat(files.map(file -> file.getFileName().toString()))
@@ -281,8 +289,8 @@ final class SyncAnnouncementTest {
   @Test
   void suggestsOnlyWheelsThatFit() {
     writeRequirements(
-        publish("foreign", sdist("foreign").file("a.c", MUCH_C), "win_amd64"),
-        publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
+        publish("foreign", sdist("foreign").file("a.c", HUGE_C), "win_amd64"),
+        publish("large", sdist("large").file("a.c", HUGE_C), PLATFORM));
 
     assertExitCode(0, sync("--dry-run"), "compiling foreign, large", " --only-binary large\n");
   }
@@ -299,9 +307,9 @@ final class SyncAnnouncementTest {
     writeRequirements(
         formatPinnedRequirement(
             "large",
-            fixture.publishSdist(sdist("large").file("a.c", MUCH_C), "large", "1.0"),
+            fixture.publishSdist(sdist("large").file("a.c", HUGE_C), "large", "1.0"),
             wheel),
-        publish("newer", sdist("newer").file("a.c", MUCH_C), PLATFORM)
+        publish("newer", sdist("newer").file("a.c", HUGE_C), PLATFORM)
             .replace("==1.0", "==1.0 ; python_version >= '3.14'"));
 
     assertExitCode(
@@ -315,7 +323,7 @@ final class SyncAnnouncementTest {
   void suggestsNoOptionUnderLocked() throws IOException {
     // A difference from the published module would get a warning with hints of its own.
     String publishedModule = "# large-1.0-py3-none-" + PLATFORM + ".whl\n";
-    SdistBuilder sdist = sdist("large").file("a.c", MUCH_C).file("module.py", publishedModule);
+    SdistBuilder sdist = sdist("large").file("a.c", HUGE_C).file("module.py", publishedModule);
     writeRequirements(publish("large", sdist, PLATFORM));
     assertExitCode(0, sync(), "compiling large");
     org.apache.commons.io.file.PathUtils.deleteDirectory(tempDir.resolve("app/wheels"));
@@ -373,6 +381,30 @@ final class SyncAnnouncementTest {
             "hint: to build hostile from git (fill in URL and COMMIT)",
             "  hostile @ git+URL@COMMIT\n")
         .doesNotContain("$(id)", "other.example");
+  }
+
+  @Test
+  void suggestsNewLockIfTheIndexHasTheSdistByNow() {
+    writeRequirements(publishWheelOnly("late"));
+    Path _ = fixture.publishSdist("late", "1.0");
+
+    assertExitCode(1, sync(), "to build late from late-1.0.tar.gz, which the index has");
+  }
+
+  @Test
+  void suggestsNoBuildOfPackageThatIsOnlyForWindows() {
+    Path wheel =
+        fixture.publishWheel(
+            "native-1.0-py3-none-win_amd64.whl",
+            "native",
+            "1.0",
+            LockAndBuildCommandFixture.SDIST_UPLOAD_TIME);
+    writeRequirements(formatPinnedRequirement("native", wheel));
+
+    for (CliTestRunner.Result result : List.of(sync(), sync("--only-binary", "native"))) {
+      assertThat(assertExitCode(1, result, "sys_platform"))
+          .doesNotContain("from git", "build it from source", "another version");
+    }
   }
 
   @Test

@@ -172,6 +172,9 @@ public final class BuildRequirementResolver {
             cutoffs.addAll(
                 constraints.retryCutoffsForAsamanConfig(
                     cutoffs.getFirst(), index, clock.instant()));
+            cutoffs.addAll(
+                BuildToolConstraints.retryCutoffsForDeletedReleases(
+                    applicable, cutoffs.getFirst(), index, clock.instant()));
           }
           if (error.isFatal() || i == cutoffs.size() - 1) {
             throw error.toException(packageLabel);

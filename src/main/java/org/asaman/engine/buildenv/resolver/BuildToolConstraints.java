@@ -111,6 +111,25 @@ public record BuildToolConstraints(
             now);
   }
 
+  /// Returns the dates to try last for an sdist: those on which the index first had its own build
+  /// requirements. The releases that the publisher used may have been deleted since.
+  static List<ExcludeNewerCutoff> retryCutoffsForDeletedReleases(
+      List<Requirement> requirements,
+      ExcludeNewerCutoff firstCutoff,
+      PackageIndexClient index,
+      Instant now) {
+    List<Requirement> missing =
+        requirements.stream()
+            .filter(requirement ->
+                findFirstUploadTime(requirement, index)
+                    .filter(firstCutoff.instant()::isBefore)
+                    .isPresent())
+            .toList();
+    return missing.isEmpty() || firstCutoff.reason() == ExcludeNewerCutoff.Reason.COMMIT
+        ? List.of()
+        : laterCutoffsFor(missing, firstCutoff, index, now);
+  }
+
   private static List<ExcludeNewerCutoff> laterCutoffsFor(
       List<Requirement> requirements,
       ExcludeNewerCutoff firstCutoff,

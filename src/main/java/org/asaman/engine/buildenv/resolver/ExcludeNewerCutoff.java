@@ -35,7 +35,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     /// The cutoff is the time of the commit that is being built.
     COMMIT,
     /// The cutoff was adjusted to satisfy the user's pip or uv settings, such as `exclude-newer =
-    /// "7 days"` or a build constraint.
+    /// "7 days"` or a build constraint, or a build requirement that the index got only later.
     INSTALLER,
     /// The cutoff is the start of today (UTC). This is the fallback if the source has no known
     /// date, or if the user's settings cannot be satisfied with an earlier cutoff.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -41,7 +42,20 @@ final class BuildFailureExplanationTest {
             distro,
             Map.of(),
             List.of(),
-            InstalledCondaPackages.NONE));
+            InstalledCondaPackages.NONE,
+            () -> Set.of("speedups")));
+  }
+
+  @Test
+  void blamesOutdatedCargoLockInsteadOfTheNetwork() {
+    for (String log :
+        List.of(
+            "error: no matching package named `cfg-if` found\nlocation searched: directory source `/x`",
+            "error: failed to select a version for the requirement `cfg-if = \"^2\"`")) {
+      assertThat(diagnosisOf(explain(log, DEBIAN, BuildToolSource.PACKAGE)))
+          .contains("its Cargo.lock is out of date", "cfg-if", "--fix")
+          .doesNotContain("allow-network");
+    }
   }
 
   @Test

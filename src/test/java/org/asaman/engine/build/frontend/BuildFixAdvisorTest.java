@@ -58,7 +58,8 @@ final class BuildFixAdvisorTest {
                     DistroPackageLookup.CONDA_FORGE,
                     applicationPackages,
                     olderPythons,
-                    InstalledCondaPackages.NONE))
+                    InstalledCondaPackages.NONE,
+                    () -> Set.of("speedups")))
             .hint();
     assertThat(hint.diagnosis().map(Message::oneLine).orElse("")).doesNotContain("...");
     return hint.suggestedSettings();
@@ -83,6 +84,29 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
+  void addsAnOlderPythonIfTheOlderSetuptoolsIsNotEnough() {
+    String settings = applyFix("error in demo setup command: use_2to3 is invalid.", "");
+
+    assertThat(
+            suggestFix(
+                    "ModuleNotFoundError: No module named 'distutils'", settings, List.of("3.11"))
+                .flatMap(SuggestedBuildSettings::buildPython))
+        .contains("3.11");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "src/%s.c:215:12: fatal error: longintrepr.h: No such file or directory",
+        "%s.cpp:90:3: error: too few arguments to function '_PyLong_AsByteArray'",
+        "a/%s.c:7:20: error: 'PyThreadState' {aka 'struct _ts'} has no member named 'curexc_type'"
+      })
+  void suggestsNewerCythonOnlyForCodeThatCythonWrote(String error) {
+    assertThat(applyFix(error.formatted("speedups"), "")).contains("cython>=3.1");
+    assertThat(suggestFix(error.formatted("handwritten"), "")).isEmpty();
+  }
+
+  @Test
   void doesNotSuggestThePlaceholderAsTheVersionOfAnArchive() {
     BuildFixAdvisor advisor =
         new BuildFixAdvisor(
@@ -94,7 +118,8 @@ final class BuildFixAdvisorTest {
             DistroPackageLookup.CONDA_FORGE,
             Map.of(DEMO_RELEASE.name(), VersionSpecifierSet.ANY),
             List.of("3.11"),
-            InstalledCondaPackages.NONE);
+            InstalledCondaPackages.NONE,
+            () -> Set.of("speedups"));
 
     assertThat(advisor.suggestVersionOverride().suggestedSettings()).isEmpty();
     assertThat(

@@ -229,8 +229,21 @@ class BuildRequirementResolverTest {
               RequirementResolverFixture.NO_CONSTRAINTS);
 
       assertThat(resolved.cutoff()).contains(laterCutoff);
+      // Without a later date, the index's first release of the tool serves, unless the user
+      // has chosen the date.
+      assertThat(
+              resolver
+                  .resolve(
+                      "foo 1.0",
+                      requirements("back"),
+                      () -> List.of(earlyCutoff),
+                      RequirementResolverFixture.NO_CONSTRAINTS)
+                  .cutoff()
+                  .map(ExcludeNewerCutoff::reason))
+          .contains(ExcludeNewerCutoff.Reason.INSTALLER);
       Problem.UnresolvedBuildRequirements problem =
-          resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
+          resolveExpectingFailure(
+              resolver, List.of(ExcludeNewerCutoff.parse("2019-01-01")), "back");
       assertThat(problem.subject()).isEqualTo("foo 1.0");
       assertThat(Hint.join(problem.hints())).contains("--exclude-newer");
       assertThat(String.join("\n", problem.resolverOutput()))
