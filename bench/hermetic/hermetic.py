@@ -172,10 +172,7 @@ def build_and_smoke_test_packages_listed_in_toml(asaman: Path, folder: Path, sam
 
 
 def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
-    """Times asaman and uv as they build four small packages for the first time.
-
-    The function then changes the version of one package, psycopg2, and times both tools again.
-    """
+    """Times asaman and uv as they build four small packages for the first time."""
     project_dir = folder / "cost"
     asaman_build = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
     uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
@@ -190,22 +187,13 @@ def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
             print(f"the cache has {sum(size_by_inode.values()) / 1e6:.0f} MB in {len(size_by_inode)} files")
         return figures
 
-    changed_pins = SMALL_NATIVE_REQUIREMENTS.replace("2.9.13", "2.9.11")
     cache_and_outputs = "cache wheels requirements.build.toml verified-requirements.txt"
     first_builds = {
         "uv, empty cache": partial(delete_paths_then_time_command, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
         "no lock, empty cache": partial(delete_paths_then_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
         "a lock, empty cache": partial(delete_paths_then_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
     }
-    updates = {
-        "uv, another psycopg2": partial(delete_paths_then_time_command, uv_install, changed_pins, ""),
-        "tools in the cache, another psycopg2": partial(
-            delete_paths_then_time_command, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""
-        ),
-    }
-    figures_by_label = in_turn(3, first_builds | updates)
-    for rows in (first_builds, updates):
-        print(table({name: figures_by_label[name] for name in rows}, next(iter(rows))))
+    print(table(in_turn(3, first_builds), "uv, empty cache"))
 
 
 if __name__ == "__main__":

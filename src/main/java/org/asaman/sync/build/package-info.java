@@ -10,8 +10,8 @@
 /// These classes handle special cases:
 ///
 /// - [UnbuildablePackageFinder] stops a sync or a dry run if a build is bound to fail.
-/// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`. The sync then goes on
-///   as with any new patch.
+/// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`, and completes an
+///   outdated one for `--fix`. The sync then goes on as with any new patch.
 /// - [ComparisonBuildRunner] lets a check build a planned wheel from a changed source.
 /// - [PatchCheckRunner] checks that a wheel contains its patches, for a sync and `asaman sbom`.
 /// - [BundleCheck] requires that a bundle has the locked files.
@@ -21,6 +21,7 @@
 /// - [Prefetch] fills the cache while Python downloads, first with the tools of the longest build.
 ///   It may fetch a file that a later check refuses, and runs none of what it fetches.
 /// - [BuildAnnouncer] names the long builds before any compiler starts, and `DryRun` prints the
-///   same notes. [BuildEffortEstimator] finds them with `CompileTimeEstimator`. Only builds that
-///   may compile wait for the announcement.
+///   same notes. [BuildEffortEstimator] gets their times from `ExpectedBuildTime`. Only builds
+///   that may compile wait for the announcement. A [LongBuildsException] lets the command ask the
+///   user first.
 package org.asaman.sync.build;

@@ -21,6 +21,9 @@
 /// changed its Cython source. On Windows, `windows.py` makes a backend write the bytes that it
 /// would write on Linux.
 ///
+/// `lookahead.py` and `parallel_cython.py` run the compilers of a setuptools build in parallel, on
+/// the share of the processors that `processors.py` receives.
+///
 /// After a failure, [BuildLog] finds the error that stopped the build, [BuildFailurePattern]
 /// recognizes a cause, and [BuildFixAdvisor] suggests settings.
 ///
