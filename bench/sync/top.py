@@ -115,7 +115,8 @@ def list_top_level_modules(wheel: Path) -> list[str]:
         modules = {match[1] for name in archive.namelist() if (match := re.fullmatch(r"([\w/]+?)(/__init__)?(\.[\w-]+)?\.(py|so)", name))}
     outermost = [module for module in modules if not any(str(parent) in modules for parent in Path(module).parents)]
     depth = min((module.count("/") for module in outermost), default=0)
-    return sorted(module.replace("/", ".") for module in outermost if module.count("/") == depth and not module.startswith(("_", "test")))
+    names = sorted(module.replace("/", ".") for module in outermost if module.count("/") == depth)
+    return [name for name in names if not name.startswith(("_", "test"))] or names
 
 
 def list_import_errors(requirement: str | Path, modules: list[str], project: Path) -> str | None:

@@ -8,7 +8,7 @@ from asaman.messages import Hint
 
 LOCK_FILES = ("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock", "pylock.toml", "requirements.txt")
 # `HermeticBuildRules.NEWEST`. A first sync would add it to the settings.
-NEWEST_BUILD_RULES = 4
+NEWEST_BUILD_RULES = 5
 
 
 def suggest_settings(directory: Path) -> Hint:

@@ -55,6 +55,8 @@ CYTHON_SCRIPTS = {
     "cythonize": 'from Cython.Build import cythonize\nmodules = cythonize("*.pyx", nthreads=2)',
     "build_ext": 'modules = [Extension(name, [name + ".pyx"]) for name in ("one", "two")]',
 }
+# Only hermetic builds run Cython in parallel.
+BUILD_HERMETICALLY = "asaman build -s demo-1.0.tar.gz --hermetic --python 3.11"
 
 
 def write_sdist(project, files, requires=("setuptools",)):
@@ -97,6 +99,28 @@ def test_extensions_that_share_a_source_keep_their_own_macros(project):
     site.run("python3 -c 'import a, bb, ccc; print(a.value, bb.value, ccc.value)'", "1 2 3")
 
 
+def test_script_that_depends_on_the_results_of_its_compilers_sees_those(project):
+    script = """
+import itertools, os, setuptools, subprocess, sys
+if "bdist_wheel" not in sys.argv:
+    setuptools.setup(name="demo", version="1.0", packages=[])
+    sys.exit()
+def compile(name, *options):
+    return subprocess.call(["gcc", *options, "-c", name + ".c", "-o", name + ".o"])
+header = open("fast.h", "w")
+compile("first")
+if os.path.exists("first.o"):
+    print("#define FAST", file=header, flush=True)
+assert compile("second") == 0 and b"is_fast" in open("second.o", "rb").read()
+assert next(size for size in itertools.count() if compile("probe", f"-DSIZE={size}")) == 4
+setuptools.setup(name="demo", version="1.0", packages=[])
+"""
+    sources = {"first.c": "int first;", "second.c": '#include "fast.h"\n#ifdef FAST\nint is_fast;\n#endif\n'}
+    sources["probe.c"] = "char probe[sizeof(int) > SIZE ? 1 : -1];"
+    write_sdist(project, sources | {"setup.py": script}).run("asaman build -s demo-1.0.tar.gz", "built")
+
+
+@pytest.mark.conda
 @pytest.mark.parametrize("kind", CYTHON_SCRIPTS)
 def test_each_cython_module_gets_a_fresh_process_with_the_options_of_the_script(project, kind):
     script = (
@@ -108,15 +132,18 @@ def test_each_cython_module_gets_a_fresh_process_with_the_options_of_the_script(
     )
     sources = {f"{name}.pyx": f'def name():\n    "A docstring."\n    return "{name}"\n' for name in ("one", "two")}
     write_sdist(project, sources | {"setup.py": script}, ["setuptools", "cython==3.1.4"])
-    project.run("asaman build -s demo-1.0.tar.gz; python3 -m zipfile -e wheels/*.whl site")
+    project.run(f"{BUILD_HERMETICALLY}; python3 -m zipfile -e wheels/*.whl site")
 
     project.at("site").run("python3 -c 'import one, two; print(one.name(), two.name(), two.name.__doc__)'", "one two None")
 
 
-def test_build_script_can_catch_the_error_of_a_cython_module(project):
+@pytest.mark.conda
+def test_error_of_a_cython_module_reaches_the_script_after_all_others_are_translated(project):
     script = (
-        "from Cython.Build import cythonize\nfrom Cython.Compiler.Errors import CompileError\nfrom setuptools import setup\n"
-        "try:\n    cythonize('*.pyx')\nexcept CompileError:\n    setup(name='demo', version='1.0', py_modules=['fallback'])\n"
+        "import os\nfrom Cython.Build import cythonize\nfrom Cython.Compiler.Errors import CompileError\nfrom setuptools import setup\n"
+        "try:\n    cythonize('*.pyx')\nexcept CompileError:\n    assert all(os.path.exists(name + '.c') for name in 'xyz')\n"
+        "    setup(name='demo', version='1.0', py_modules=['fallback'])\n"
     )
-    write_sdist(project, {"setup.py": script, "good.pyx": "", "bad.pyx": "def", "fallback.py": ""}, ["setuptools", "cython==3.1.4"])
-    project.run("asaman build -s demo-1.0.tar.gz; python3 -m zipfile -l wheels/*.whl", "fallback.py")
+    sources = {"setup.py": script, "bad.pyx": "def", "x.pyx": "", "y.pyx": "", "z.pyx": "", "fallback.py": ""}
+    write_sdist(project, sources, ["setuptools", "cython==3.1.4"])
+    project.run(f"{BUILD_HERMETICALLY}; python3 -m zipfile -l wheels/*.whl", "fallback.py")

@@ -92,9 +92,9 @@ public record BuildVariant(
     return runnerOptions.containsKey(FRESH_PROCESSES_OPTION);
   }
 
-  /// Returns a copy that runs Cython and the compilers of a setuptools build in parallel.
-  public BuildVariant withParallelCompilers() {
-    return withRunnerOption(PARALLEL_OPTION, true);
+  /// Returns a copy that runs the compilers of a setuptools build in parallel, and perhaps Cython.
+  public BuildVariant withParallelCompilers(boolean includesCython) {
+    return withRunnerOption(PARALLEL_OPTION, includesCython ? "with_cython" : "without_cython");
   }
 
   public boolean usesParallelCompilers() {

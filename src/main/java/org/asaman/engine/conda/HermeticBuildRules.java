@@ -140,8 +140,8 @@ public enum HermeticBuildRules {
     return compareTo(FOURTH) >= 0;
   }
 
-  /// Returns true if a setuptools build runs Cython and its compilers in parallel. Each Cython
-  /// module then gets a fresh process, which can change its C code.
+  /// Returns true if a setuptools build runs Cython and its compilers in parallel. Modules that
+  /// Cython translates together then get a fresh process each, which can change their C code.
   public boolean usesParallelCompilers() {
     return compareTo(FIFTH) >= 0;
   }

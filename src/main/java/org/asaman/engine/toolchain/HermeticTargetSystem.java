@@ -167,6 +167,11 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
+  public boolean usesParallelCython() {
+    return rules().usesParallelCompilers();
+  }
+
+  @Override
   public boolean bundlesLibraries() {
     return true;
   }

@@ -246,10 +246,16 @@ public sealed interface TargetSystem
     return true;
   }
 
-  /// Returns true if a setuptools build runs Cython and its compilers in parallel. Hermetic builds
-  /// do so from revision 5 of the build rules on.
+  /// Returns true if a setuptools build runs its compilers in parallel. Hermetic builds do so from
+  /// revision 5 of the build rules on.
   default boolean usesParallelCompilers() {
     return true;
+  }
+
+  /// Returns true if Cython runs in parallel too. That can change its C code, so it needs a lock
+  /// that pins the build rules.
+  default boolean usesParallelCython() {
+    return false;
   }
 
   /// Returns true if builds link against shared libraries that users will not have. These libraries

@@ -30,6 +30,10 @@ public record SuggestedBuildSettings(
     this(packages, reason, lists, environment, Optional.empty());
   }
 
+  /// Stands for a patch that completes `Cargo.lock`. Only Cargo can say what that patch contains.
+  public static final SuggestedBuildSettings CARGO_LOCK_PATCH =
+      new SuggestedBuildSettings("", "its Cargo.lock is out of date", Map.of(), Map.of());
+
   public boolean isEmpty() {
     return lists.isEmpty() && environment.isEmpty() && buildPython.isEmpty();
   }

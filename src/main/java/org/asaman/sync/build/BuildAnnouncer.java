@@ -40,6 +40,7 @@ import org.asaman.sync.read.WheelFile;
 /// or ends the sync so that the user can be asked.
 ///
 /// The sdists are analyzed in the background, so that downloads and pure Python builds do not wait.
+/// Only a sync that may ask waits for that analysis.
 final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   private static final String INSTRUCTION = "press Ctrl-C and run";
   private static final Duration MAX_TIME_WITHOUT_QUESTION = Duration.ofMinutes(10);

@@ -19,7 +19,7 @@ import org.asaman.sync.plan.SyncPlan;
 /// Formats the note about long compilations. It offers the published wheels of the longest ones.
 record BuildNoteFormatter(
     SyncPlan plan, PublishedWheelFinder publishedWheels, SyncCommandLine commandLine) {
-  /// A shorter build is not worth giving up.
+  /// To save less time than this, nobody should trust a published wheel.
   private static final Duration MAX_TIME_WITHOUT_OFFER = Duration.ofMinutes(3);
 
   /// Returns the note without hints.

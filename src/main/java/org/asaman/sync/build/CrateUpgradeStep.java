@@ -19,6 +19,7 @@ import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.sbom.WheelSbom;
@@ -76,13 +77,18 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
     return patches;
   }
 
-  /// Returns a patch for each failed package whose `Cargo.lock` lacks crates that its manifests
-  /// need. It writes nothing.
+  /// Returns a patch for each package that failed because its `Cargo.lock` lacks crates that its
+  /// manifests need. It writes nothing.
   List<CratePatch> completeLocks(BuildResults results) throws InterruptedException {
     SyncPlan plan = results.plan();
+    Set<ProjectName> names =
+        results.failures().stream()
+            .filter(FailedBuildFixer::needsCargoLockPatch)
+            .flatMap(failed -> failed.project().stream())
+            .collect(Collectors.toSet());
     Map<Release, PlannedWheel> packages = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.BUILD)) {
-      if (planned.entry().isPresent() && results.hasFailed(planned.line())) {
+      if (planned.entry().isPresent() && names.contains(planned.lockedRelease().name())) {
         packages.putIfAbsent(planned.lockedRelease(), planned);
       }
     }
@@ -96,7 +102,7 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
         if (!update.patch().isEmpty()) {
           listener.note(
               Message.of(release.displayName() + ": trying again with a patch")
-                  .withCause("its Cargo.lock is out of date"));
+                  .withCause(SuggestedBuildSettings.CARGO_LOCK_PATCH.reason()));
           patches.add(createPatch(plan.request(), release, update));
         }
       } catch (AsamanException _) {

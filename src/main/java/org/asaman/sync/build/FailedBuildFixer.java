@@ -1,5 +1,8 @@
 package org.asaman.sync.build;
 
+import static java.util.function.Predicate.not;
+import static org.asaman.formats.problem.SuggestedBuildSettings.CARGO_LOCK_PATCH;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +56,14 @@ final class FailedBuildFixer {
   }
 
   static Optional<SuggestedBuildSettings> adviceFor(PackageBuildOutcome.Failed failed) {
+    return suggestionFor(failed).filter(not(CARGO_LOCK_PATCH::equals));
+  }
+
+  static boolean needsCargoLockPatch(PackageBuildOutcome.Failed failed) {
+    return suggestionFor(failed).equals(Optional.of(CARGO_LOCK_PATCH));
+  }
+
+  private static Optional<SuggestedBuildSettings> suggestionFor(PackageBuildOutcome.Failed failed) {
     return failed
         .project()
         .flatMap(_ ->

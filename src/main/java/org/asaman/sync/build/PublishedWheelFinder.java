@@ -297,11 +297,12 @@ final class PublishedWheelFinder {
             : switch (OperatingSystem.current()) {
               case LINUX -> "linux";
               case MACOS -> "macosx";
-              case WINDOWS -> "-win";
+              case WINDOWS -> "win";
             };
     return !published.isEmpty()
         && published.stream()
-            .noneMatch(wheel -> wheel.isForAnyPlatform() || wheel.fileName().contains(system));
+            .flatMap(wheel -> wheel.tags().stream())
+            .noneMatch(tag -> tag.isAnyPlatform() || tag.platform().contains(system));
   }
 
   /// Whether a package has an extension module, judging by its compilers or published wheels.

@@ -21,7 +21,7 @@
 /// - [Prefetch] fills the cache while Python downloads, first with the tools of the longest build.
 ///   It may fetch a file that a later check refuses, and runs none of what it fetches.
 /// - [BuildAnnouncer] names the long builds before any compiler starts, and `DryRun` prints the
-///   same notes. [BuildEffortEstimator] gets their times from `ExpectedBuildTime`. Only builds
-///   that may compile wait for the announcement. A [LongBuildsException] lets the command ask the
-///   user first.
+///   same notes. [BuildEffortEstimator] gets their times from `ExpectedBuildTime`. Only builds that
+///   may compile wait for the announcement. A [LongBuildsException] lets the command ask the user
+///   first.
 package org.asaman.sync.build;

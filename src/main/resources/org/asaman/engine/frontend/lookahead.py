@@ -17,6 +17,7 @@ import os
 import re
 import shutil
 import signal
+import stat
 import subprocess
 import sys
 import threading
@@ -34,7 +35,10 @@ SHARED_FILE_OPTIONS = ("-MF", "-save-temps", "-fmodule", "-Wp,-M", "@")
 # The audit events of Python that can change a file or start a program, apart from `open`.
 SIDE_EFFECT_EVENTS = ("os.", "subprocess.", "shutil.", "tempfile.", "ctypes.", "socket.", "sqlite3.", "_thread.start", "asaman.")
 HARMLESS_EVENTS = {"os.listdir", "os.scandir", "os.walk", "os.chdir", "os.putenv", "os.unsetenv"}
-MAX_SECONDS_BETWEEN_COMMANDS = 2
+MAX_REHEARSAL_SECONDS = 3
+# A script whose side effects depend on what its compilers write would have its files compiled ahead again and again.
+MAX_WASTED_REHEARSALS = 2
+MAX_OPEN_FILES = 1024
 NO_OP = ["/bin/sh", "-c", ":"]
 START_PROCESS: "Any" = subprocess.Popen.__init__
 
@@ -67,11 +71,27 @@ def measure_source(command: Command) -> int:
     return os.path.getsize(source) if os.path.exists(source) else 0
 
 
+def describe_open_files() -> "set[tuple[int, int, int]]":
+    """Python has no audit event for a write to a file that is already open, but this result then changes."""
+    files = set()
+    for descriptor in range(3, MAX_OPEN_FILES):
+        try:
+            status = os.fstat(descriptor)
+        except OSError:
+            continue
+        if stat.S_ISREG(status.st_mode):
+            files.add((status.st_ino, status.st_size, status.st_mtime_ns))
+    return files
+
+
 class Lookahead:
     def __init__(self, directory: str, run_all: "RunAll") -> None:
         self.directory, self.run_all = directory, run_all
         self.saved_paths: dict[Command, str] = {}  # For each command that ran ahead, its log. The object file has `.o` appended.
         self.saved_count = 0
+        self.unused: set[Command] = set()  # The rehearsed commands that the real script has not issued yet.
+        self.wasted_count = 0
+        self.open_files: set[tuple[int, int, int]] = set()
         self.rehearsal_pipe: int | None = None  # Is set only in a rehearsal.
         self.is_watching = False
         self.has_audit_hook = False
@@ -98,18 +118,20 @@ class Lookahead:
             if self.rehearsal_pipe is not None:
                 os._exit(0)
             if event != "os.mkdir":  # setuptools creates directories between commands, and an empty one changes no object file.
-                self.saved_paths.clear()
+                self.discard()
+
+    def discard(self) -> None:
+        self.wasted_count += bool(self.unused)
+        self.unused.clear()
+        self.saved_paths.clear()
 
     def replaces(self, command: Command) -> bool:
         """Returns true if the command need not run, because this is a rehearsal or because its object file is now in place."""
-        if self.rehearsal_pipe is None and is_compilation(command) and command not in self.saved_paths:
-            upcoming = self.rehearse()
-            if self.rehearsal_pipe is None:
-                self.compile_ahead([each for each in dict.fromkeys(upcoming) if each not in self.saved_paths])
+        if self.rehearsal_pipe is None and is_compilation(command):
+            self.prepare(command)
         if self.rehearsal_pipe is not None:
             if is_compilation(command):
                 os.write(self.rehearsal_pipe, json.dumps(command).encode() + b"\n")
-            signal.alarm(MAX_SECONDS_BETWEEN_COMMANDS)
             return True
         log, output = self.saved_paths.get(command), path_after("-o", command)
         if log is None or not os.path.exists(log + ".o") or not os.path.isdir(os.path.dirname(output)):
@@ -118,6 +140,18 @@ class Lookahead:
         with open(log, "rb") as messages, open(2, "wb", closefd=False) as stderr:
             shutil.copyfileobj(messages, stderr)
         return True
+
+    def prepare(self, command: Command) -> None:
+        """Compiles ahead from this command on, unless it already has an object file that is still valid."""
+        open_files = describe_open_files()
+        if open_files != self.open_files:
+            self.open_files = open_files
+            self.discard()
+        if command not in self.saved_paths and self.wasted_count < MAX_WASTED_REHEARSALS:
+            upcoming = self.rehearse()
+            if self.rehearsal_pipe is None:
+                self.compile_ahead([each for each in dict.fromkeys(upcoming) if each not in self.saved_paths])
+        self.unused.discard(command)
 
     def rehearse(self) -> "list[Command]":
         """Forks. The child returns at once into the build script, and the parent returns the commands that the child has met."""
@@ -130,12 +164,13 @@ class Lookahead:
             self.rehearsal_pipe = writer
             # The script's open files are shared with the parent, so the rehearsal must not read or write them.
             os.closerange(3, writer)
-            os.closerange(writer + 1, 1024)
+            os.closerange(writer + 1, MAX_OPEN_FILES)
             nowhere = os.open(os.devnull, os.O_WRONLY)
             os.dup2(nowhere, 1)
             os.dup2(nowhere, 2)
             os.mkdir = lambda *_, **__: None
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
+            signal.alarm(MAX_REHEARSAL_SECONDS)
             return []
         os.close(writer)
         with open(reader, encoding="ascii") as lines:
@@ -152,6 +187,7 @@ class Lookahead:
             log = os.path.join(self.directory, f"{os.getpid()}-{self.saved_count}")
             by_output.setdefault(os.path.realpath(path_after("-o", command)), []).append((command, log))
         if len(by_output) < 2:
+            self.wasted_count += len(commands) > 2
             return
         groups = list(by_output.items())
         with temporary_parents(list(by_output)):
@@ -159,6 +195,7 @@ class Lookahead:
         for index, (_, group) in enumerate(groups):
             if results[index] is not None:
                 self.saved_paths.update(group)
+                self.unused.update(command for command, _ in group)
 
 
 def compile_aside(output: str, commands: "list[tuple[Command, str]]", progress: str) -> bool:

@@ -1,7 +1,8 @@
 """Makes Cython translate the modules of a build in parallel. `variant.py` runs this file.
 
-Cython keeps state from one module to the next, which can change the C code. So each module gets a fresh fork of the build script,
-even on one processor. Cython's own pool would reuse its processes, and from Python 3.14 on it loses the options that the script has set.
+Cython keeps state from one module to the next, which can change the C code. So if a script asks for several modules at once,
+each gets a fresh fork of the script, even on one processor. Cython's own pool would reuse its processes, and from Python 3.14 on it
+loses the options that the script has set.
 
 This file is an input of builds. A change must not alter the wheels of a released revision of the build rules.
 """
@@ -15,7 +16,7 @@ TYPE_CHECKING = False  # Importing `typing` would slow down every build.
 if TYPE_CHECKING:
     from typing import Any, Callable
 
-    RunAll = Callable[[list[Callable[[], bool]]], list[bool | None]]
+    RunAll = Callable[..., list[bool | None]]
 
 BUILD_TOOL_MODULES = ("setuptools.", "distutils.", "Cython.")
 
@@ -23,9 +24,10 @@ BUILD_TOOL_MODULES = ("setuptools.", "distutils.", "Cython.")
 class ParallelCython:
     """An import hook that adapts two modules of Cython when the build first imports them."""
 
-    def __init__(self, run_all: "RunAll") -> None:
-        self.run_all = run_all
-        self.postponed: list[Callable[[], object]] | None = None  # Is a list while translations are being collected.
+    def __init__(self, run_all: "RunAll", is_enabled: bool) -> None:
+        """If it is not enabled, the hook only keeps Cython out of the rehearsals of `lookahead.py`."""
+        self.run_all, self.is_enabled = run_all, is_enabled
+        self.postponed: dict[str, Callable[[], object]] | None = None  # While translations are being collected, has one for each C file.
         self.adapters = {"Cython.Build.Dependencies": self.adapt_cythonize, "Cython.Distutils.build_ext": self.adapt_build_ext}
 
     def install(self) -> None:
@@ -45,15 +47,19 @@ class ParallelCython:
 
     def collect_and_translate(self, collect: "Callable[[], Any]") -> "Any":
         """Calls `collect`, postpones the translations that it asks for, and then runs those in parallel."""
-        if self.postponed is not None:
-            return collect()
-        self.postponed = translations = []
+        outer = self.postponed
+        translations: dict[str, Callable[[], object]] = {}
+        self.postponed = translations
         try:
             result = collect()
         finally:
-            self.postponed = None
-        outcomes = self.run_all([functools.partial(succeeds, each) for each in translations]) if len(translations) > 1 else [None]
-        for index, translate in enumerate(translations):
+            self.postponed = outer
+        if outer is not None:
+            outer.update({**translations, **outer})  # Cython would not translate a C file that an earlier call has just written.
+            return result
+        jobs = [functools.partial(succeeds, each) for each in translations.values()]
+        outcomes = self.run_all(jobs, stops_after_failure=False) if len(jobs) > 1 else [None]
+        for index, translate in enumerate(translations.values()):
             if not outcomes[index]:
                 translate()  # After a failure, this gives the script Cython's own exception.
         return result
@@ -66,7 +72,8 @@ class ParallelCython:
             sys.audit("asaman.cythonize")  # This ends a rehearsal of `lookahead.py`, which would do the work twice.
             if self.postponed is None:
                 return cythonize_one(*arguments, **options)
-            return self.postponed.append(functools.partial(cythonize_one, *arguments, **options))
+            self.postponed[arguments[1]] = functools.partial(cythonize_one, *arguments, **options)
+            return None
 
         @functools.wraps(cythonize)
         def cythonize_in_parallel(*arguments: "Any", **options: "Any") -> "Any":
@@ -75,12 +82,14 @@ class ParallelCython:
                 return cythonize(*arguments, **options)
             return self.collect_and_translate(lambda: cythonize(*arguments, **{**options, "nthreads": 0}))
 
-        module.cythonize, module.cythonize_one = cythonize_in_parallel, postpone
+        module.cythonize_one = postpone
+        if self.is_enabled:
+            module.cythonize = cythonize_in_parallel
 
     def adapt_build_ext(self, module: "Any") -> None:
         """Cython 3's command translates each extension just before it compiles it. This has it translate all of them first."""
         command_class = module.build_ext
-        if "build_extension" not in vars(command_class) or "build_extensions" in vars(command_class):
+        if not self.is_enabled or "build_extension" not in vars(command_class) or "build_extensions" in vars(command_class):
             return
 
         def translate_only(command: "Any") -> None:

@@ -1,7 +1,8 @@
 """Runs jobs in forked processes, on as many processors as asaman grants this build. `variant.py` runs this file.
 
 asaman divides the processors among the builds of a run. Whenever this build's share changes, asaman writes it to the standard input
-as one byte. A build that gets no byte, such as one on a build server, uses every processor for which it has memory.
+as one byte. A build that gets no byte, such as one on a build server or with `--keep-failed`, uses every processor
+for which it has memory.
 
 This file is an input of builds. A change must not alter the wheels of a released revision of the build rules.
 """
@@ -29,8 +30,8 @@ class ProcessorShare:
         # Each hook of the backend runs in its own process. They share this byte, as only one of them can read an update.
         self.granted = mmap.mmap(-1, 1)
 
-    def run_all(self, jobs: "list[Callable[[], bool]]") -> "list[bool | None]":
-        """Starts the jobs in order, each in a fork of this process, and starts no more after a failure.
+    def run_all(self, jobs: "list[Callable[[], bool]]", stops_after_failure: bool = True) -> "list[bool | None]":
+        """Starts the jobs in order, each in a fork of this process.
 
         Returns whether each job succeeded, or None for one that did not start.
         """
@@ -39,8 +40,12 @@ class ProcessorShare:
         results: list[bool | None] = [None] * len(jobs)
         running: dict[int, tuple[int, int]] = {}  # Maps a pipe that closes when a job ends to the job's index and process ID.
         started = 0
-        while running or (started < len(jobs) and False not in results):
-            can_start = started < len(jobs) and False not in results and len(running) < min(self.limit, self.granted[0] or self.limit)
+
+        def has_next() -> bool:
+            return started < len(jobs) and not (stops_after_failure and False in results)
+
+        while running or has_next():
+            can_start = has_next() and len(running) < min(self.limit, self.granted[0] or self.limit)
             ready = select.select([*self.updates, *running], [], [], 0 if can_start else None)[0]
             for pipe in ready:
                 if pipe in running:

@@ -76,7 +76,7 @@ class Variant(Build):  # noqa: F821
         share = self.load_script("processors")["ProcessorShare"]()
         if sys.version_info < (3, 9):  # Older Pythons do not report every side effect to an audit hook.
             return
-        self.load_script("parallel_cython")["ParallelCython"](share.run_all).install()
+        self.load_script("parallel_cython")["ParallelCython"](share.run_all, self.variant["parallel"] == "with_cython").install()
         if share.limit > 1:
             self.load_script("lookahead")["Lookahead"](os.path.join(os.path.dirname(self.out), "compiled-ahead"), share.run_all).install()
 

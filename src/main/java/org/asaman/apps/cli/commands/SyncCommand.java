@@ -233,17 +233,18 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
     try {
       return sync();
     } catch (LongBuildsException e) {
-      longBuilds = LongBuildPolicy.ANSWERED;
-      if (!LongBuildPrompt.confirmsCompiling(e, console)) {
-        if (e.offers().isEmpty()) {
-          return ExitCode.FAILED;
-        }
+      if (LongBuildPrompt.confirmsCompiling(e, console)) {
+        longBuilds = LongBuildPolicy.ANSWERED;
+      } else if (e.offers().isEmpty()) {
+        return ExitCode.FAILED;
+      } else {
+        // The other builds may still take long enough for a second question.
         packageOptions.onlyBinary =
             Stream.concat(
                     packageOptions.onlyBinary.stream(), e.offers().stream().map(Object::toString))
                 .toList();
       }
-      return sync();
+      return askAndSync();
     }
   }
 

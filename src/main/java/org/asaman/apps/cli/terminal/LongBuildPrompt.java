@@ -1,5 +1,7 @@
 package org.asaman.apps.cli.terminal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Scanner;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.Message;
@@ -23,7 +25,7 @@ public final class LongBuildPrompt {
         offers.isEmpty()
             ? "If you answer no, the sync ends."
             : "If you answer no, the sync uses the published wheels of " + offers + ".");
-    Scanner input = new Scanner(System.in, System.getProperty("stdin.encoding", "UTF-8"));
+    Scanner input = new Scanner(System.in, UTF_8);
     String answer;
     do {
       console.printPrompt("Compile now? [Y/n] ");

@@ -212,7 +212,7 @@ public final class BuildActionFactory {
   private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
     BuildVariant newVariant = system.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
     if (system.usesParallelCompilers()) {
-      newVariant = newVariant.withParallelCompilers();
+      newVariant = newVariant.withParallelCompilers(system.usesParallelCython());
     }
     if (source.regeneratesCythonFiles()) {
       newVariant = newVariant.withRunnerOption("cython", source.cythonFiles().outputs());

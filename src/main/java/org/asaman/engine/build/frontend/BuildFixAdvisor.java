@@ -170,12 +170,17 @@ record BuildFixAdvisor(
 
   /// Returns the hint for a `Cargo.lock` that lacks a crate, or the version that a manifest needs.
   BuildFailureHint explainOutdatedCargoLock(String crate) {
+    String cause =
+        "its Cargo.lock is out of date, and lacks a fitting version of the crate " + crate;
+    if (toolSource == BuildToolSource.PROJECT) {
+      return BuildFailureHint.of(
+          cause, Hint.of("run `cargo update --workspace`, and commit Cargo.lock"));
+    }
+    Hint hint =
+        Hint.of(
+            "add a patch of Cargo.lock to `patches`; `asaman sync --fix` writes one unless a crate comes from git");
     return BuildFailureHint.of(
-        "its Cargo.lock is out of date, and lacks a fitting version of the crate " + crate,
-        toolSource == BuildToolSource.PROJECT
-            ? Hint.of("run `cargo update --workspace`, and commit Cargo.lock")
-            : Hint.of(
-                "add a patch of Cargo.lock to `patches`, which `asaman sync --fix` can write"));
+        Message.of(cause, hint), Optional.of(SuggestedBuildSettings.CARGO_LOCK_PATCH));
   }
 
   /// Returns the hint for a build that tried to use the network.

@@ -31,8 +31,8 @@ public record ExpectedBuildTime(DiskCacheStore store) {
   /// A build that needs this much processor time counts as long.
   private static final Duration MIN_LONG_PROCESSOR_TIME = Duration.ofMinutes(1);
 
-  /// About a third of a build runs on one processor, such as its checks and its largest file, but
-  /// seldom more than this.
+  /// About a third of a build runs on one processor, such as its checks and its largest file. In a
+  /// long build, that part seldom takes more than two minutes.
   private static final Duration MAX_SERIAL_TIME = Duration.ofMinutes(2);
 
   private static final Duration MIN_STORED_DURATION = Duration.ofSeconds(30);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildLogReporter;
@@ -134,6 +135,7 @@ public record WheelRepairer(
                 variant,
                 _ -> cachePolicy == CachePolicy.USE);
     Inspection inspection;
+    AtomicBoolean hasRepairedEarly = new AtomicBoolean();
     if (!bundlesLibraries) {
       inspection = new Inspection(Optional.empty(), List.of(), /* cached= */ true);
     } else if (cachePolicy == CachePolicy.USE
@@ -146,7 +148,7 @@ public record WheelRepairer(
           () -> result.set(inspect(source, wheel, settings, environment)),
           () -> {
             try {
-              AuditwheelRunner.Response _ = repairStep.apply(NOTHING_TO_BUNDLE);
+              hasRepairedEarly.set(!repairStep.apply(NOTHING_TO_BUNDLE).cached());
             } catch (AsamanException _) {
               // The inspection or the real repair reports the cause.
             }
@@ -170,7 +172,7 @@ public record WheelRepairer(
         toStrings(response.json().path("stripped")),
         collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
         bundledPackages,
-        response.cached() && inspection.cached());
+        response.cached() && inspection.cached() && !hasRepairedEarly.get());
   }
 
   private static Map<String, Object> createRepairRequest(
