@@ -107,7 +107,8 @@ class ParallelCython:
             if all(owner.startswith(BUILD_TOOL_MODULES) for owner in owners) and "build_extension" not in vars(command) and not command.force:
                 command.check_extensions_list(command.extensions)
                 self.collect_and_translate(lambda: translate_only(command))
-            return super(command_class, command).build_extensions()
+            inherited: Any = super(command_class, command)
+            return inherited.build_extensions()
 
         command_class.build_extensions = build_extensions
 
