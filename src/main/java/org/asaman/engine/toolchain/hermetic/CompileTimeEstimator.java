@@ -16,7 +16,7 @@ public final class CompileTimeEstimator {
   private static final Duration CONFIGURE_TIME = Duration.ofMinutes(1);
 
   /// The time for each crate in `Cargo.lock`. It lists crates for other systems and for tests too.
-  private static final Duration TIME_PER_CRATE = Duration.ofMillis(1000);
+  private static final Duration TIME_PER_CRATE = Duration.ofSeconds(1);
 
   /// The time for a Rust package without a `Cargo.lock`.
   private static final Duration TYPICAL_RUST_BUILD = Duration.ofSeconds(90);
