@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -89,7 +89,7 @@ public record PatchedPackageBlocker(
 
   /// Chooses the packages to block. With [Choice#NONE], a sync removes all its entries.
   private Choice choose(UvInstallBlock block, boolean mayResolve) {
-    SortedSet<ProjectName> patched = findNames(this::isPatched);
+    NavigableSet<ProjectName> patched = findNames(this::isPatched);
     if (patched.isEmpty() || !plan.request().usesGuard()) {
       return Choice.NONE;
     }
@@ -97,7 +97,7 @@ public record PatchedPackageBlocker(
       warn(patched, "settings in your project would hide those of a parent directory from uv");
       return Choice.NONE;
     }
-    SortedSet<ProjectName> blockable = findNames(_ -> true);
+    NavigableSet<ProjectName> blockable = findNames(_ -> true);
     blockable.removeAll(findNames(planned -> !canBlock(planned)));
     blockable.removeIf(name -> !block.canBlock(name));
     try {
@@ -114,7 +114,7 @@ public record PatchedPackageBlocker(
         return Choice.NONE;
       }
     }
-    SortedSet<ProjectName> names = new TreeSet<>(patched);
+    NavigableSet<ProjectName> names = new TreeSet<>(patched);
     names.retainAll(blockable);
     if (names.equals(patched)) {
       return new Choice(names, Optional.empty());
@@ -169,8 +169,8 @@ public record PatchedPackageBlocker(
     return !files.readInheritedSettings().file().equals(files.readProjectSettings().file());
   }
 
-  private SortedSet<ProjectName> findNames(Predicate<PlannedWheel> filter) {
-    SortedSet<ProjectName> names = new TreeSet<>();
+  private NavigableSet<ProjectName> findNames(Predicate<PlannedWheel> filter) {
+    NavigableSet<ProjectName> names = new TreeSet<>();
     plan.wheels().stream()
         .filter(filter)
         .forEach(planned -> planned.line().project().ifPresent(names::add));
