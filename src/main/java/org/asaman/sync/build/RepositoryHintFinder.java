@@ -59,7 +59,7 @@ record RepositoryHintFinder(
     ProjectName name = line.project().orElseThrow();
     Path lock = plan.request().input();
     String purpose = "to build " + name + " from " + sdist.filename() + ", which the index has";
-    return lock.endsWith("uv.lock")
+    return PackageManager.UV.isProjectLock(lock)
         ? PackageManager.UV
             .lockAdapter()
             .pinHint(purpose, lock, List.of(new Release(name, sdist.version(name).orElseThrow())))
