@@ -27,29 +27,29 @@
     <!-- Every entry of the jar carries this time: two builds of one commit are equal. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <version.picocli>4.7.7</version.picocli>
-    <version.jackson>3.2.4</version.jackson>
+    <version.jackson>3.3.1</version.jackson>
     <version.tomlj>2.2.0</version.tomlj>
-    <version.httpclient>5.6.5</version.httpclient>
+    <version.httpclient>5.7</version.httpclient>
     <version.jsoup>1.24.1</version.jsoup>
     <version.jzlib>1.1.5</version.jzlib>
     <version.commons-compress>1.28.0</version.commons-compress>
-    <version.xz>1.10</version.xz>
+    <version.xz>1.13</version.xz>
     <version.iced-x86>1.21.0</version.iced-x86>
     <version.java-diff-utils>4.18</version.java-diff-utils>
-    <version.protobuf>4.36.2</version.protobuf>
-    <version.grpc>1.83.0</version.grpc>
-    <version.aircompressor>3.14</version.aircompressor>
-    <version.jline>4.5.0</version.jline>
-    <version.helidon>4.5.0</version.helidon>
-    <version.flyway>13.12.0</version.flyway>
-    <version.jte>3.2.1</version.jte>
+    <version.protobuf>4.37.1</version.protobuf>
+    <version.grpc>1.86.0</version.grpc>
+    <version.aircompressor>3.18</version.aircompressor>
+    <version.jline>4.7.1</version.jline>
+    <version.helidon>4.5.5</version.helidon>
+    <version.flyway>13.15.0</version.flyway>
+    <version.jte>3.2.5</version.jte>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>6.1.3</version.junit>
     <version.assertj>3.27.7</version.assertj>
-    <version.archunit>1.5.0</version.archunit>
+    <version.archunit>1.5.1</version.archunit>
     <version.jimfs>1.3.2</version.jimfs>
-    <version.errorprone>2.52.0</version.errorprone>
-    <version.nullaway>0.14.3</version.nullaway>
+    <version.errorprone>2.54.0</version.errorprone>
+    <version.nullaway>0.14.4</version.nullaway>
   </properties>
 
   <dependencyManagement>
@@ -111,7 +111,7 @@
     <dependency>
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
-      <version>2.20.0</version>
+      <version>2.22.0</version>
     </dependency>
     <dependency>
       <groupId>org.tukaani</groupId>
@@ -173,7 +173,7 @@
     <dependency>
       <groupId>org.jdbi</groupId>
       <artifactId>jdbi3-core</artifactId>
-      <version>3.55.0</version>
+      <version>3.56.0</version>
     </dependency>
     <dependency>
       <groupId>org.flywaydb</groupId>
@@ -189,12 +189,12 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <version>7.0.2</version>
+      <version>7.1.0</version>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
-      <version>3.54.1.0</version>
+      <version>3.55.0.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -294,17 +294,17 @@
         <!-- The messages and services of src/main/proto, for protobuf's small run-time library. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${version.protobuf}</protocVersion>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <protoc>${version.protobuf}</protoc>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${version.grpc}</version>
               <options>lite</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
           <liteOnly>true</liteOnly>
         </configuration>
         <executions>
@@ -336,7 +336,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -344,7 +344,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Most tests wait for other programs half of the time. -->
           <forkCount>1.5C</forkCount>
@@ -363,7 +363,7 @@
       <plugin>
         <!-- The class path of the launcher: target/asaman.jar and target/lib/*.jar. -->
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>libraries</id>
@@ -458,7 +458,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>

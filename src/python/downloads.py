@@ -59,8 +59,8 @@ JDK_ARCHIVES_BY_PLATFORM = {
 }
 MAVEN_ARCHIVE = PinnedFile(
     MAVEN_CENTRAL,
-    "org/apache/maven/apache-maven/3.9.16/apache-maven-3.9.16-bin.tar.gz",
-    "80ffca22aed9e8b9713a232f3394fd81d7f20322df75efdb2b047dbd3e3a23bb",
+    "org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz",
+    "b1700e1b386c37af31b844749c33b478b7074646af6bd7f399eede47538176a1",
 )
 MAX_DOWNLOAD_BYTES = 1 << 30
 

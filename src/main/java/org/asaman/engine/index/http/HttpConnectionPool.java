@@ -22,9 +22,8 @@ import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.auth.BasicScheme;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
-import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
-import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -62,28 +61,21 @@ public final class HttpConnectionPool {
         (socket, host, port, attachment, context) ->
             (settings.isTrustedHost(host, port) ? insecureTls.get() : verifyingTls)
                 .upgrade(socket, host, port, attachment, context);
-    // Create sockets through `SocketChannel`, so that `Thread.interrupt()` can abort a blocked
-    // call. The `null` arguments select HttpClient's defaults.
-    var connectionOperator =
-        new DefaultHttpClientConnectionOperator(
-            _ -> SocketChannel.open().socket(),
-            null,
-            null,
-            scheme -> scheme.equals("https") ? tls : null);
     var pool =
-        new PoolingHttpClientConnectionManager(
-            connectionOperator,
-            null,
-            null,
-            null,
-            ManagedHttpClientConnectionFactory.builder().http1Config(HEADER_LIMITS).build());
-    pool.setMaxTotal(MAX_CONNECTIONS);
-    pool.setDefaultMaxPerRoute(MAX_CONNECTIONS);
-    pool.setDefaultConnectionConfig(
-        ConnectionConfig.custom()
-            .setConnectTimeout(Timeout.of(timeout))
-            .setSocketTimeout(Timeout.of(timeout))
-            .build());
+        PoolingHttpClientConnectionManagerBuilder.create()
+            // `Thread.interrupt()` can abort a blocked call only on a channel's socket.
+            .setDetachedSocketFactory(_ -> SocketChannel.open().socket())
+            .setTlsSocketStrategy(tls)
+            .setConnectionFactory(
+                ManagedHttpClientConnectionFactory.builder().http1Config(HEADER_LIMITS).build())
+            .setMaxConnTotal(MAX_CONNECTIONS)
+            .setMaxConnPerRoute(MAX_CONNECTIONS)
+            .setDefaultConnectionConfig(
+                ConnectionConfig.custom()
+                    .setConnectTimeout(Timeout.of(timeout))
+                    .setSocketTimeout(Timeout.of(timeout))
+                    .build())
+            .build();
     client =
         HttpClients.custom()
             .setConnectionManager(pool)
