@@ -86,7 +86,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   /// works on this machine.
   ///
   /// @param interpreterPrefixes the Python installations that builds may read
-  /// @param toolchain provides the Rust installation that builds may read
+  /// @param toolchain provides the installations of Rust and the C compiler that builds may read
   public static LocalActionExecutor create(
       DiskCacheStore store,
       SandboxKind kind,
@@ -109,6 +109,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     }
     List<Path> prefixes = new ArrayList<>(interpreterPrefixes);
     toolchain.rustSysroot().ifPresent(prefixes::add);
+    toolchain.compilerPrefix().ifPresent(prefixes::add);
     SandboxSelector selector =
         new SandboxSelector(
             store,

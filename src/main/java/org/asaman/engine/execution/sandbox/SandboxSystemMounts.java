@@ -24,8 +24,8 @@ import org.asaman.formats.project.DirectoryLister;
 /// The read-only mounts that provide the operating system inside a sandbox.
 ///
 /// By default they come from the host: directories such as `/usr`, a few files in `/etc`, and the
-/// Python and Rust installations. With `--root` or `--hermetic`, they come from a separate root
-/// file system (rootfs).
+/// installations of Python and the compilers. With `--root` or `--hermetic`, they come from a
+/// separate root file system (rootfs).
 ///
 /// @param networkBinds the mounts for DNS configuration and certificates, used only if the sandbox
 ///   has network access
@@ -48,8 +48,8 @@ record SandboxSystemMounts(
 
   private static final String NETWORK_CONFIG_GLOB = "{resolv.conf,ssl,pki,ca-certificates}";
 
-  /// The files to mount from a Python, PyPy, conda or Rust installation, as a map from subdirectory
-  /// to glob.
+  /// The files to mount from an installation of Python, PyPy, conda or a compiler, as a map from
+  /// subdirectory to glob.
   ///
   /// Python may be installed directly in a project or home directory, so mounting the whole
   /// installation could expose private files.
@@ -70,8 +70,8 @@ record SandboxSystemMounts(
 
   /// Returns the mounts for a build that uses the host's operating system.
   ///
-  /// @param prefixes Python or Rust installations to mount as well, such as `/opt/python`. If such
-  ///   a path contains symlinks, they are recreated in the sandbox.
+  /// @param prefixes installations of Python or compilers to mount as well, such as `/opt/python`.
+  ///   If such a path contains symlinks, they are recreated in the sandbox.
   static SandboxSystemMounts forHost(List<Path> prefixes) {
     List<SymlinkChain> chains = prefixes.stream().distinct().map(SymlinkChain::resolve).toList();
     Stream<Path> prefixEntries =

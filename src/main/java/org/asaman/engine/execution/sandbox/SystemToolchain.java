@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
@@ -20,13 +21,17 @@ import org.asaman.engine.host.process.OperatingSystem;
 ///
 /// @param rustSysroot the folder where Rust is installed. Sandboxed builds can read this folder,
 ///   and get its `bin` subfolder appended to PATH
+/// @param compilerPrefix the folder where the system's `cc` is installed, such as `/usr` or
+///   `/opt/gcc`. Sandboxed builds can read the compiler's files there
 /// @param fingerprint text that lists the versions of the compilers, linker, libc, JDKs and `-dev`
 ///   packages
-public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
+public record SystemToolchain(
+    Optional<Path> rustSysroot, Optional<Path> compilerPrefix, String fingerprint) {
   /// An empty toolchain, for builds that get their compilers from their own root file system. It
   /// needs no fingerprint, because the build's cache key already includes a hash of that file
   /// system.
-  public static final SystemToolchain NONE = new SystemToolchain(Optional.empty(), "");
+  public static final SystemToolchain NONE =
+      new SystemToolchain(Optional.empty(), Optional.empty(), "");
 
   /// Tools are started through `env`, so that they are looked up on the child process's PATH. Java
   /// would search the JVM's own PATH.
@@ -94,6 +99,11 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 
+  /// Finds the installation in what GCC or Clang prints for `-print-search-dirs`.
+  private static final Pattern COMPILER_PREFIX_PATTERN =
+      Pattern.compile(
+          "(?m)^(?:install: |programs: =)(/[^:\\n]*?)/(?:bin|lib(?:64)?/gcc)(?:[/:]|$)");
+
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
   /// Detects the compilers installed on this machine, or returns the cached result. Searches the
@@ -110,21 +120,24 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
     String cachedValue =
         cache.getOrRun(
             String.join(
-                "\n", "toolchains", rustc.toString(), rustupHome.toString(), rustupToolchain),
+                "\n", "compilers", rustc.toString(), rustupHome.toString(), rustupToolchain),
             () -> {
               SystemToolchain toolchain = probe(environment);
               String sysroot = toolchain.rustSysroot.map(Path::toString).orElse("");
-              String binDirectory = sysroot.isEmpty() ? "" : sysroot + "/bin";
+              String prefix = toolchain.compilerPrefix.map(Path::toString).orElse("");
               // Do not cache a failure of rustc, which may be transient.
               boolean rustcFailed = rustc.isPresent() && sysroot.isEmpty();
               return new FileDependentResultCache.ProgramOutput(
-                  String.join("\0", sysroot, binDirectory, toolchain.fingerprint),
+                  String.join("\0", sysroot, prefix, toolchain.fingerprint),
                   rustcFailed
                       ? Optional.empty()
                       : Optional.of(cacheDependencies(toolchain, rustc, rustupHome)));
             });
     String[] fields = cachedValue.split("\0", 3);
-    return new SystemToolchain(fields[0].lines().map(Path::of).findFirst(), fields[2]);
+    return new SystemToolchain(
+        fields[0].lines().map(Path::of).findFirst(),
+        fields[1].lines().map(Path::of).findFirst(),
+        fields[2]);
   }
 
   /// Returns the files to watch for toolchain changes, such as the compilers and the dpkg database.
@@ -161,12 +174,20 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
     }
     return new SystemToolchain(
         sysroot.map(output -> Path.of(output.strip())).filter(Files::isDirectory),
+        findCompilerPrefix(systemEnvironment),
         computeFingerprint(outputs));
+  }
+
+  /// Asks the compiler where it is installed, because `cc` can be a script that starts it.
+  static Optional<Path> findCompilerPrefix(Map<String, String> environment) {
+    return runProbe(environment, List.of(ENV_PROGRAM, "cc", "-print-search-dirs"))
+        .flatMap(output -> COMPILER_PREFIX_PATTERN.matcher(output).results().findFirst())
+        .map(match -> Path.of(match.group(1)));
   }
 
   /// Describes the toolchain of a remote build machine, given what [#PROBE_COMMANDS] printed there.
   public static SystemToolchain fromProbeOutputs(Map<List<String>, String> outputs) {
-    return new SystemToolchain(Optional.empty(), computeFingerprint(outputs));
+    return new SystemToolchain(Optional.empty(), Optional.empty(), computeFingerprint(outputs));
   }
 
   private static String computeFingerprint(Map<List<String>, String> outputs) {
