@@ -42,12 +42,12 @@ jobs:
           persist-credentials: false
           fetch-depth: 0  # one test builds a released version
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Install micromamba, and the Python that the manual shows
+      - name: Install micromamba, and select the Python of the tests
         run: |
           sudo "$CONDA/bin/conda" create -q -y -p /opt/tools --override-channels -c conda-forge micromamba
           sudo ln -s /opt/tools/bin/micromamba /usr/local/bin/
           sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring
-          echo "$RUNNER_TOOL_CACHE"/Python/3.11.*/x64/bin >> "$GITHUB_PATH"
+          echo "$RUNNER_TOOL_CACHE"/Python/3.15.*/x64/bin >> "$GITHUB_PATH"
       # Tests also run as other users, who cannot enter the runner's home.
       - run: sudo cp -R . /opt/asaman
       # The runner has no pyenv, so that one test may skip.

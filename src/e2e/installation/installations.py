@@ -21,8 +21,8 @@ SPINNER_CHARACTER = re.compile("[⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏]")
 
 def command_prefix_hiding_java():
     """Returns a shell command prefix that hides every JDK and Maven by mounting over their directories, which requires root."""
-    maven = shutil.which("mvn")
-    folders = ["/usr/lib/jvm", os.environ.get("JAVA_HOME"), maven and str(Path(maven).resolve().parent)]
+    mavens = filter(None, (shutil.which("mvn", path=folder) for folder in os.get_exec_path()))
+    folders = ["/usr/lib/jvm", os.environ.get("JAVA_HOME"), *sorted({str(Path(maven).resolve().parent) for maven in mavens})]
     mounts = "".join(f"[ ! -d {folder} ] || mount -t tmpfs none {folder}; " for folder in map(shlex.quote, filter(None, folders)))
     return shlex.join(["unshare", "-m", "sh", "-ec", mounts + 'exec "$@"', "sh", "env", "-u", "JAVA_HOME"])
 
