@@ -22,7 +22,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-import requests
+import requests  # type: ignore[import-untyped, unused-ignore]  # It comes with devpi, which the linters do not have.
 
 
 def copy_cached_packages_into_mirror_directory(folder: Path, baseline: Path, cache: Path) -> dict[Path, str]:

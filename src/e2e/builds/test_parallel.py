@@ -56,7 +56,7 @@ CYTHON_SCRIPTS = {
     "build_ext": 'modules = [Extension(name, [name + ".pyx"]) for name in ("one", "two")]',
 }
 # Only hermetic builds run Cython in parallel.
-BUILD_HERMETICALLY = "asaman build -s demo-1.0.tar.gz --hermetic --python 3.11"
+BUILD_HERMETICALLY = "asaman build -s demo-1.0.tar.gz --hermetic --python 3.15"
 
 
 def write_sdist(project, files, requires=("setuptools",)):

@@ -20,12 +20,15 @@ static PyMethodDef methods[] = {{"version", version, METH_NOARGS}, {0}};
 static PyModuleDef module = {PyModuleDef_HEAD_INIT, "_pack", 0, 0, methods};
 PyMODINIT_FUNC PyInit__pack(void) { return PyModuleDef_Init(&module); }
 """
+# Publishers compile with the flags of manylinux's Python. The Python of the tests may have others, as conda-forge's does.
+MANYLINUX_FLAGS = '[packages.asaman-packer]\nenvironment.CFLAGS = "-O3 -fno-strict-overflow -DNDEBUG"\n'
 
 
 def test_verify_detects_tampering_after_user_accepts_library_added_by_auditwheel(project, asaman, shared):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     sdist = make_sdist("asaman_packer", "1.0", {"packer/__init__.py": "", "setup.py": SETUP_PY, "pack.c": EXTENSION_SOURCE})
-    project.write(sdist).run("asaman build *.tar.gz --toolchain gcc=14.2,clang=18.1 --repair")
+    project.write(sdist | {"asaman.toml": MANYLINUX_FLAGS})
+    project.run("asaman build *.tar.gz --toolchain gcc=14.2,clang=18.1 --repair; rm asaman.toml")
     wheel = project.find_one("wheels/*.whl")
     files = read_archive(wheel)
     (library,) = (name for name in files if "libbz2" in name)

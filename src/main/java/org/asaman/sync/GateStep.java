@@ -99,6 +99,6 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
                       build, plan.project().targets().getFirst().input(), List.of(), published),
                   plan.request().sources().mayBuild()));
     }
-    return results;
+    return List.copyOf(results);
   }
 }

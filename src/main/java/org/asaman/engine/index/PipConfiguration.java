@@ -75,7 +75,7 @@ public final class PipConfiguration {
   }
 
   /// Reads the pip configuration of a Python interpreter. If that interpreter has neither pip nor a
-  /// `pip.conf`, reads the configuration of the `python3` on PATH instead.
+  /// `pip.conf`, reads the configuration of the python3 on PATH instead.
   public static PipConfiguration of(
       Optional<PythonInterpreter> python,
       Map<String, String> environment,

@@ -393,7 +393,7 @@ public record BuildPlanner(
               .withCause("build dependencies are not locked for an sdist argument or piped input"));
     }
     locks.keySet().removeIf(Files::exists);
-    return locks;
+    return Collections.unmodifiableMap(locks);
   }
 
   /// Warns about package settings and `--upgrade` arguments that have no effect on the new build

@@ -260,7 +260,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         folder = folder.getParent()) {
       folders.add(folder);
       if (FileAccessTracker.exists(folder.resolve(".git"))) {
-        return folders;
+        return List.copyOf(folders);
       }
     }
     return folders.stream()

@@ -70,7 +70,7 @@ record PythonDiscovery(
   }
 
   /// Like [#resolve], but returns the newest stable Python among `fallbacks` if `python` does not
-  /// run. For example, manylinux images have no `python3` on `PATH`.
+  /// run. For example, manylinux images have no python3 on `PATH`.
   PythonInterpreter resolveOrNewest(String python, Supplier<List<PythonInterpreter>> fallbacks) {
     try {
       return resolve(python);

@@ -414,7 +414,7 @@ public final class WheelBuildService implements AutoCloseable {
                 ? buildAndWrite(part, components, sdists, callback)
                 : components.buildAll(sdists, request.settings().jobs(), callback));
       }
-      return results;
+      return List.copyOf(results);
     }
   }
 

@@ -205,7 +205,7 @@ record UvLock(
         }
       }
       if (options.size() > 1) {
-        return options;
+        return List.copyOf(options);
       }
     }
     return List.of();

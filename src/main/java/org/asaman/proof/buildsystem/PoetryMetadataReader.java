@@ -158,7 +158,7 @@ final class PoetryMetadataReader {
   /// Returns the `Requires-Dist` entries that Poetry writes for a dependency, such as `requests;
   /// extra == "http"`.
   ///
-  /// @param requirements the dependency's entries without `extra` markers
+  /// @param requirements the dependency's entries without markers for extras
   /// @param extras the extras that list the dependency
   /// @param isOptional true if the dependency is installed only through those extras
   private static PartiallyKnownList<DeclaredRequirement> addExtraMarkers(

@@ -233,7 +233,7 @@ final class LockFileUpdateFinder {
     } catch (IOException e) {
       throw AsamanException.unreadable(reader.baseline.reference(), e);
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /// Whether the earlier file has the same options as `input`, or uses only valid HTTP indexes. If

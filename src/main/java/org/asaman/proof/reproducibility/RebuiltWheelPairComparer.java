@@ -3,6 +3,7 @@ package org.asaman.proof.reproducibility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ record RebuiltWheelPairComparer(DiskCacheStore store, boolean comparesRawWheels)
       compareArchives(leftWheel, rightWheel)
           .forEach(
               difference -> differencesByKey.putIfAbsent(difference.locationKey(), difference));
-      return differencesByKey;
+      return Collections.unmodifiableMap(differencesByKey);
     }
     ArchiveDifference failureDifference =
         createArchiveDifference("no wheel", describeResult(left), describeResult(right));

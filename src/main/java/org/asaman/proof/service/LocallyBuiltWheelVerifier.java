@@ -275,7 +275,7 @@ record LocallyBuiltWheelVerifier(
               findings.add(
                   new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
                       .withMessageDetail(new VerificationFindingDetail.BuilderName(builderName))));
-      return findings;
+      return List.copyOf(findings);
     } catch (AsamanException _) {
       return List.of(); // The builder's file is not a valid wheel, so there is nothing to compare.
     } catch (IOException e) {

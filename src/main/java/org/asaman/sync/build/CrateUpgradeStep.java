@@ -74,7 +74,7 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
             planned.lockedRelease().displayName() + " already has the newest release of the crate");
       }
     }
-    return patches;
+    return List.copyOf(patches);
   }
 
   /// Returns a patch for each package that failed because its `Cargo.lock` lacks crates that its

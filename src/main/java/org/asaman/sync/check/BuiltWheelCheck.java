@@ -189,7 +189,7 @@ public record BuiltWheelCheck(
                 runner.reporter(planned).explain(patch, findings, /* namesCommand= */ true)));
       }
     }
-    return results;
+    return List.copyOf(results);
   }
 
   /// Returns the hash by which an accepted finding covers exactly these lines.

@@ -85,7 +85,7 @@ record ReportedVersionCheck(Version version, Optional<Path> publishedWheel) {
       Path wheel, Set<String> paths, BiPredicate<String, String> filter) {
     List<String> matchingPaths = new ArrayList<>();
     if (paths.isEmpty()) {
-      return matchingPaths;
+      return List.copyOf(matchingPaths);
     }
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
@@ -99,6 +99,6 @@ record ReportedVersionCheck(Version version, Optional<Path> publishedWheel) {
     } catch (AsamanException _) {
       return List.of();
     }
-    return matchingPaths;
+    return List.copyOf(matchingPaths);
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
         rules.put(byName.get(fields[at + 3]), fields[at] + ":" + fields[at + 1]);
       }
     }
-    return rules;
+    return Collections.unmodifiableMap(rules);
   }
 
   /// Returns true if `.gitattributes` makes git store this file in Git LFS.

@@ -91,6 +91,6 @@ final class PlannedUpdateBuild implements UpdateBuild {
     for (String path : patched.tree().changesFrom(patched.sdist().tree())) {
       patched.tree().findFile(path).ifPresent(content -> hashes.put(path, content.hash()));
     }
-    return hashes;
+    return Collections.unmodifiableMap(hashes);
   }
 }

@@ -177,7 +177,7 @@ public final class AcceptFindingsPrompt {
         new ArrayList<>(AcceptedFindingsUpdatePlanner.acceptAll(name, stops, reason.get()));
     stops.clear();
     otherPackages.forEach(other -> acceptedFindings.addAll(other.acceptAll(reason.get())));
-    return acceptedFindings;
+    return List.copyOf(acceptedFindings);
   }
 
   /// Suggests a glob with which the user can accept several violations at once, such as

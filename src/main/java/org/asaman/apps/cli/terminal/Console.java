@@ -281,8 +281,13 @@ public final class Console {
     if (isDumbTerminal()) {
       return 0;
     }
-    FfmTerminalProvider terminalProvider = new FfmTerminalProvider();
-    return terminalProvider.isSystemStream(stream) ? terminalProvider.systemStreamWidth(stream) : 0;
+    try {
+      FfmTerminalProvider provider = new FfmTerminalProvider();
+      return provider.isSystemStream(stream) ? provider.systemStreamWidth(stream) : 0;
+    } catch (RuntimeException | LinkageError _) {
+      // JLine cannot load the C library if too many files are open, and that error must be printed.
+      return 0;
+    }
   }
 
   public static boolean isStdinTerminal() {

@@ -77,7 +77,7 @@ public record InstallInstructionsFormatter(
               ? "To prevent that, use `uv run --no-sync`, or set UV_NO_SYNC=1."
               : "To prevent that, install these wheels last.");
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /// Returns the `asaman-generate` command that writes a requirements file with the hashes of the

@@ -227,7 +227,7 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
                 .withHints(sourcesHint(source, firstFile, sdistPaths).stream().toList()));
   }
 
-  /// Suggests the `sources` setting, if the sdist has the directory that the file belongs in.
+  /// Suggests the setting "sources", if the sdist has the directory that the file belongs in.
   private static Optional<Hint> sourcesHint(
       SourcePackage source, String file, Set<String> sdistPaths) {
     String topDirectory = file.replaceFirst("/.*", "/");

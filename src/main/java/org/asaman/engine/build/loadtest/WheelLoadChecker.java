@@ -90,7 +90,7 @@ public record WheelLoadChecker(
         : Optional.empty();
   }
 
-  /// Tests a built wheel. Call this once `wheels` has all packages of the run.
+  /// Tests a built wheel. Call this once the checker knows all packages of the run.
   public Verdict testBuilt(BuiltWheel wheel, UntestedCode untestedCode, WheelContents published)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, untestedCode, system);

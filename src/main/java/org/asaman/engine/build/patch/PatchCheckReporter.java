@@ -268,7 +268,7 @@ public record PatchCheckReporter(
                   + " as",
               List.of(formatEntry(patch, unusedPaths))));
     }
-    return hints;
+    return List.copyOf(hints);
   }
 
   private static String advise(Reason reason) {

@@ -91,7 +91,7 @@ record RevertedBuildCheck(ComparisonBuild comparison, PatchEvidence evidence) {
         lineNumbers.add(block.getKey());
       }
     }
-    return lineNumbers;
+    return List.copyOf(lineNumbers);
   }
 
   /// Whether the changes to `paths` affect a file of the wheel that matches `filter`.

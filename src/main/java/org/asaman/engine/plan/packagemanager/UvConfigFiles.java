@@ -51,7 +51,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
             PackageManagerConfigReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
-    return files;
+    return List.copyOf(files);
   }
 
   /// Returns the settings from `uv.toml` or `[tool.uv]` in the workspace root.

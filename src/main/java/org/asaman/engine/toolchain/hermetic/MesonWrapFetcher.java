@@ -189,7 +189,7 @@ public record MesonWrapFetcher(
             .forEach(downloads::add);
       }
     });
-    return downloads;
+    return List.copyOf(downloads);
   }
 
   private Optional<Download> parseDownload(String wrapText, String keyPrefix) {

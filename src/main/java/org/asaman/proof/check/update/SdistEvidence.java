@@ -159,7 +159,7 @@ final class SdistEvidence {
       }
       files.add(toFile(finding, facts));
     }
-    return files;
+    return List.copyOf(files);
   }
 
   /// Whether the file is part of a package, or is code or settings that a build may use.

@@ -66,7 +66,7 @@ final class WheelFacts {
         .newCapabilities()
         .forEach(
             finding -> observations.add(Observation.of(finding, Set.of(Fact.HAS_NEW_CAPABILITY))));
-    return observations;
+    return List.copyOf(observations);
   }
 
   private static Set<Fact> describe(
