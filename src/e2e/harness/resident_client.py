@@ -76,7 +76,9 @@ def run_command_in_running_jvm(server, server_folder, program, arguments):
             return send_request(server, server_folder, program, arguments, jvm_options)
         # Like the launcher, read the JVM's stdout, and keep the real one for the command.
         stdout = os.dup(1)
-        with open(os.memfd_create("stdout"), "rb") as captured:
+        from tempfile import TemporaryFile  # The other commands need not wait for this import.
+
+        with TemporaryFile() as captured:
             os.dup2(captured.fileno(), 1)
             exit_code = send_request(server, server_folder, program, arguments, jvm_options)
             os.dup2(stdout, 1)

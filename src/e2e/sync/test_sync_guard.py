@@ -64,14 +64,20 @@ def test_guard_keeps_start_up_files_extension_modules_and_other_importers_from_r
     lock_dependencies(app, "uv", ["hooks==1", "sibling"])
     app.run("asaman sync; uv add hooks==2")
 
-    assert app.run([PYTHON, "-c", "import space.sibling"]) == "sibling\n"
+    def run_python(source, code=0):
+        """Returns the output without the error that Python prints for each start-up file that the guard refuses."""
+        output = app.run([PYTHON, "-c", source], code=code)
+        assert "marker" not in output.splitlines()
+        return output.rpartition("asaman has not installed this package; run: asaman sync\n")[2]
+
+    assert run_python("import space.sibling") == "sibling\n"
     path = app.find_one(f"{SITE_PACKAGES_GLOB}/space/hooks.py")
     for code in ("import fast", "import space.hooks", f"import runpy; runpy.run_path('{path}')"):
-        assert app.run([PYTHON, "-c", code], code=1) == "error: hooks 2 in .venv was not installed by asaman\n" + HINT
+        assert run_python(code, code=1) == "error: hooks 2 in .venv was not installed by asaman\n" + HINT
     pool = "import multiprocessing; multiprocessing.get_context('fork').Pool(1).apply(__import__, ['fast'])"
     app.run([PYTHON, "-c", pool], HINT, code=1)
     app.write({"fast.py": "print('own module')"})
-    assert app.run([PYTHON, "-c", "import fast"]) == "own module\n"
+    assert run_python("import fast") == "own module\n"
 
 
 def test_guard_survives_a_move_is_known_to_verify_and_can_be_turned_off(app):

@@ -215,16 +215,18 @@ def test_verify_checks_virtualenv_against_pylock(app_project):
     app_project.assert_verify_detects_drift_from_lock_file("pylock.toml")
 
 
+@pytest.mark.conda
 @pytest.mark.parametrize("app_project", [".", pytest.param("with some spaces", marks=pytest.mark.heavy)], indirect=True)
-def test_verify_accepts_launchers_of_old_and_new_installers(app_project, subtests):
+def test_verify_accepts_launchers_of_old_and_new_installers(app_project, shared, subtests):
+    python = (shared.install_python("3.11") / "python3.11").resolve()  # The oldest pip does not start on a later Python.
     pip = "-m pip install -q --no-index --no-compile wheels/tabulate*"
     commands = {f"pip=={version}": pip for version in ("23.0.1", "25.2", "26.3.1")}
     commands |= {f"installer=={version}": "-m installer --no-compile-bytecode wheels/tabulate*" for version in ("0.7.0", "1.1.0")}
     for installer, arguments in commands.items():
         with subtests.test(installer):
-            app_project.run(f"rm -rf .venv tool; uv venv -q; uv pip install -q --python .venv --target tool {installer}")
+            app_project.run(f"rm -rf .venv tool; uv venv -q --no-project -p {python}; uv pip install -q --python .venv --target tool {installer}")
             app_project.run(f"PYTHONPATH=tool .venv/bin/python {arguments}; .venv/bin/tabulate --help")
-            assert app_project.verify_venv("1 of 1") == {}
+            assert app_project.verify_venv("1 of 1", options=f"--wheels wheels --python {python}") == {}
 
 
 def test_verify_rejects_launcher_with_code_in_its_shebang(app_project, subtests):

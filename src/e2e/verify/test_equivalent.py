@@ -10,6 +10,12 @@ pytestmark = [pytest.mark.conda]
 NATIVE_PACKAGE_PIN = "simplejson==3.20.1"
 
 
+@pytest.fixture(scope="module")
+def workspace(workspace, shared):
+    """Makes `python3` a Python for which the release has a wheel with machine code."""
+    return workspace.at(PATH=f"{shared.install_python('3.11').parent}/env/bin:{workspace.env['PATH']}", PYTHONPATH=None)
+
+
 def verify_native_wheel(project, options, *expected, code=0):
     """Runs `asaman verify` on a single native wheel, and returns that wheel's entry in the JSON report."""
     (project / "report.json").unlink(missing_ok=True)

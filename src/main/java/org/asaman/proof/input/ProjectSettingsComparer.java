@@ -40,7 +40,8 @@ public final class ProjectSettingsComparer {
       Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
 
   private static final Pattern HARMLESS_OPTION =
-      Pattern.compile("--(output|timeout|keep-sources|build-tag|no-hash|wheels-from)\\b");
+      Pattern.compile(
+          "--(output|timeout|keep-sources|build-tag|no-hash|no-hermetic|wheels-from)\\b");
 
   private final ProjectConfig baselineConfig;
   private final ProjectConfig currentConfig;

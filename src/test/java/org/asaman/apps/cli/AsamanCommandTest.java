@@ -86,7 +86,7 @@ final class AsamanCommandTest {
     assertThat(record.at("/run/sandbox").asString()).isIn("bwrap", "unshare");
     assertThat(record.at("/run/action").asString()).matches("[0-9a-f]{64}/[0-9]+");
     assertThat(record.at("/run/changes").valueStream().map(change -> change.path("id").asString()))
-        .contains("order", "times");
+        .contains("order", "modes");
   }
 
   @Test

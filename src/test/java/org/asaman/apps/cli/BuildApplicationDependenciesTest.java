@@ -66,8 +66,9 @@ final class BuildApplicationDependenciesTest {
         CliTestRunner.Result result =
             assertSucceeds(fixture.build("--json", tempDir.resolve("report.json").toString()));
         assertThat(result.err())
-            .contains(
-                "differs from the published wheel", "lacks _fast.abi3.so, data.json", "--hermetic");
+            .contains("differs from the published wheel", "lacks _fast.abi3.so, data.json")
+            .contains("the sdist's build compiles nothing")
+            .doesNotContain("--hermetic");
         assertThat(result.out()).contains(expectedStatus + ", lacks 2 files");
         assertThat(tempDir.resolve("report.json")).content().contains("data.json");
       }
@@ -203,8 +204,10 @@ final class BuildApplicationDependenciesTest {
           """)
   void honorsUvSettingsWhenResolvingBuildDependencies(String settings, int version) {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
-      for (int i = 1; i <= 4; i++) {
-        publishToolWheel(fixture, i + ".0", (2022 + i) + "-01-01");
+      // The last two are newer than both the sdist and Python 3.15.
+      List<String> days = List.of("2023-01-01", "2024-01-01", "2026-11-01", "2026-12-01");
+      for (int i = 0; i < days.size(); i++) {
+        publishToolWheel(fixture, (i + 1) + ".0", days.get(i));
       }
       fixture.writeRequirements(fixture.publishSdist("demo", "1.0", "tool"));
       fixture.writeFile("pyproject.toml", "[tool.uv]\n" + settings.replace(';', '\n'));

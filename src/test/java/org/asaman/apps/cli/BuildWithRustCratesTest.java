@@ -169,7 +169,7 @@ class BuildWithRustCratesTest {
   void rejectsCargoLockMissingRequiredCrate() throws Exception {
     Result result = buildWithCargoLockFrom(CARGO_TOML.replace("1.0.11", "1.0.10"));
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.err()).contains("its Cargo.lock does not match its Cargo.toml");
+    assertThat(result.err()).contains("its Cargo.lock is out of date", "the crate itoa");
   }
 
   private Path builtWheelPath() {

@@ -188,8 +188,9 @@ final class ChangedExcludeNewerTest {
               Map.of("core-metadata", false));
     }
     fixture.runShell("rm -r ../store wheels/*.whl* " + LOCK_FILE + " " + VERIFIED_REQUIREMENTS);
-    pinNewToolWith(UV_SETTINGS, "exclude-newer = '2025-01-01'");
-    setLimit(UV_SETTINGS, "exclude-newer = '2024-06-01'");
+    // Both limits are after the release of Python 3.15, whose day the build tools are from.
+    pinNewToolWith(UV_SETTINGS, "exclude-newer = '2026-12-01'");
+    setLimit(UV_SETTINGS, "exclude-newer = '2026-11-01'");
     assertExitCode(0, fixture.sync("--locked"), "3 kept");
 
     setLimit(UV_SETTINGS, "exclude-newer = '2024-02-10'");

@@ -70,7 +70,7 @@ final class LockCommandTest {
         .contains(
             "lock-version = \"2.0\"", "build-rules = 1", "[targets.interpreter]", "name = \"demo\"")
         .contains("requires = [\"tool\"]", "dynamic-requires = [\"lib>=1\"]")
-        .contains("as-of = 2024-03-01T00:00:00Z", "as-of-reason = \"upload_time\"")
+        .contains("as-of = 2026-10-02T00:00:00Z", "as-of-reason = \"interpreter_release\"")
         .contains("name = \"lib\"\nversion = \"2.0\"", "name = \"tool\"\nversion = \"1.0\"")
         .contains(
             "upload-time = " + LockAndBuildCommandFixture.SDIST_UPLOAD_TIME,
@@ -380,7 +380,7 @@ final class LockCommandTest {
   void doesNotInstallWheelUploadedAfterCutoffDate() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.build());
-    fixture.publishWheel("tool-1.0-9-py3-none-any.whl", "tool", "1.0", "2024-04-01T00:00:00Z");
+    fixture.publishWheel("tool-1.0-9-py3-none-any.whl", "tool", "1.0", "2026-11-01T00:00:00Z");
 
     assertSucceeds(fixture.lock());
     assertSucceeds(fixture.buildWithCache("another"));

@@ -27,13 +27,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
       throws IOException, InterruptedException {
     this.releaseFixture = releaseFixture;
     this.directory = directory;
-    // pip 20 needs distutils, which Python 3.12 removed.
-    for (String pipRequirement :
-        List.of(
-            Integer.parseInt(releaseFixture.pythonMinorVersion) < 12
-                ? "pip==20.3.4"
-                : "pip==23.2.1",
-            "pip")) {
+    // pip 23 and 24 do not start on Python 3.15.
+    for (String pipRequirement : List.of("pip==25.2", "pip")) {
       String pipDirectory = directory.resolve(pipRequirement).toString();
       Process installProcess =
           new ProcessBuilder(

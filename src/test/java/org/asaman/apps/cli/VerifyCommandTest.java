@@ -404,8 +404,10 @@ final class VerifyCommandTest {
     fixture.publishWheel(fixture.originalWheel());
     Path venvDir = Files.createDirectories(tempDir.resolve("env"));
     Files.writeString(
-        venvDir.resolve("pyvenv.cfg"), "home = /usr/bin\ninclude-system-site-packages = false\n");
-    Path sitePackages = Files.createDirectories(venvDir.resolve("lib/python3.11/site-packages"));
+        venvDir.resolve("pyvenv.cfg"),
+        "home = %s\ninclude-system-site-packages = false\n"
+            .formatted(Path.of(PublishedWheelFixture.findPython()).getParent()));
+    Path sitePackages = Files.createDirectories(venvDir.resolve("lib/python3.15/site-packages"));
     fixture.install(sitePackages);
     Files.writeString(sitePackages.resolve("tool/.DS_Store"), "\0\0\0\1Bud1");
     Result passingRun = fixture.verify(venvDir.toString());

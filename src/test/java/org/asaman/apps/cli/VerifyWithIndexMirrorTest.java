@@ -135,7 +135,7 @@ class VerifyWithIndexMirrorTest {
     var buildResult = fixture.run("-r", lock, "-o", outputDir);
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
     assertThat(buildResult.err())
-        .contains("2025-01-02")
+        .contains("2026-11-02")
         .doesNotContain("upload date of its sdist is unknown");
     String findLinksDir = fixture.writeLocalWheel(fixture.originalWheel()).getParent().toString();
     assertThat(
@@ -159,7 +159,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   private static String formatLockEntry(String name, byte[] content) {
-    return "{url='https://team.invalid/%s', upload-time=2025-01-02T00:00:00Z, hashes={sha256='%s'}}"
+    return "{url='https://team.invalid/%s', upload-time=2026-11-02T00:00:00Z, hashes={sha256='%s'}}"
         .formatted(name, FakeIndex.sha256(content));
   }
 

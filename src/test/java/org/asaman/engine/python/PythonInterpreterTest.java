@@ -94,7 +94,7 @@ class PythonInterpreterTest {
     assertThat(venvPython.prefix()).isEqualTo(venv);
     assertThat(venvPython.executable()).isEqualTo(venv.resolve("bin/python"));
     assertThat(venvPython.binary()).isEqualTo(python.binary());
-    assertThat(venvPython.basePrefix()).isEqualTo(python.basePrefix());
+    assertThat(venvPython.basePrefix()).isEqualTo(python.basePrefix().toRealPath());
     assertThat(venvPython.fingerprint()).isEqualTo(python.fingerprint());
     Files.delete(venv.resolve("bin/python"));
   }

@@ -174,7 +174,7 @@ record BuildFixAdvisor(
         "its Cargo.lock is out of date, and lacks a fitting version of the crate " + crate;
     if (toolSource == BuildToolSource.PROJECT) {
       return BuildFailureHint.of(
-          cause, Hint.of("run `cargo update --workspace`, and commit Cargo.lock"));
+          cause, Hint.command("run this, and commit Cargo.lock", "cargo", "update", "--workspace"));
     }
     Hint hint =
         Hint.of(

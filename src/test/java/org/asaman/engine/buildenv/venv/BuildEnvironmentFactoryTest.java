@@ -272,7 +272,7 @@ class BuildEnvironmentFactoryTest {
                   "-I",
                   "-c",
                   "import sys; print(sys.prefix, sys.base_prefix)"))
-          .isEqualTo(venv + " " + PYTHON.basePrefix() + "\n");
+          .isEqualTo(venv + " " + PYTHON.basePrefix().toRealPath() + "\n");
       assertThat(environment.entries())
           .extracting(BuildEnvironment.Entry::path)
           .contains("pyvenv.cfg", "bin/python")

@@ -187,7 +187,7 @@ final class ElfFunctionBehaviorComparerTest {
     String originalAssembly =
         ElfLibraryPairFixture.compileToAssembly(
             tempDir,
-            "int getpid(); int (*hook)() = getpid; int id() { return getpid(); }"
+            "int getpid(), getuid(); int (*hook)() = getpid; int id() { return getpid(); }"
                 + sourceWithStaticCallee);
     byte[] originalElf = ElfLibraryPairFixture.compileAsRebuilt(tempDir, originalAssembly);
     assertThat(

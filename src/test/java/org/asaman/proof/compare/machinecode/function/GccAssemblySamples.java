@@ -47,9 +47,10 @@ final class GccAssemblySamples {
   static List<String> compileToAssembly(Path directory) throws Exception {
     String command =
         "gcc -O2 -S -masm=intel -fpie -fno-jump-tables -fno-reorder-blocks-and-partition -fno-stack-protector -fno-math-errno -xc - -o -";
+    String assembly =
+        CompilerAndEmulatorRunner.runAndReadStdout(directory, C_SOURCE, command.split(" ", -1));
     return FUNCTION_BODY
-        .matcher(
-            CompilerAndEmulatorRunner.runAndReadStdout(directory, C_SOURCE, command.split(" ", -1)))
+        .matcher(assembly.replace("\"", "")) // GCC 16 puts the names of symbols in quotes.
         .results()
         .map(function ->
             function
