@@ -7,7 +7,7 @@ dependencies, and imports each of its top-level packages without a network. An i
 
 The second set-up runs `asaman stress` on a copy of that project, as another user, in another directory, with another sandbox and on
 one processor. The script hands that user the same cache, so no file is downloaded twice. The rebuilds do not reuse the cached build.
-Builds that took less than a minute of processor time get two fake clocks. Longer ones are rebuilt only once, with the real clock.
+Builds of under five seconds of processor time get two fake clocks. Those slow down longer ones, which get one rebuild with the real clock.
 
 Every user must be able to read FOLDER and asaman's checkout. The script saves each result in FOLDER, and resumes where it stopped.
 It prints the tables for docs/reference/popular-packages.md, and the lines for `build-times.txt`.
@@ -41,7 +41,7 @@ from bench.sync.packages import CHECKOUT, SCRIPT_DIR
 
 PYTHON = "3.14"
 SECOND_USER = 4242
-MAX_SECONDS_FOR_FAKE_CLOCKS = 60
+MAX_SECONDS_FOR_FAKE_CLOCKS = 5
 MIN_LISTED_SECONDS = 10
 IMPORT_EACH = """
 import sys

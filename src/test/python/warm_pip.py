@@ -5,10 +5,12 @@ Each input line has the path of a log file and pip's arguments, separated by tab
 """
 
 import gc
-import importlib
+import importlib.metadata
 import os
 import sys
 
+# pip 23 does not implement this method, which Python 3.15 requires. An installation never calls it.
+importlib.metadata.Distribution.locate_file.__isabstractmethod__ = False
 sys.path.insert(0, sys.argv[1])
 pip_main = importlib.import_module("pip._internal.cli.main").main
 for module_name in ("commands.install", "network.session", "resolution.resolvelib.resolver"):

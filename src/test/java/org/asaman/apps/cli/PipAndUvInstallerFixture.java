@@ -27,8 +27,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
       throws IOException, InterruptedException {
     this.releaseFixture = releaseFixture;
     this.directory = directory;
-    // pip 23 and 24 do not start on Python 3.15.
-    for (String pipRequirement : List.of("pip==25.2", "pip")) {
+    // An old pip accepts file names that the latest one refuses.
+    for (String pipRequirement : List.of("pip==23.2.1", "pip")) {
       String pipDirectory = directory.resolve(pipRequirement).toString();
       Process installProcess =
           new ProcessBuilder(

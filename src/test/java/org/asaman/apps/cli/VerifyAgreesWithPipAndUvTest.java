@@ -87,13 +87,19 @@ class VerifyAgreesWithPipAndUvTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "py3-none-manylinux_2_017_MACHINE",
-        "py3MINOR-none-any.x-y",
-        "py3MINOR-none-%61ny"
-      })
+  @ValueSource(strings = {"py3-none-manylinux_2_017_MACHINE", "py3MINOR-none-%61ny"})
   void rejectsTamperedWheelWithUnusualFileName(String tags) throws Exception {
+    assertInstallsButFailsVerification(publishTamperedWheelBesideCleanOne(tags));
+  }
+
+  /// pip 20 installs this wheel, but does not run on the Python of the tests.
+  @Test
+  void rejectsTamperedWheelWithHyphenInItsPlatform() throws Exception {
+    Path requirements = publishTamperedWheelBesideCleanOne("py3MINOR-none-any.x-y");
+    assertThat(fixture.verify(requirements).exitCode()).isOne();
+  }
+
+  private static Path publishTamperedWheelBesideCleanOne(String tags) throws Exception {
     fixture.publish(
         List.of(
             fixture.sdist,
@@ -101,7 +107,7 @@ class VerifyAgreesWithPipAndUvTest {
             fixture
                 .createWheel("1.0-py3-none-any", TAMPERED_MODULE)
                 .withName(fixture.expandPlaceholders("tool-1.0-" + tags + ".whl"))));
-    assertInstallsButFailsVerification(fixture.writeRequirements("tool==1.0", List.of()));
+    return fixture.writeRequirements("tool==1.0", List.of());
   }
 
   @ParameterizedTest

@@ -21,11 +21,11 @@ public final class CompileTimeEstimator {
   /// The time for a Rust package without a `Cargo.lock`.
   private static final Duration TYPICAL_RUST_BUILD = Duration.ofSeconds(90);
 
-  /// Calibrated on Pillow, which has about 20,000 statements and compiles in a minute.
-  private static final Duration TIME_PER_STATEMENT = Duration.ofMillis(3);
+  /// Calibrated on the popular packages that `bench/sync/top.py` builds.
+  private static final Duration TIME_PER_STATEMENT = Duration.ofMillis(2);
 
   /// The fixed overhead of any compilation, including bundling shared libraries into the wheel.
-  private static final Duration MIN_TIME = Duration.ofSeconds(1);
+  private static final Duration MIN_TIME = Duration.ofSeconds(4);
 
   /// Matches what `setup.py` or `pyproject.toml` needs to compile anything.
   private static final Pattern EXTENSION_PATTERN =

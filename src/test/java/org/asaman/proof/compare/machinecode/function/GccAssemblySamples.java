@@ -46,7 +46,7 @@ final class GccAssemblySamples {
 
   static List<String> compileToAssembly(Path directory) throws Exception {
     String command =
-        "gcc -O2 -S -masm=intel -fpie -fno-jump-tables -fno-reorder-blocks-and-partition -fno-stack-protector -fno-math-errno -xc - -o -";
+        "gcc -O2 -S -masm=intel -fpie -fno-jump-tables -fno-reorder-blocks-and-partition -fno-stack-protector -fno-math-errno -mstringop-strategy=rep_8byte -xc - -o -";
     String assembly =
         CompilerAndEmulatorRunner.runAndReadStdout(directory, C_SOURCE, command.split(" ", -1));
     return FUNCTION_BODY
