@@ -45,11 +45,12 @@ MAX_SECONDS_FOR_FAKE_CLOCKS = 5
 MIN_LISTED_SECONDS = 10
 IMPORT_EACH = """
 import sys
+report, sys.stdout = sys.stdout, sys.stderr  # A package may log to stdout, with the time.
 for module in sys.argv[1:]:
     try:
         __import__(module)
     except Exception as error:
-        print(module, repr(error))
+        print(module, repr(error), file=report)
 """
 
 
