@@ -5,7 +5,7 @@ import json
 
 import pytest
 from harness.crates import Registry
-from harness.packages import built_wheel_hashes, make_wheel, read_archive
+from harness.packages import built_wheel_hashes, make_sdist, make_wheel, read_archive
 from harness.scripted import scripted_sdist
 
 pytestmark = pytest.mark.cargo
@@ -152,3 +152,21 @@ def test_sbom_lists_rust_crates_that_are_vendored_or_come_from_git(project, inde
     project.run("sed -i 's/fork 2.0.0 git/fork 2.0.1 git/' requirements.build.toml; asaman verify wheels", "locked Rust crates", code=1)
     project.run("sed -i '/fork 2.0.1 git/d' requirements.build.toml; asaman verify wheels", "asaman sync --upgrade forked", code=(0, 1))
     project.run(f"{SYNC_NO_INSTALL} --upgrade forked; asaman affected fork", "forked-1.0", code=1)
+
+
+@pytest.mark.heavy
+@pytest.mark.conda
+def test_build_script_that_runs_cargo_itself_gets_rust_and_its_crates(project):
+    script = (
+        "import subprocess, setuptools\n"
+        'subprocess.run(["cargo", "run", "--quiet"], stdout=open("demo.py", "w"), check=True)\n'
+        'setuptools.setup(name="demo", version="1.0", py_modules=["demo"])\n'
+    )
+    manifest = '[package]\nname = "demo"\nversion = "1.0.0"\nedition = "2021"\n[dependencies]\nitoa = "=1.0.11"\n'
+    main = 'fn main() { println!("answer = {}", itoa::Buffer::new().format(42)); }'
+    ((name, content),) = make_sdist("demo", "1.0", {"setup.py": script, "Cargo.toml": manifest, "src/main.rs": main}).items()
+    project.write({name: content, "requirements.txt": f"./{name}\n"})
+
+    project.run("asaman build --hermetic --no-hash requirements.txt")
+
+    assert read_archive(project.find_one("wheels/demo-*.whl"))["demo.py"] == b"answer = 42\n"

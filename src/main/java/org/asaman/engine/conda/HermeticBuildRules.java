@@ -39,7 +39,9 @@ public enum HermeticBuildRules {
   /// - each hook of the build backend gets a fresh process
   /// - the source files keep the order of their modification times
   FOURTH("defaults.toml", "defaults-3.toml"),
-  /// Revision 5 runs Cython and the compilers of a setuptools build in parallel.
+  /// Revision 5:
+  /// - runs Cython and the compilers of a setuptools build in parallel
+  /// - provides crates to a build script that runs Cargo itself
   FIFTH("defaults.toml", "defaults-3.toml");
 
   public static final HermeticBuildRules NEWEST = FIFTH;
@@ -143,6 +145,12 @@ public enum HermeticBuildRules {
   /// Returns true if a setuptools build runs Cython and its compilers in parallel. Modules that
   /// Cython translates together then get a fresh process each, which can change their C code.
   public boolean usesParallelCompilers() {
+    return compareTo(FIFTH) >= 0;
+  }
+
+  /// Returns true if every build that has Rust gets its crates. Under older rules, only maturin and
+  /// setuptools-rust get them.
+  public boolean providesCratesToScripts() {
     return compareTo(FIFTH) >= 0;
   }
 

@@ -42,6 +42,10 @@ public record PackagePins(
     return packages.stream().anyMatch(pinned -> pinned.name().startsWith("gcc"));
   }
 
+  public boolean hasRust() {
+    return packages.stream().anyMatch(pinned -> pinned.name().equals("rust"));
+  }
+
   public List<String> wrapLines() {
     return wraps.stream().map(MesonWrapArchive::toString).toList();
   }

@@ -172,9 +172,10 @@ public final class OfflineBundleDownloader {
             .stream());
   }
 
-  /// The lock does not list crates from git, so a Rust build tool counts too.
+  /// The lock does not list crates from git, so Rust or a Rust build tool counts too.
   private static boolean mayUseCrates(LockedPackage entry) {
     return !entry.crates().crates().isEmpty()
+        || entry.pins().hasRust()
         || entry.buildRequirements().stream()
             .map(Release::name)
             .anyMatch(RustCrateProvider::isRustBuildTool);

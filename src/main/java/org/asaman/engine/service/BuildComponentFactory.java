@@ -196,6 +196,7 @@ final class BuildComponentFactory {
             store,
             this::newCrateVendorer,
             settings.cutoff(),
+            system.rules(),
             plan.request().packages().isSynced(),
             listener);
     frontend =

@@ -308,6 +308,20 @@ final class PublishedWheelDifferenceTest {
   }
 
   @Test
+  void callsWheelBrokenIfOnlyThePublishedWheelImports() throws IOException {
+    try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
+      project.publish(
+          "demo",
+          files("demo/__init__.py", ""),
+          files("demo/__init__.py", "raise ImportError('the library is too old')\n"));
+
+      assertThat(assertSync(project))
+          .contains("the built wheel does not load", "the library is too old")
+          .doesNotContain("could not confirm");
+    }
+  }
+
+  @Test
   void doesNotCallWheelBrokenIfItsNamespaceNeedsAVariable() throws IOException {
     try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
       Map<String, String> plugin = files("demo/plugin/__init__.py", "");

@@ -115,10 +115,7 @@ public final class Console {
   ///
   /// @param style a picocli style such as `bold,red`, or an empty string for no style
   public void printStyledLine(String text, String styledSuffix, String style) {
-    boolean isUnstyled =
-        style.isEmpty()
-            || !allowsColours()
-            || !new FfmTerminalProvider().isSystemStream(SystemStream.Output);
+    boolean isUnstyled = style.isEmpty() || !allowsColours() || !isTerminal(SystemStream.Output);
     String line = resultPrinter().escapeLine(text + styledSuffix);
     boolean isEscaped = !line.equals(text + styledSuffix);
     (isStdoutReserved ? err : out)
@@ -278,24 +275,26 @@ public final class Console {
   /// Returns the terminal's width in columns, or 0 if `stream` is not a terminal or the terminal
   /// type is `dumb`.
   private int queryTerminalWidth(SystemStream stream) {
-    if (isDumbTerminal()) {
-      return 0;
-    }
+    return isDumbTerminal() || !isTerminal(stream)
+        ? 0
+        : new FfmTerminalProvider().systemStreamWidth(stream);
+  }
+
+  private static boolean isTerminal(SystemStream stream) {
     try {
-      FfmTerminalProvider provider = new FfmTerminalProvider();
-      return provider.isSystemStream(stream) ? provider.systemStreamWidth(stream) : 0;
+      return new FfmTerminalProvider().isSystemStream(stream);
     } catch (RuntimeException | LinkageError _) {
       // JLine cannot load the C library if too many files are open, and that error must be printed.
-      return 0;
+      return false;
     }
   }
 
   public static boolean isStdinTerminal() {
-    return new FfmTerminalProvider().isSystemStream(SystemStream.Input);
+    return isTerminal(SystemStream.Input);
   }
 
   static boolean isStderrTerminal() {
-    return new FfmTerminalProvider().isSystemStream(SystemStream.Error);
+    return isTerminal(SystemStream.Error);
   }
 
   /// Prints a prompt to standard error without a trailing newline.

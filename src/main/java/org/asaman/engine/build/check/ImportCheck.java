@@ -26,7 +26,7 @@ public final class ImportCheck implements WheelCheck<NewWheel> {
       return true;
     }
     loadChecker
-        .testBuiltEarly(wheel.built(), wheel.untestedCode(), wheel.published())
+        .testBuiltEarly(wheel.built(), wheel.untestedCode(), publishedWheelOf(wheel))
         .ifPresent(verdict -> earlyVerdicts.put(wheel, verdict));
     return earlyVerdicts.containsKey(wheel);
   }
@@ -38,10 +38,14 @@ public final class ImportCheck implements WheelCheck<NewWheel> {
     }
     WheelLoadChecker.Verdict verdict = earlyVerdicts.remove(wheel);
     if (verdict == null) {
-      verdict = loadChecker.testBuilt(wheel.built(), wheel.untestedCode(), wheel.published());
+      verdict = loadChecker.testBuilt(wheel.built(), wheel.untestedCode(), publishedWheelOf(wheel));
     }
     wheel.setResults(wheel.results().withLoadResult(verdict.result()));
     return verdict.rejection();
+  }
+
+  private static WheelLoadChecker.PublishedWheel publishedWheelOf(NewWheel wheel) {
+    return new WheelLoadChecker.PublishedWheel(wheel.published(), wheel::publishedFile);
   }
 
   private boolean needsTest(NewWheel wheel) {

@@ -13,6 +13,7 @@ import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -44,6 +45,7 @@ public final class RustCrateProvider {
   private final DiskCacheStore store;
   private final Function<SourcePackage, CrateVendorer> vendorerFactory;
   private final Optional<ExcludeNewerCutoff> excludeNewer;
+  private final HermeticBuildRules rules;
   private final boolean writesLock;
   private final ProgressListener listener;
   private final Map<CrateVendorer.Request, VendoredCrates> cratesByRequest =
@@ -59,8 +61,10 @@ public final class RustCrateProvider {
       DiskCacheStore store,
       Function<SourcePackage, CrateVendorer> vendorerFactory,
       Optional<ExcludeNewerCutoff> excludeNewer,
+      HermeticBuildRules rules,
       boolean writesLock,
       ProgressListener listener) {
+    this.rules = rules;
     this.excludeNewer = excludeNewer;
     this.writesLock = writesLock;
     this.store = store;
@@ -68,7 +72,7 @@ public final class RustCrateProvider {
     this.listener = listener;
   }
 
-  public static boolean hasRustBuildTool(List<BuildToolWheel> toolWheels) {
+  private static boolean hasRustBuildTool(List<BuildToolWheel> toolWheels) {
     return toolWheels.stream()
         .map(BuildToolWheel::name)
         .anyMatch(RustCrateProvider::isRustBuildTool);
@@ -79,7 +83,7 @@ public final class RustCrateProvider {
   }
 
   /// Returns the vendored Rust crates for a build, or empty if the build does not run Cargo. A
-  /// build runs Cargo if it has a Cargo project and a Rust build tool, such as maturin.
+  /// build runs Cargo if it has a Cargo project, and a pinned Rust or a tool such as maturin.
   ///
   /// @param installedTools the installed build tools. Pass an empty `Optional` to assume that a
   ///   Rust build tool is installed
@@ -91,7 +95,8 @@ public final class RustCrateProvider {
       throws InterruptedException {
     boolean needsCrates =
         !source.cargo().isEmpty()
-            && installedTools.map(RustCrateProvider::hasRustBuildTool).orElse(true);
+            && ((rules.providesCratesToScripts() && source.pins().hasRust())
+                || installedTools.map(RustCrateProvider::hasRustBuildTool).orElse(true));
     // The crates pinned in the build lock file appear in the wheel's SBOM. So validate them even if
     // this build needs no crates.
     if (provider instanceof BuildRequirementProvider.Locked locked

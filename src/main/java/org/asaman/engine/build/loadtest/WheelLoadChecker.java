@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -50,6 +51,11 @@ public record WheelLoadChecker(
   /// @param rejection the error to report; empty if the wheel is accepted
   public record Verdict(WheelLoadResult result, Optional<Problem> rejection) {}
 
+  /// The published wheel of the release that was built.
+  ///
+  /// @param file downloads that wheel, which only a failed import needs
+  public record PublishedWheel(WheelContents contents, Supplier<Optional<Path>> file) {}
+
   /// Returns true if asaman should test that the wheel can be imported.
   ///
   /// The test runs only on Linux. It is needed if the built or the published wheel has native code,
@@ -75,7 +81,7 @@ public record WheelLoadChecker(
   /// Tests a built wheel while other packages are still being built. Returns empty, and reports
   /// nothing, if the result may depend on them. Call [#testBuilt] after the builds in that case.
   public Optional<Verdict> testBuiltEarly(
-      BuiltWheel wheel, UntestedCode untestedCode, WheelContents published)
+      BuiltWheel wheel, UntestedCode untestedCode, PublishedWheel published)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, untestedCode, system);
     DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(wheel);
@@ -90,8 +96,8 @@ public record WheelLoadChecker(
         : Optional.empty();
   }
 
-  /// Tests a built wheel. Call this once the checker knows all packages of the run.
-  public Verdict testBuilt(BuiltWheel wheel, UntestedCode untestedCode, WheelContents published)
+  /// Tests a built wheel. Call this once [#wheels] has all packages of the run.
+  public Verdict testBuilt(BuiltWheel wheel, UntestedCode untestedCode, PublishedWheel published)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, untestedCode, system);
     ImportTestResponse response =
@@ -133,23 +139,21 @@ public record WheelLoadChecker(
       BuiltWheel wheel,
       WheelUnderTest testedWheel,
       ImportTestResponse response,
-      WheelContents published)
+      PublishedWheel published)
       throws InterruptedException {
     Optional<List<String>> imports = ImportTestRunner.configuredImports(wheel.source());
-    return new BuildToolMismatchCheck(importTest, wheels, testedWheel, response, imports)
-        .checkBuilt(wheel)
-        .map(error ->
-            new Verdict(
-                new WheelLoadResult(
-                    WheelLoadResult.Status.FAILS,
-                    response.failures().getFirst().toString(),
-                    response.importedModules(),
-                    error.suggestedSettings()),
-                Optional.of(error)))
-        .orElseGet(() -> evaluate(wheel, response, published));
-  }
-
-  private Verdict evaluate(BuiltWheel wheel, ImportTestResponse response, WheelContents published) {
+    var mismatch =
+        new BuildToolMismatchCheck(importTest, wheels, testedWheel, response, imports)
+            .checkBuilt(wheel);
+    if (mismatch.isPresent()) {
+      return new Verdict(
+          new WheelLoadResult(
+              WheelLoadResult.Status.FAILS,
+              response.failures().getFirst().toString(),
+              response.importedModules(),
+              mismatch.get().suggestedSettings()),
+          Optional.of(mismatch.get()));
+    }
     SourcePackage source = wheel.source();
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     if (response.skipReason().isPresent()) {
@@ -170,8 +174,13 @@ public record WheelLoadChecker(
         ImportTestRunner.configuredImports(source).filter(List::isEmpty).isPresent();
     Optional<WheelLoadFailure> defect =
         failures.stream()
-            .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, published))
+            .filter(
+                failure -> isWheelDefect(failure, hasAllDependencies, source, published.contents()))
             .findFirst();
+    // If a pure wheel's packages import, the application may never use the module that fails.
+    if (defect.isEmpty() && (!wheel.pure() || importedModules.isEmpty())) {
+      defect = findFailureThatPublishedWheelLacks(source, response, published);
+    }
     if (defect.isPresent()) {
       return reportDefect(source, defect.get(), response, isDisabled);
     }
@@ -193,6 +202,27 @@ public record WheelLoadChecker(
         failures.stream().allMatch(failure -> lacksModuleOfOwnProgram(failure, wheel))
             ? Severity.NOTE
             : severity(failures.getFirst(), hasAllDependencies));
+  }
+
+  /// Imports the failed modules from the published wheel, beside the same dependencies. If one
+  /// imports there, the fault lies with the built wheel and not with the sandbox.
+  private Optional<WheelLoadFailure> findFailureThatPublishedWheelLacks(
+      SourcePackage source, ImportTestResponse response, PublishedWheel published)
+      throws InterruptedException {
+    List<WheelLoadFailure> errors =
+        response.failures().stream().filter(WheelLoadFailure::isException).toList();
+    Optional<Path> file = errors.isEmpty() ? Optional.empty() : published.file().get();
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> imported =
+        importTest
+            .run(
+                WheelUnderTest.ofPublished(source.release(), wheels.cache(file.get())),
+                response.dependencies(),
+                Optional.of(errors.stream().map(WheelLoadFailure::location).toList()))
+            .importedModules();
+    return errors.stream().filter(error -> imported.contains(error.location())).findFirst();
   }
 
   /// Rejects a broken wheel. Only warns if the build rules do not require the import test, or if

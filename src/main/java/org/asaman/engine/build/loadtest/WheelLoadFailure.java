@@ -87,6 +87,11 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     };
   }
 
+  /// Returns true if the import raised an exception whose cause the test could not identify.
+  boolean isException() {
+    return kind == Kind.IMPORT_ERROR || kind == Kind.ERROR;
+  }
+
   /// Returns true if the import lacked a module outside the wheel's own packages.
   boolean lacksDependency() {
     return kind == Kind.DEPENDENCY || (kind == Kind.IMPORT_ERROR && missingModule().isPresent());

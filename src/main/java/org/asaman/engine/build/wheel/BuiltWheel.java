@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.RecordedBuildWarning;
-import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.execution.action.BuildAction;
@@ -83,8 +82,7 @@ public record BuiltWheel(
     return repaired.map(RepairedWheel::graftedLibraries).orElse(List.of());
   }
 
-  /// Returns true if the build environment has a tool that invokes Cargo, such as maturin.
   public boolean usesRust() {
-    return RustCrateProvider.hasRustBuildTool(attempt.toolWheels());
+    return attempt.crates().isPresent();
   }
 }

@@ -54,7 +54,7 @@ public record CondaDependencyResolver(
     boolean needsCompiler =
         hasPublishedPlatformWheel(source)
             .orElseGet(() ->
-                scanner.hasNativeCode()
+                scanner.needsCompiler()
                     || !scanner.findSpeedupFlags().isEmpty()
                     || scanner.readExternalRequirements(markers).isPresent());
     if (needsCompiler || !libraries.isEmpty() || !source.config().includedPaths().isEmpty()) {

@@ -44,6 +44,14 @@ public final class NativeDependencyScanner {
       Pattern.compile(
           "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*+))?\\s*+(?:;(.*))?");
 
+  /// The build scripts of setuptools, hatchling, pdm-backend and poetry-core.
+  private static final List<String> BUILD_SCRIPTS =
+      List.of("setup.py", "hatch_build.py", "pdm_build.py", "build.py");
+
+  /// Matches an import of setuptools-rust, and a command such as `"cargo"` or `"cargo build"`.
+  private static final Pattern CARGO_CALL_PATTERN =
+      Pattern.compile("setuptools_rust|[\"']cargo[\"' ]");
+
   private final SourcePackage source;
   private final DiskCacheStore store;
   private final Lazy<NativeDependencyScanResult> scan;
@@ -127,7 +135,9 @@ public final class NativeDependencyScanner {
     return !source.cargo().isEmpty()
         && (hasBuildRequirement("maturin")
             || hasBuildRequirement("rust")
-            || readSetupPy().contains("setuptools_rust"));
+            || BUILD_SCRIPTS.stream()
+                .map(this::readProjectFile)
+                .anyMatch(CARGO_CALL_PATTERN.asPredicate()));
   }
 
   boolean hasLockedCrate(String name) {

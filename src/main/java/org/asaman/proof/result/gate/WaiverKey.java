@@ -19,7 +19,7 @@ import org.asaman.proof.result.VerificationFinding;
 /// @param finding the differing file; empty for a general problem, such as a missing sdist
 /// @param release the new release, if the stop belongs to an update. The user then accepts the
 ///   whole release instead of each stop
-/// @param results the results with which an `allow` entry covers the stop
+/// @param results an `allow` entry covers the stop if its "result" key has one of these values
 /// @param sha256 the hash that such an entry may name
 public record WaiverKey(
     Check check,
