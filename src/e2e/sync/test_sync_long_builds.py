@@ -21,15 +21,15 @@ def slow_project(project, index):
     return project.write({"requirements.txt": index.publish(files), "asaman.toml": settings}).at(CI=None, XDG_CACHE_HOME=project / "cache")
 
 
-def sync_on_terminal(project, answers, *options):
+def sync_on_terminal(project, answers, *options, command=("sync", "--no-install"), code=0):
     keyboard, terminal = pty.openpty()
     os.write(keyboard, answers.encode())
-    with project.at(TERM="dumb").start(["asaman", "sync", "--no-install", *options], stdin=terminal, stdout=terminal, stderr=terminal) as process:
+    with project.at(TERM="dumb").start(["asaman", *command, *options], stdin=terminal, stdout=terminal, stderr=terminal) as process:
         exit_code = process.wait(300)
     output = os.read(keyboard, 1 << 16).decode()
     os.close(keyboard)
     os.close(terminal)
-    assert exit_code == 0, output
+    assert exit_code == code, output
     return output
 
 
@@ -45,6 +45,16 @@ def test_declining_uses_published_wheels_until_the_hint_builds_them(slow_project
 def test_empty_answer_builds(slow_project):
     output = sync_on_terminal(slow_project, "\n")
     assert "2 built" in output and output.count("note: compiling") == 1
+
+
+def test_end_of_input_builds_nothing(slow_project):
+    sync_on_terminal(slow_project, "\x04", code=130)
+    assert not (slow_project / "wheels").exists()
+
+
+def test_run_asks_too_and_leaves_later_input_to_the_command(slow_project):
+    output = sync_on_terminal(slow_project, "n\nlater\n", "python", "-c", "print(input().upper())", command=["run"])
+    assert all(text in output for text in (QUESTION, "2 downloaded", "LATER"))
 
 
 def test_sync_without_terminal_goes_on(slow_project):

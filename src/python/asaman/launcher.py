@@ -253,7 +253,7 @@ def replay_sync_or_get_jvm_options(program: str, arguments: list[str], program_f
     if arguments[0] == "run":
         from asaman import run
 
-        jvm_options = []
+        jvm_options = [f"-Dasaman.terminal={os.ttyname(0)}"] if os.isatty(0) else []  # A sync reads an answer from there.
         for options, user_command in split_run_arguments(arguments[1:]):
             replay = SyncReplay(options, create_jvm_environment(), program_file)
             venv = replay.find_synced_venv()

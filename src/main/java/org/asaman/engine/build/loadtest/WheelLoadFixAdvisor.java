@@ -1,6 +1,5 @@
 package org.asaman.engine.build.loadtest;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,18 +63,20 @@ record WheelLoadFixAdvisor(TargetSystem system, BuildLogReporter logs) {
                   "or, if the package also searches its own directory",
                   includeSettings(defect, source)));
       default -> {
-        List<Hint> hints = new ArrayList<>(List.of(logs.workaroundHint(source)));
-        if (!new CompileTimeEstimator(source, logs.store()).compilesNothing()) {
-          hints.add(
-              source.settingsHint(
-                  "to supply a library or set a build option",
-                  BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE));
-        }
-        hints.add(Hint.of("or fix the source with the `patches` setting"));
-        hints.add(
+        Hint settingsHint =
+            new CompileTimeEstimator(source, logs.store()).compilesNothing()
+                ? source.settingsHint(
+                    "to set a build option", Map.of("environment", Map.of("VARIABLE", "VALUE")))
+                : source.settingsHint(
+                    "to supply a library or set a build option",
+                    BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE);
+        yield List.of(
+            logs.workaroundHint(source),
+            settingsHint,
+            Hint.of("or fix the source with the `patches` setting"),
             source.settingsHint(
-                "to accept the wheel without the import test", Map.of("imports", List.of())));
-        yield hints;
+                "if your application never imports it, turn the test off",
+                Map.of("imports", List.of())));
       }
     };
   }
