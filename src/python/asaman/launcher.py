@@ -164,14 +164,22 @@ def build_java_command_and_check_that_jvm_starts(
 
     A JVM that cannot start exits with 1. asaman also exits with 1 when a wheel fails verification.
     Without the check, a start-up failure would therefore look like a failed verification.
+    The check is skipped if the cache says that the same files have started under the same limits.
     """
-    import subprocess  # This import is slow, and a run without a JVM does not need it.
-
     properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}", f"-Dasaman.python={sys.executable}", *jvm_options]
     if os.name == "nt":
         from asaman import windows
 
         properties, arguments = properties + windows.JVM_OPTIONS, windows.expand_globs_and_percent_encode_cli_arguments(arguments)
+    else:
+        from asaman import replay
+
+        start_key = replay.describe_jvm_start(jvm(java_home, app_directory), java_home)
+        if os.path.exists(replay.find_cached_value(arguments, start_key)):
+            return jvm(java_home, app_directory, *properties, arguments=tuple(arguments)) + arguments
+        properties.append(f"-Dasaman.started={start_key}")
+    import subprocess  # This import is slow, and most runs do not need it.
+
     command_line = jvm(java_home, app_directory, *properties, arguments=tuple(arguments))
     options = ["-Xlog:all=warning::none" if option == "-Xlog:disable" else option for option in command_line[1:]]
     dry_run_command = [command_line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *options]

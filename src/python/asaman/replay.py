@@ -71,6 +71,23 @@ def find_cache_directory(arguments: list[str]) -> str:
     return os.path.join(xdg_cache if os.path.isabs(xdg_cache) else default, "asaman")
 
 
+def find_cached_value(arguments: list[str], key: str) -> str:
+    """Returns the file in which DiskCacheStore.java stores the value of a key."""
+    name = hashlib.sha256(key.encode()).hexdigest()
+    return os.path.join(find_cache_directory(arguments), "ac", name[:2], name)
+
+
+def describe_jvm_start(command_line: list[str], java_home: str) -> str:
+    """Returns a hash of what decides whether the JVM starts: its options, its files and the limits of this process."""
+    import resource
+
+    paths = [path for word in command_line for path in word.split(os.pathsep) if os.path.isabs(path)]
+    paths += [os.path.join(java_home, "lib", name) for name in ("", "modules", "server", "server/libjvm.so")]
+    change_times = [os.stat(path).st_ctime_ns if os.path.exists(path) else 0 for path in paths]
+    kinds = (resource.RLIMIT_AS, resource.RLIMIT_DATA, resource.RLIMIT_STACK, resource.RLIMIT_NOFILE, resource.RLIMIT_NPROC)
+    return hash_values("start", command_line, change_times, [resource.getrlimit(kind) for kind in kinds], tuple(os.uname()))
+
+
 def is_private(path: str) -> bool:
     status = os.stat(path)
     return status.st_uid == os.getuid() and not status.st_mode & 0o022
@@ -114,11 +131,9 @@ class SyncReplay:
 
     def read_snapshot(self, key: str) -> bytes:
         """Reads the snapshot as DiskCacheStore.java stores a value. Raises ValueError if it is corrupt, or if another user could have written it."""
-        cache = find_cache_directory(self.options)
-        name = hashlib.sha256(key.encode()).hexdigest()
-        with open(os.path.join(cache, "ac", name[:2], name), "rb") as file:
+        with open(find_cached_value(self.options, key), "rb") as file:
             checksum, snapshot = file.read(CHECKSUM_BYTES), file.read()
-            is_trusted = is_private(cache) and os.fstat(file.fileno()).st_uid == os.getuid()
+            is_trusted = is_private(find_cache_directory(self.options)) and os.fstat(file.fileno()).st_uid == os.getuid()
         if not is_trusted or checksum != hashlib.sha256(snapshot).digest():
             raise ValueError("the snapshot cannot be trusted")
         return snapshot

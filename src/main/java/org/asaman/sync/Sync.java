@@ -138,7 +138,7 @@ public record Sync(
               FolderLock.acquire(
                   layout.root(),
                   () -> listener.note("waiting for another run in this project to finish"));
-          WheelHasher hasher = new WheelHasher()) {
+          WheelHasher hasher = new WheelHasher(engine.store())) {
         // Read the settings again, as another sync may have changed them while this one waited.
         report = sync(ProjectLayout.of(layout.input()), hasher, log);
       } catch (RuntimeException e) {

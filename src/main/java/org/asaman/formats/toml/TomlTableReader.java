@@ -12,12 +12,10 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,8 +23,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -38,57 +34,30 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.text.TextDecoder;
+import org.asaman.formats.toml.TomlNode.Array;
+import org.asaman.formats.toml.TomlNode.Table;
+import org.jspecify.annotations.Nullable;
 import org.tomlj.Toml;
-import org.tomlj.TomlArray;
-import org.tomlj.TomlParseError;
-import org.tomlj.TomlParseResult;
-import org.tomlj.TomlPosition;
-import org.tomlj.TomlTable;
-import org.tomlj.TomlVersion;
-import org.tomlj.internal.TomlParser;
-import org.tomlj.internal.antlr.v4.runtime.BailErrorStrategy;
-import org.tomlj.internal.antlr.v4.runtime.CommonTokenStream;
-import org.tomlj.internal.antlr.v4.runtime.RecognitionException;
-import org.tomlj.internal.antlr.v4.runtime.Token;
-import org.tomlj.internal.antlr.v4.runtime.misc.Interval;
-import org.tomlj.internal.antlr.v4.runtime.misc.ParseCancellationException;
 
 /// Provides typed access to a table of a TOML 1.1 file.
 ///
 /// A missing required key or a value of the wrong type throws an error with file, line and column.
 /// A `key` parameter is always a single key, never a dotted path.
 ///
-/// Do not reword the syntax and type errors. Older entries in `asaman-accepted.toml` contain the
-/// hash of such messages about an sdist's `pyproject.toml`.
+/// Do not reword the type errors. Older entries in `asaman-accepted.toml` contain the hash of such
+/// messages about an sdist's `pyproject.toml`.
 public final class TomlTableReader {
   /// The size limit for lock files. Parsing needs about 50 times the file's size in memory.
   public static final long MAX_LOCK_BYTES = 16L << 20;
 
-  private static final TomlTable EMPTY_TABLE = Toml.parse("");
-  private static final TomlPosition FILE_START = TomlPosition.positionAt(1, 1);
-  private static final Pattern LINE_NUMBER_PATTERN =
-      Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
-
-  /// The tomlj parser recovers very slowly from syntax errors. Documents with at least this many
-  /// characters are therefore pre-scanned, and cut off shortly after the first error.
-  private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
-
-  /// Limits the lines that may start a key or a table. tomlj keeps a stack trace for each error,
-  /// such as a duplicate key, so too many lines could exhaust memory. A real lock file of the
-  /// largest allowed size stays far below this limit.
-  private static final int MAX_STATEMENT_LINES = 200_000;
-
   private final String file;
-  private final TomlCommentCollapser collapser;
-  private final TomlTable table;
-  private final TomlPosition position;
+  private final TomlNode node;
+  private final Map<String, TomlNode> entries;
 
-  private TomlTableReader(
-      String file, TomlCommentCollapser collapser, TomlTable table, TomlPosition position) {
+  private TomlTableReader(String file, TomlNode node) {
     this.file = file;
-    this.collapser = collapser;
-    this.table = table;
-    this.position = position;
+    this.node = node;
+    this.entries = ((Table) node.value()).entries();
   }
 
   /// Parses a file of at most `maxBytes` and returns its root table.
@@ -99,7 +68,7 @@ public final class TomlTableReader {
     TomlTableReader root =
         FileAccessTracker.parseCached(
             file, TomlTableReader.class, () -> parse(file.toString(), text, hints));
-    return new TomlTableReader(file.toString(), root.collapser, root.table, root.position);
+    return new TomlTableReader(file.toString(), root.node);
   }
 
   /// Reads a file of at most `maxBytes` without parsing it. TOML allows only UTF-8.
@@ -141,115 +110,15 @@ public final class TomlTableReader {
 
   /// Parses `text` and returns its root table. Errors report `file` as their location.
   public static TomlTableReader parse(String file, String text, Hint... hints) {
-    TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
-    if (hasTooManyStatements(collapser.text())) {
-      throw new AsamanException(
-          new Problem.InvalidInput(
-              file,
-              1,
-              1,
-              "the file has more than " + MAX_STATEMENT_LINES + " lines with keys or tables",
-              hints));
-    }
-    TomlParseResult result;
-    try {
-      result = Toml.parse(truncateAfterSyntaxError(collapser.text()), TomlVersion.V1_1_0);
-    } catch (RuntimeException e) {
-      // tomlj 2.2 crashes on `[{ a = 1,]` followed by another table.
-      String cause = "a bracket or brace is not closed";
-      throw AsamanException.badFile(
-          file,
-          Message.of("the file is not valid TOML", hints)
-              .withCause(cause)
-              .withHints(Hint.onlyIf(hints.length == 0, "add the missing `]` or `}`")),
-          Message.of("is not TOML", hints).withCause(cause));
-    }
-    TomlTableReader root = new TomlTableReader(file, collapser, result, FILE_START);
-    if (result.hasErrors()) {
-      TomlParseError error = result.errors().getFirst();
-      if (text.lines()
-          .skip(collapser.originalLine(error.position().line()) - 1L)
-          .limit(1)
-          .anyMatch(line -> line.startsWith("<<<<<<<"))) {
-        throw root.error(
-            error.position(),
-            "the file has a merge conflict",
-            hints.length > 0
-                ? hints
-                : new Hint[] {Hint.of("resolve the conflict that starts at this line")});
-      }
-      String message = String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
-      throw root.error(error.position(), root.restoreLineNumbers(message), hints);
-    }
-    return root;
-  }
-
-  private static boolean hasTooManyStatements(String text) {
-    return statementLines(text).count() > MAX_STATEMENT_LINES;
-  }
-
-  /// Returns the lines that may start a key or a table.
-  private static Stream<String> statementLines(String text) {
-    return text.lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty() && !line.startsWith("{") && !line.startsWith("#"));
-  }
-
-  /// Truncates the text shortly after its first syntax error, if any. Otherwise the TOML parser
-  /// would try to recover from the error, which takes quadratic time.
-  private static String truncateAfterSyntaxError(String text) {
-    return findSyntaxErrorInLongText(text)
-        .map(token -> token.getInputStream().getText(Interval.of(0, token.getStopIndex() + 1000)))
-        .orElse(text);
-  }
-
-  /// Returns the token at the first syntax error, if any. Short texts are not checked, because
-  /// tomlj recovers from their errors fast enough.
-  private static Optional<Token> findSyntaxErrorInLongText(String text) {
-    return text.length() < MIN_LENGTH_TO_TRUNCATE ? Optional.empty() : findSyntaxError(text);
-  }
-
-  private static Optional<Token> findSyntaxError(String text) {
-    TomlParser parser = new TomlParser(new CommonTokenStream(TomlCommentCollapser.newLexer(text)));
-    parser.removeErrorListeners();
-    parser.setErrorHandler(new BailErrorStrategy());
-    try {
-      parser.toml();
-      return Optional.empty();
-    } catch (ParseCancellationException e) {
-      return Optional.of(
-          ((RecognitionException) Objects.requireNonNull(e.getCause())).getOffendingToken());
-    }
-  }
-
-  private String restoreLineNumbers(String message) {
-    return LINE_NUMBER_PATTERN
-        .matcher(message)
-        .replaceAll(
-            line -> Integer.toString(collapser.originalLine(Integer.parseInt(line.group()))));
+    return new TomlTableReader(
+        file, ParsedTomlCache.get(text, () -> TomlTextParser.parse(file, text, hints)));
   }
 
   /// Parses possibly corrupt TOML without throwing, and omits whatever cannot be parsed. Of a long
   /// corrupt text, it keeps only the lines that are valid by themselves. Line numbers may then be
   /// wrong.
   public static TomlTableReader parseLeniently(String file, String text) {
-    TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
-    if (hasTooManyStatements(collapser.text())) {
-      return parse(file, "");
-    }
-    try {
-      if (findSyntaxErrorInLongText(collapser.text()).isPresent()) {
-        String validLines =
-            statementLines(collapser.text())
-                .filter(line -> findSyntaxError(line).isEmpty())
-                .collect(Collectors.joining("\n"));
-        collapser = TomlCommentCollapser.forReading(validLines);
-      }
-      TomlTable table = Toml.parse(collapser.text(), TomlVersion.V1_1_0);
-      return new TomlTableReader(file, collapser, table, FILE_START);
-    } catch (RuntimeException _) {
-      return parse(file, "");
-    }
+    return new TomlTableReader(file, TomlTextParser.parseLeniently(text));
   }
 
   public String file() {
@@ -257,16 +126,12 @@ public final class TomlTableReader {
   }
 
   public int line() {
-    return collapser.originalLine(position.line());
+    return node.line();
   }
 
   /// Returns the table's keys in file order.
   public List<String> keys() {
-    return table.keySet().stream()
-        .sorted(
-            Comparator.comparingInt((String key) -> positionOf(key).line())
-                .thenComparingInt(key -> positionOf(key).column()))
-        .toList();
+    return List.copyOf(entries.keySet());
   }
 
   /// Serializes selected keys of this table as a TOML document.
@@ -282,49 +147,35 @@ public final class TomlTableReader {
   ///
   /// @param filter receives each key's path and the table that contains the key
   public String toToml(BiPredicate<List<String>, TomlTableReader> filter) {
-    return collapser.expand(Toml.toToml(toFilteredMap(List.of(), filter)));
+    return Toml.toToml(toFilteredMap(List.of(), filter));
   }
 
   private Map<String, Object> toFilteredMap(
       List<String> parentPath, BiPredicate<List<String>, TomlTableReader> filter) {
     Map<String, Object> values = new TreeMap<>();
-    table
-        .toMap()
-        .forEach((key, value) -> {
-          List<String> path = Stream.concat(parentPath.stream(), Stream.of(key)).toList();
-          if (filter.test(path, this)) {
-            values.put(key, isTable(key) ? table(key).toFilteredMap(path, filter) : value);
-          }
-        });
+    entries.forEach((key, value) -> {
+      List<String> path = Stream.concat(parentPath.stream(), Stream.of(key)).toList();
+      if (filter.test(path, this)) {
+        values.put(key, isTable(key) ? table(key).toFilteredMap(path, filter) : value.toJava());
+      }
+    });
     return values;
   }
 
   /// Converts the table recursively to sorted maps, lists and scalar values.
   public Map<String, Object> toMap() {
-    return toMap(table);
-  }
-
-  private static Map<String, Object> toMap(TomlTable table) {
     Map<String, Object> values = new TreeMap<>();
-    table.entrySet().forEach(entry -> values.put(entry.getKey(), toJavaValue(entry.getValue())));
+    entries.forEach((key, value) -> values.put(key, value.toJava()));
     return values;
-  }
-
-  private static Object toJavaValue(Object value) {
-    return switch (value) {
-      case TomlTable subtable -> toMap(subtable);
-      case TomlArray array -> array.toList().stream().map(TomlTableReader::toJavaValue).toList();
-      default -> value;
-    };
   }
 
   /// Returns all leaf values by their key path. Documents with the same data give equal maps,
   /// regardless of formatting.
   public Map<List<String>, Object> flatten() {
-    return flatten(table);
+    return flatten(new Table(entries));
   }
 
-  private static Map<List<String>, Object> flatten(TomlTable table) {
+  private static Map<List<String>, Object> flatten(Table table) {
     // Use a TreeMap, because crafted keys with colliding hash codes would make a HashMap take
     // quadratic time.
     Map<List<String>, Object> values =
@@ -335,23 +186,24 @@ public final class TomlTableReader {
   }
 
   private static void flattenInto(
-      TomlTable table, List<String> parentPath, Map<List<String>, Object> values) {
-    for (String key : table.keySet()) {
-      List<String> path = Stream.concat(parentPath.stream(), Stream.of(key)).toList();
-      Object value = Objects.requireNonNull(table.get(List.of(key)));
-      if (value instanceof TomlTable subtable && !subtable.isEmpty()) {
-        flattenInto(subtable, path, values);
-      } else {
-        values.put(path, flattenValue(value));
-      }
-    }
+      Table table, List<String> parentPath, Map<List<String>, Object> values) {
+    table
+        .entries()
+        .forEach((key, node) -> {
+          List<String> path = Stream.concat(parentPath.stream(), Stream.of(key)).toList();
+          if (node.value() instanceof Table subtable && !subtable.entries().isEmpty()) {
+            flattenInto(subtable, path, values);
+          } else {
+            values.put(path, flattenValue(node));
+          }
+        });
   }
 
-  private static Object flattenValue(Object value) {
-    return switch (value) {
-      case TomlTable subtable -> flatten(subtable);
-      case TomlArray array -> array.toList().stream().map(TomlTableReader::flattenValue).toList();
-      default -> value;
+  private static Object flattenValue(TomlNode node) {
+    return switch (node.value()) {
+      case Table subtable -> flatten(subtable);
+      case Array array -> array.elements().stream().map(TomlTableReader::flattenValue).toList();
+      default -> node.value();
     };
   }
 
@@ -361,18 +213,18 @@ public final class TomlTableReader {
   /// @param skippedKeys the keys whose values asaman never opens
   public TomlTableReader rejectNetworkShares(String... skippedKeys) {
     Path path = Path.of(file);
-    for (String text : stringsIn(table, Set.of(skippedKeys)).toList()) {
+    for (String text : stringsIn(node, Set.of(skippedKeys)).toList()) {
       String _ = NetworkShares.requireAllowed(text, path);
     }
     return this;
   }
 
-  private static Stream<String> stringsIn(Object value, Set<String> skippedKeys) {
-    return switch (value) {
+  private static Stream<String> stringsIn(TomlNode node, Set<String> skippedKeys) {
+    return switch (node.value()) {
       case String text -> Stream.of(text);
-      case TomlArray array -> array.toList().stream().flatMap(item -> stringsIn(item, skippedKeys));
-      case TomlTable subtable ->
-          subtable.entrySet().stream()
+      case Array array -> array.elements().stream().flatMap(item -> stringsIn(item, skippedKeys));
+      case Table subtable ->
+          subtable.entries().entrySet().stream()
               .filter(entry -> !skippedKeys.contains(entry.getKey()))
               .flatMap(entry -> stringsIn(entry.getValue(), skippedKeys));
       default -> Stream.empty();
@@ -380,7 +232,7 @@ public final class TomlTableReader {
   }
 
   public boolean has(String key) {
-    return table.contains(List.of(key));
+    return entries.containsKey(key);
   }
 
   /// Throws if the table has an unknown key, and suggests a similar allowed key if there is one.
@@ -389,7 +241,7 @@ public final class TomlTableReader {
   /// @param hints the advice if no key is similar; if empty, the error lists the allowed keys
   public void rejectUnknownKeys(String allowedKeys, Hint... hints) {
     List<String> keys = Stream.of(allowedKeys.split(" ")).sorted().toList();
-    for (String key : table.keySet()) {
+    for (String key : entries.keySet()) {
       if (!keys.contains(key)) {
         String message = "unknown key '" + key + "'";
         Optional<String> suggestion = SpellingSuggester.suggest(key, keys);
@@ -408,10 +260,9 @@ public final class TomlTableReader {
     return error(positionOf(key), message, hints);
   }
 
-  private AsamanException error(TomlPosition errorPosition, String message, Hint... hints) {
-    int line = collapser.originalLine(errorPosition.line());
+  private AsamanException error(TomlNode place, String message, Hint... hints) {
     return new AsamanException(
-        new Problem.InvalidInput(file, line, errorPosition.column(), message, hints));
+        new Problem.InvalidInput(file, place.line(), place.column(), message, hints));
   }
 
   public String string(String key) {
@@ -466,7 +317,7 @@ public final class TomlTableReader {
   /// Returns the offset date-time at `key`, if present. A plain date means the start of that day in
   /// UTC.
   public Optional<Instant> optionalInstant(String key) {
-    return switch (table.get(List.of(key))) {
+    return switch (find(key)) {
       case null -> Optional.empty();
       case OffsetDateTime time -> Optional.of(time.toInstant());
       case LocalDate date -> Optional.of(date.atStartOfDay(ZoneOffset.UTC).toInstant());
@@ -497,22 +348,22 @@ public final class TomlTableReader {
   }
 
   public boolean isString(String key) {
-    return table.get(List.of(key)) instanceof String;
+    return find(key) instanceof String;
   }
 
   public boolean isBoolean(String key) {
-    return table.get(List.of(key)) instanceof Boolean;
+    return find(key) instanceof Boolean;
   }
 
   public boolean isTable(String key) {
-    return table.get(List.of(key)) instanceof TomlTable;
+    return find(key) instanceof Table;
   }
 
   /// Returns true if the value at `key` is an array whose first element is a table.
   public boolean isArrayOfTables(String key) {
-    return table.get(List.of(key)) instanceof TomlArray array
-        && !array.isEmpty()
-        && array.get(0) instanceof TomlTable;
+    return find(key) instanceof Array(List<TomlNode> elements)
+        && !elements.isEmpty()
+        && elements.getFirst().value() instanceof Table;
   }
 
   public TomlTableReader table(String key) {
@@ -520,13 +371,12 @@ public final class TomlTableReader {
   }
 
   public Optional<TomlTableReader> optionalTable(String key) {
-    return optionalValue(key, TomlTable.class, "a table")
-        .map(subtable -> child(subtable, positionOf(key)));
+    return optionalValue(key, Table.class, "a table").map(_ -> child(positionOf(key)));
   }
 
   /// Returns the table at `key`, or an empty table if the key is missing.
   public TomlTableReader tableOrEmpty(String key) {
-    return optionalTable(key).orElseGet(() -> child(EMPTY_TABLE, FILE_START));
+    return optionalTable(key).orElseGet(() -> child(TomlNode.EMPTY_DOCUMENT));
   }
 
   /// Returns the table at a dotted path such as `tool.hatch`, or an empty table if it is missing.
@@ -547,7 +397,7 @@ public final class TomlTableReader {
 
   /// Returns the array of tables at `key`, or an empty list if the key is missing.
   public List<TomlTableReader> tables(String key) {
-    return mapElements(key, TomlTable.class, "tables", this::child);
+    return mapElements(key, Table.class, "tables", (_, element) -> child(element));
   }
 
   /// Returns the value at `key` as a list, accepting either one table or an array of tables.
@@ -562,10 +412,10 @@ public final class TomlTableReader {
         key,
         Object.class,
         "strings and tables",
-        (element, elementPosition) ->
-            switch (element) {
+        (value, element) ->
+            switch (value) {
               case String text -> stringMapper.apply(text);
-              case TomlTable subtable -> tableMapper.apply(child(subtable, elementPosition));
+              case Table _ -> tableMapper.apply(child(element));
               default -> throw typeError(key, "an array of strings and tables");
             });
   }
@@ -575,43 +425,44 @@ public final class TomlTableReader {
   public List<List<TomlTableReader>> tableLists(String key) {
     return mapElements(
         key,
-        TomlArray.class,
+        Array.class,
         "arrays",
-        (array, elementPosition) ->
-            array.toList().stream()
-                .filter(TomlTable.class::isInstance)
-                .map(element -> child((TomlTable) element, elementPosition))
+        (array, _) ->
+            array.elements().stream()
+                .filter(element -> element.value() instanceof Table)
+                .map(this::child)
                 .toList());
   }
 
   /// Returns the value at `key` as a list, accepting either one string or an array of strings.
   public List<String> stringOrStrings(String key) {
-    return table.get(List.of(key)) instanceof String text ? List.of(text) : strings(key);
+    return find(key) instanceof String text ? List.of(text) : strings(key);
   }
 
-  private TomlTableReader child(TomlTable subtable, TomlPosition subtablePosition) {
-    return new TomlTableReader(file, collapser, subtable, subtablePosition);
+  private TomlTableReader child(TomlNode subtable) {
+    return new TomlTableReader(file, subtable);
   }
 
   private <T, R> List<R> mapElements(
-      String key, Class<T> type, String typeDescription, BiFunction<T, TomlPosition, R> reader) {
-    List<R> elements = new ArrayList<>();
-    optionalValue(key, TomlArray.class, "an array of " + typeDescription)
-        .ifPresent(array -> {
-          for (int i = 0; i < array.size(); i++) {
-            TomlPosition elementPosition =
-                Objects.requireNonNullElse(array.inputPositionOf(i), position);
-            if (!type.isInstance(array.get(i))) {
-              throw error(elementPosition, "'" + key + "' must hold " + typeDescription);
-            }
-            elements.add(reader.apply(type.cast(array.get(i)), elementPosition));
-          }
-        });
-    return elements;
+      String key, Class<T> type, String typeDescription, BiFunction<T, TomlNode, R> reader) {
+    List<R> results = new ArrayList<>();
+    Optional<Array> array = optionalValue(key, Array.class, "an array of " + typeDescription);
+    for (TomlNode element : array.map(Array::elements).orElse(List.of())) {
+      if (!type.isInstance(element.value())) {
+        throw error(element, "'" + key + "' must hold " + typeDescription);
+      }
+      results.add(reader.apply(type.cast(element.value()), element));
+    }
+    return results;
+  }
+
+  private @Nullable Object find(String key) {
+    TomlNode entry = entries.get(key);
+    return entry == null ? null : entry.value();
   }
 
   private <T> Optional<T> optionalValue(String key, Class<T> type, String typeDescription) {
-    Object value = table.get(List.of(key));
+    Object value = find(key);
     if (value == null) {
       return Optional.empty();
     }
@@ -630,7 +481,7 @@ public final class TomlTableReader {
   }
 
   /// Returns the position of `key`, falling back to the position of this table.
-  private TomlPosition positionOf(String key) {
-    return Objects.requireNonNullElse(table.inputPositionOf(List.of(key)), position);
+  private TomlNode positionOf(String key) {
+    return entries.getOrDefault(key, node);
   }
 }

@@ -1,11 +1,14 @@
 package org.asaman.sync.install;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.engine.host.cache.FileFactCache;
 import org.asaman.engine.host.cache.RunInputs;
+import org.asaman.engine.host.cache.TreeSnapshot;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -47,11 +50,13 @@ final class EnvironmentInspector {
     this.target = target;
     this.wheels = wheels;
     this.host = planner.resources();
-    this.environment = VirtualEnvironment.of(target.environment().folder());
+    Path folder = target.environment().folder();
+    FileFactCache fileFacts = new FileFactCache(host.store(), folder);
+    this.environment = VirtualEnvironment.of(folder, TreeSnapshot.take(folder), fileFacts);
     this.manifest = new InstallManifest(environment.root(), plan.request().input());
     this.legacy = LegacyEditables.find(environment.sitePackages());
     this.local = target.local().withLegacy(legacy.projects());
-    try (WheelHasher hasher = new WheelHasher()) {
+    try (WheelHasher hasher = new WheelHasher(host.store())) {
       this.drift =
           VenvDifferences.compute(
               environment,
@@ -68,6 +73,7 @@ final class EnvironmentInspector {
               wheels.ready(),
               hasher);
     }
+    fileFacts.save();
     this.isGuarded = !claim.guard().readState().get(GuardState.Field.SYNCED).isEmpty();
     this.toInstall = wheels.ready().toInstall(environment, drift);
   }

@@ -8,11 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.host.cache.FileFactCache;
+import org.asaman.engine.host.cache.TreeSnapshot;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
@@ -64,6 +67,7 @@ public final class InstallStep {
   private final EnvironmentInstaller installer;
   private final InstallManifest manifest;
   private final Lazy<UvSettings> uvSettings;
+  private final FileFactCache fileFacts;
   private VirtualEnvironment environment;
 
   /// The packages that other tools installed in a shared environment. asaman never removes them.
@@ -101,6 +105,7 @@ public final class InstallStep {
     this.installer = new EnvironmentInstaller(planner.resources(), venv, python);
     this.uvSettings = new Lazy<>(installer::readUvSettings);
     this.manifest = new InstallManifest(venv.folder(), request.input());
+    this.fileFacts = new FileFactCache(planner.resources().store(), venv.folder());
     this.environment = readEnvironment();
     this.foreign =
         environment.releases().stream()
@@ -119,6 +124,7 @@ public final class InstallStep {
     try {
       EnvironmentReport report =
           converge(new ExtraneousPackages(request, target.part(), parsed, python.markers()));
+      fileFacts.save();
       UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
@@ -379,9 +385,9 @@ public final class InstallStep {
   private VirtualEnvironment readEnvironment() {
     // The installed files are hard links into uv's cache, so deleting that changes their ctime.
     planner.resources().store().awaitAsyncDeletions();
-    log.memory().trackWrite(venv.folder());
+    Optional<TreeSnapshot> snapshot = log.memory().trackWrite(venv.folder());
     log.memory().trackWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
-    return VirtualEnvironment.of(venv.folder());
+    return VirtualEnvironment.of(venv.folder(), snapshot, fileFacts);
   }
 
   /// Throws if the environment differs from the wheels. A difference in the user's own project is

@@ -3,20 +3,30 @@ package org.asaman.sync.install;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.venv.WheelFileHashes;
 import org.asaman.sync.read.WheelFile;
 
-/// Reads each wheel once for all steps of an install, and begins while others still download.
+/// Hashes the files in each wheel once for a machine, and begins while other wheels still download.
 public final class WheelHasher implements AutoCloseable {
   private final ExecutorService background = Executors.newSingleThreadExecutor();
   private final ComputeOnceMap<Path, WheelFileHashes> hashed = new ComputeOnceMap<>();
+
+  private final DiskCacheStore store;
+
+  public WheelHasher(DiskCacheStore store) {
+    this.store = store;
+  }
 
   /// Begins with a wheel that will probably be installed. Only [#read] reports a failure.
   public void begin(WheelFile wheel) {
@@ -24,7 +34,21 @@ public final class WheelHasher implements AutoCloseable {
   }
 
   WheelFileHashes read(WheelFile wheel) {
-    return hashed.get(wheel.file(), () -> WheelFileHashes.read(wheel.release(), wheel.file()));
+    return hashed.get(wheel.file(), () -> findOrHash(wheel));
+  }
+
+  private WheelFileHashes findOrHash(WheelFile wheel) {
+    Digest key = Digest.ofLines("wheel file hashes 1", wheel.fileName(), wheel.digest().hash());
+    Optional<String> cached = store.findText(key);
+    if (cached.isPresent()) {
+      return WheelFileHashes.parse(wheel.file(), cached.get());
+    }
+    WheelFileHashes hashes = WheelFileHashes.read(wheel.release(), wheel.file());
+    // If git has replaced the wheel meanwhile, these hashes belong to another key.
+    if (WheelWithBuildRecord.hashWheel(wheel.file()).equals(wheel.digest())) {
+      store.putValue(key, hashes.serialize());
+    }
+    return hashes;
   }
 
   Map<Release, WheelFileHashes> readAll(List<WheelFile> wheels) throws InterruptedException {

@@ -45,7 +45,7 @@ public final class ProjectReader {
     ProjectOptions.BuildMatrix matrix = options.resolve();
     SyncRequest request = matrix.request();
     VerifiedFileIndex listed = verifiedFile(request);
-    Map<Release, List<WheelFile>> wheels = wheels(request, listed);
+    Map<Release, List<WheelFile>> wheels = wheels(options, request, listed);
     hideStaleRecords(wheels, listed, new ProjectGit(request.root(), files.environment()));
     ParsedProjectFileCache.LazyLock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
@@ -68,9 +68,14 @@ public final class ProjectReader {
 
   /// Reads the output folder. `affected`, `sbom` and `asaman-generate` see only what `verify
   /// wheels` proves: the listed wheels, without their build records.
-  private static Map<Release, List<WheelFile>> wheels(SyncRequest request, VerifiedFileIndex listed)
+  private static Map<Release, List<WheelFile>> wheels(
+      ProjectOptions options, SyncRequest request, VerifiedFileIndex listed)
       throws InterruptedException {
-    Map<Release, List<WheelFile>> wheels = new TreeMap<>(WheelFile.readAll(request.output()));
+    Map<Release, List<WheelFile>> wheels =
+        new TreeMap<>(
+            options instanceof CommandLineOptions(_, var planner, _) && !request.verifies()
+                ? WheelFile.readAll(request.output(), planner.resources().store())
+                : WheelFile.readAll(request.output()));
     if (request.mode() == SyncRequest.Mode.DESCRIBE) {
       wheels.replaceAll((_, candidates) ->
           candidates.stream()

@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.FileFactCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -72,25 +75,54 @@ public record WheelFile(
 
   /// Hashes the wheels of a folder, and groups them by release, without local version labels.
   public static Map<Release, List<WheelFile>> readAll(Path folder) throws InterruptedException {
+    return readAll(folder, WheelWithBuildRecord::hashWheel);
+  }
+
+  /// Like [#readAll(Path)], but hashes only the wheels that may have changed since an earlier run.
+  static Map<Release, List<WheelFile>> readAll(Path folder, DiskCacheStore store)
+      throws InterruptedException {
+    FileFactCache digests = new FileFactCache(store, folder);
+    Map<Release, List<WheelFile>> wheels =
+        readAll(
+            folder,
+            file -> {
+              UnixFileStat stat =
+                  ExceptionTranslator.read(file, () -> UnixFileStat.of(file.toRealPath()));
+              String digest =
+                  digests.get(
+                      String.valueOf(file.getFileName()),
+                      stat,
+                      () -> WheelWithBuildRecord.hashWheel(file).toString());
+              return Digest.tryParse(digest).orElseThrow();
+            });
+    digests.save();
+    return wheels;
+  }
+
+  private static Map<Release, List<WheelFile>> readAll(Path folder, Function<Path, Digest> hasher)
+      throws InterruptedException {
     List<Path> files =
         ProjectDependencyFiles.glob(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
             .toList();
-    return ParallelTasks.map(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)
+    return ParallelTasks.map(
+            Runtime.getRuntime().availableProcessors(),
+            files,
+            file -> read(file, hasher.apply(file)))
         .stream()
         .collect(
             Collectors.groupingBy(
                 wheel -> wheel.release().withoutLocal(), TreeMap::new, Collectors.toList()));
   }
 
-  private static WheelFile read(Path file) {
+  private static WheelFile read(Path file, Digest digest) {
     Optional<WheelWithBuildRecord> recorded =
-        ExceptionTranslator.tryGet(() -> WheelWithBuildRecord.read(file));
+        ExceptionTranslator.tryGet(
+                () -> WheelWithBuildRecord.readWithoutHashCheck(file, _ -> digest))
+            .filter(WheelWithBuildRecord::matchesRecordedHash);
     return new WheelFile(
         file,
-        recorded
-            .map(WheelWithBuildRecord::digest)
-            .orElseGet(() -> WheelWithBuildRecord.hashWheel(file)),
+        digest,
         recorded.map(WheelWithBuildRecord::record),
         recorded.map(wheel -> wheel.record().inputs().lockedInputsDigest()),
         Origin.KEPT,

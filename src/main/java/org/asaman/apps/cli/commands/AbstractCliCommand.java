@@ -12,12 +12,15 @@ import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.InterruptSignalHandler;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.toml.ParsedTomlCache;
 import org.asaman.sync.check.WheelChecks;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -156,7 +159,14 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
         InterruptSignalHandler _ = new InterruptSignalHandler(console);
         ProgressDisplay progress =
             ProgressDisplay.create(console, commonOptions.quiet, commonOptions.verbose)) {
-      return task.run(service, progress);
+      DiskCacheStore store = service.store();
+      // The launcher skips its trial start of the JVM if the cache has this key.
+      String startKey = System.getProperty("asaman.started", "");
+      if (!startKey.isEmpty()) {
+        store.putValue(Digest.ofUtf8(startKey), "");
+      }
+      return new ParsedTomlCache(service.program(), store::findValue, store::putValue)
+          .run(() -> task.run(service, progress));
     }
   }
 }

@@ -47,9 +47,12 @@ public final class RunInputs {
   }
 
   /// Takes a new snapshot of `path` after asaman itself has written to it. Otherwise the next run
-  /// would see a changed file.
-  public void trackWrite(Path path) {
-    trees.put(path.toAbsolutePath().normalize(), TreeSnapshot.take(path));
+  /// would see a changed file. Returns that snapshot.
+
+  public Optional<TreeSnapshot> trackWrite(Path path) {
+    Optional<TreeSnapshot> snapshot = TreeSnapshot.take(path);
+    trees.put(path.toAbsolutePath().normalize(), snapshot);
+    return snapshot;
   }
 
   /// Takes a new snapshot of a folder whose contents the command has just verified, such as a
@@ -60,8 +63,7 @@ public final class RunInputs {
   public void trackChecked(Path folder, Path... ownFiles) {
     Path key = folder.toAbsolutePath().normalize();
     Optional<TreeSnapshot> before = trees.getOrDefault(key, Optional.empty());
-    trackWrite(folder);
-    Optional<TreeSnapshot> after = trees.getOrDefault(key, Optional.empty());
+    Optional<TreeSnapshot> after = trackWrite(folder);
     List<Path> expected = Stream.of(ownFiles).map(PathCanonicalizer::of).toList();
     if (before.isEmpty()
         || after.isEmpty()
@@ -75,7 +77,7 @@ public final class RunInputs {
   public void requireMissing(Path file) {
     trees.put(
         file.toAbsolutePath().normalize(),
-        TreeSnapshot.take(file).filter(snapshot -> snapshot.changeTimes().isEmpty()));
+        TreeSnapshot.take(file).filter(snapshot -> snapshot.stats().isEmpty()));
   }
 
   /// Adds every file, directory listing and environment variable that the current command has read.

@@ -1,17 +1,14 @@
 package org.asaman.engine.host.cache;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.snapshot.FileChangeProbe;
@@ -21,40 +18,44 @@ import org.asaman.formats.snapshot.FileChangeProbe;
 ///
 /// @param rootType the type of the top-level path, such as `missing` (see
 ///   [FileChangeProbe.FileType])
-/// @param changeTimes the ctime of each path in nanoseconds. A program cannot set a ctime, and a
-///   folder gets a new one when an entry is added or removed
-public record TreeSnapshot(String rootType, Map<String, Long> changeTimes) {
+/// @param stats the state of each real path. A program cannot set a ctime, and a folder gets a new
+///   one when an entry is added or removed
+public record TreeSnapshot(String rootType, Map<Path, UnixFileStat> stats) {
   /// Takes a snapshot of `root`. Returns empty if the file system has no ctimes, or if they are too
   /// coarse to reveal a later change.
-  static Optional<TreeSnapshot> take(Path root) {
+  public static Optional<TreeSnapshot> take(Path root) {
     String rootType = new FileChangeProbe.FileType(root).describeType();
-    if (!Files.exists(root)) {
-      return Optional.of(new TreeSnapshot(rootType, Map.of()));
-    }
-    Map<String, Long> changeTimes = new LinkedHashMap<>();
-    Instant recentCutoff = Instant.now().minus(UnixFileStat.TIMESTAMP_GRANULARITY);
-    try (Stream<Path> files = Files.walk(root.toRealPath())) {
-      for (Path file : files.toList()) {
-        FileTime ctime = (FileTime) Files.getAttribute(file, "unix:ctime");
-        long nanos = ctime.to(TimeUnit.NANOSECONDS);
-        if (nanos % TimeUnit.SECONDS.toNanos(1) == 0 && ctime.toInstant().isAfter(recentCutoff)) {
-          // The file was just modified, and its timestamps have only whole seconds. A second change
-          // within the same second would go unnoticed.
-          return Optional.empty();
-        }
-        changeTimes.put(file.toString(), nanos);
-      }
-      return Optional.of(new TreeSnapshot(rootType, changeTimes));
-    } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
+    Map<Path, UnixFileStat> stats = new LinkedHashMap<>();
+    try {
+      return !Files.exists(root) || addTree(root.toRealPath(), stats)
+          ? Optional.of(new TreeSnapshot(rootType, stats))
+          : Optional.empty();
+    } catch (IOException | DirectoryIteratorException _) {
       return Optional.empty();
     }
   }
 
+  /// Returns false if a ctime is unreliable.
+  private static boolean addTree(Path path, Map<Path, UnixFileStat> stats) throws IOException {
+    UnixFileStat stat = UnixFileStat.of(path);
+    stats.put(path, stat);
+    if (stat.isDirectory()) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+        for (Path entry : entries) {
+          if (!addTree(entry, stats)) {
+            return false;
+          }
+        }
+      }
+    }
+    return stat.hasReliableCtime();
+  }
+
   /// Returns the paths that were added, changed or removed since `earlier`, except for folders.
   Stream<Path> listChangedFiles(TreeSnapshot earlier) {
-    return Stream.concat(changeTimes.keySet().stream(), earlier.changeTimes.keySet().stream())
-        .filter(path -> !Objects.equals(changeTimes.get(path), earlier.changeTimes.get(path)))
-        .map(Path::of)
-        .filter(path -> !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS));
+    return Stream.concat(stats.keySet().stream(), earlier.stats.keySet().stream())
+        .filter(path -> !Objects.equals(stats.get(path), earlier.stats.get(path)))
+        .filter(path ->
+            !stats.containsKey(path) || !Objects.requireNonNull(stats.get(path)).isDirectory());
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.conda.MesonWrapArchive;
@@ -83,6 +84,11 @@ public record WheelWithBuildRecord(
 
   /// Like [#read], but accepts a wheel that has changed since its record was written.
   public static WheelWithBuildRecord readWithoutHashCheck(Path wheel) {
+    return readWithoutHashCheck(wheel, WheelWithBuildRecord::hashWheel);
+  }
+
+  public static WheelWithBuildRecord readWithoutHashCheck(
+      Path wheel, Function<Path, Digest> hasher) {
     GitLfsPointerDetector.rejectPointer(wheel);
     Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(recordFile)) {
@@ -93,7 +99,7 @@ public record WheelWithBuildRecord(
           Hint.of("or test whether its source builds reproducibly with `asaman stress`"));
     }
     BuildRecord record = BuildRecord.read(recordFile);
-    Digest digest = hashWheel(wheel);
+    Digest digest = hasher.apply(wheel);
     if (!record.wheel().filename().equals(String.valueOf(wheel.getFileName()))) {
       throw AsamanException.badFile(
           wheel,

@@ -44,7 +44,7 @@ public final class NativeDependencyScanner {
       Pattern.compile(
           "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*+))?\\s*+(?:;(.*))?");
 
-  /// The build scripts of setuptools, hatchling, pdm-backend and poetry-core.
+  /// The usual names of the scripts that build backends run.
   private static final List<String> BUILD_SCRIPTS =
       List.of("setup.py", "hatch_build.py", "pdm_build.py", "build.py");
 

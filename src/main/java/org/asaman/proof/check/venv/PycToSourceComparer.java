@@ -2,6 +2,7 @@ package org.asaman.proof.check.venv;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,9 +51,29 @@ record PycToSourceComparer(VirtualEnvironment environment) {
     return findSourceFile(PYTEST_PYC_PATTERN, path).isPresent();
   }
 
+  /// Returns the `.pyc` files that do not match their sources. Skips a file that has matched a
+  /// source with the same hash before, and has not changed since.
+  List<String> findMismatches(List<String> pycPaths, PythonInterpreter python) {
+    DiskFileTree files = environment.files();
+    Map<String, String> factsToProve = new LinkedHashMap<>();
+    for (String path : pycPaths) {
+      String sourceHash = files.sha256(findSourceFile(path).orElseThrow());
+      String kind = "source for Python " + python.version() + " " + sourceHash;
+      if (files.findFact(kind, path).isEmpty()) {
+        factsToProve.put(path, kind);
+      }
+    }
+    List<String> mismatches = recompile(List.copyOf(factsToProve.keySet()), python);
+    mismatches.forEach(factsToProve::remove);
+    factsToProve.forEach((path, kind) -> {
+      String _ = files.putFact(kind, path, "matches");
+    });
+    return mismatches;
+  }
+
   /// Recompiles the source of each `.pyc` file, and returns the `.pyc` files that do not match the
   /// result.
-  List<String> findMismatches(List<String> pycPaths, PythonInterpreter python) {
+  private List<String> recompile(List<String> pycPaths, PythonInterpreter python) {
     if (pycPaths.isEmpty()) {
       return List.of();
     }

@@ -28,6 +28,25 @@ public record WheelFileHashes(
     }
   }
 
+  /// Returns the number of files, each path and its hash, and the entry points, separated by NULs.
+  /// asaman rejects an archive that has a NUL in a path.
+  public String serialize() {
+    StringBuilder text = new StringBuilder(sha256ByPath.size() + "\0");
+    sha256ByPath.forEach((path, sha256) -> text.append(path + "\0" + sha256 + "\0"));
+    return text + entryPointsText;
+  }
+
+  /// Reads what [#serialize] has returned for the wheel `file`.
+  public static WheelFileHashes parse(Path file, String text) {
+    int count = Integer.parseInt(text.substring(0, text.indexOf('\0')));
+    String[] fields = text.split("\0", 2 * count + 2);
+    SortedMap<String, String> sha256ByPath = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      sha256ByPath.put(fields[2 * i + 1], fields[2 * i + 2]);
+    }
+    return new WheelFileHashes(file, sha256ByPath, fields[2 * count + 1]);
+  }
+
   static WheelFileTree open(Path file) {
     return new WheelFileTree(String.valueOf(file.getFileName()), file);
   }

@@ -7,14 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.asaman.engine.host.cache.FileFactCache;
+import org.asaman.engine.host.cache.TreeSnapshot;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -29,8 +31,37 @@ public final class DiskFileTree implements FileTree {
 
   private record FileEntry(Path file, boolean isRegularFile, boolean isSymlink) {}
 
-  private final NavigableMap<String, FileEntry> entries = new TreeMap<>();
+  private final Map<String, FileEntry> entries = new HashMap<>();
+  private final NavigableSet<String> paths = new TreeSet<>();
   private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
+
+  /// The files' states and what earlier runs have learned about them; empty if every file is read.
+  private final Optional<Memory> memory;
+
+  private record Memory(TreeSnapshot snapshot, FileFactCache facts) {}
+
+  /// Like [#scanUntrusted], but takes the files from a snapshot of the directory, and reads only
+  /// those that may have changed since `facts` were saved.
+  public static DiskFileTree ofSnapshot(
+      Path directory, TreeSnapshot snapshot, FileFactCache facts) {
+    return new DiskFileTree(directory, new Memory(snapshot, facts));
+  }
+
+  private DiskFileTree(Path root, Memory memory) {
+    this.memory = Optional.of(memory);
+    int prefixLength = root.resolve("name").toString().length() - "name".length();
+    memory
+        .snapshot()
+        .stats()
+        .forEach((file, stat) -> {
+          if (!stat.isDirectory()) {
+            add(
+                root,
+                file.toString().substring(prefixLength),
+                new FileEntry(file, stat.isRegularFile(), stat.isSymlink()));
+          }
+        });
+  }
 
   /// Scans a directory that may have malicious content. For safety, symlinks, pipes and devices are
   /// treated as empty files.
@@ -44,6 +75,7 @@ public final class DiskFileTree implements FileTree {
   }
 
   private DiskFileTree(Path root, boolean isTrusted, Predicate<Path> shouldSkipDirectory) {
+    this.memory = Optional.empty();
     SimpleFileVisitor<Path> visitor =
         new SimpleFileVisitor<>() {
           @Override
@@ -55,16 +87,11 @@ public final class DiskFileTree implements FileTree {
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (entries.size() == MAX_FILES) {
-              throw AsamanException.badFile(
-                  root,
-                  "cannot verify a directory with more than " + MAX_FILES + " files",
-                  Hint.of("move data files out of the directory"));
-            }
             // In a trusted directory, follow symlinks to files, but not to directories.
             boolean isRegularFile =
                 attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));
-            entries.put(
+            add(
+                root,
                 PortablePath.relativize(root, file),
                 new FileEntry(file, isRegularFile, !isRegularFile && attributes.isSymbolicLink()));
             return FileVisitResult.CONTINUE;
@@ -81,9 +108,25 @@ public final class DiskFileTree implements FileTree {
     Path _ = ExceptionTranslator.read(root, () -> Files.walkFileTree(root, visitor));
   }
 
+  private void add(Path root, String path, FileEntry entry) {
+    if (entries.size() == MAX_FILES) {
+      throw AsamanException.badFile(
+          root,
+          "cannot verify a directory with more than " + MAX_FILES + " files",
+          Hint.of("move data files out of the directory"));
+    }
+    entries.put(path, entry);
+    paths.add(path);
+  }
+
+  @Override
+  public boolean hasFile(String path) {
+    return entries.containsKey(path);
+  }
+
   @Override
   public NavigableSet<String> paths() {
-    return entries.navigableKeySet();
+    return paths;
   }
 
   /// Returns the location on disk of `path`, which must exist in this tree.
@@ -97,7 +140,28 @@ public final class DiskFileTree implements FileTree {
 
   /// Returns true if `path` is a regular file with the given SHA-256.
   public boolean hasHash(String path, String sha256) {
-    return isRegularFile(path) && fingerprint(path).sha256().equals(sha256);
+    return isRegularFile(path) && sha256(path).equals(sha256);
+  }
+
+  public String sha256(String path) {
+    return findFact("SHA-256", path)
+        .orElseGet(() -> putFact("SHA-256", path, fingerprint(path).sha256()));
+  }
+
+  /// Returns what [#putFact] has kept about a file, unless the file may have changed since.
+  public Optional<String> findFact(String kind, String path) {
+    return memory.flatMap(earlier ->
+        earlier
+            .facts()
+            .find(
+                kind + " " + path,
+                Objects.requireNonNull(earlier.snapshot().stats().get(toDiskPath(path)))));
+  }
+
+  /// Keeps a fact for later runs, and returns it. Call [#findFact] before you read the file.
+  public String putFact(String kind, String path, String fact) {
+    memory.ifPresent(earlier -> earlier.facts().put(kind + " " + path, fact));
+    return fact;
   }
 
   @Override

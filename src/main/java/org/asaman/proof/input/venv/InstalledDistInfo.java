@@ -109,7 +109,7 @@ public record InstalledDistInfo(
             && hashedEntries.stream()
                 .allMatch(entry ->
                     files.isRegularFile(toEnvironmentPath(entry))
-                        && entry.hasSha256(files.fingerprint(toEnvironmentPath(entry)).sha256()))
+                        && entry.hasSha256(files.sha256(toEnvironmentPath(entry))))
         ? Optional.of(hashedEntries.stream().map(this::toEnvironmentPath).toList())
         : Optional.empty();
   }
@@ -128,6 +128,9 @@ public record InstalledDistInfo(
   /// Returns the path of a `RECORD` entry relative to the virtual environment's root, or an empty
   /// string if the path is invalid.
   private String toEnvironmentPath(WheelRecordFile.Entry entry) {
+    if (files.hasFile(sitePackagesPath + entry.path())) {
+      return sitePackagesPath + entry.path();
+    }
     try {
       Path sitePackages =
           files.toDiskPath(distInfoPath + "RECORD").resolveSibling("..").normalize();

@@ -4,14 +4,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.FileFactCache;
+import org.asaman.engine.host.cache.TreeSnapshot;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.python.RequestedPythonVersion;
@@ -47,12 +52,18 @@ public final class VirtualEnvironment {
   private final Supplier<List<InstalledUserProject>> firstPartyProjects =
       new Lazy<>(() -> InstalledUserProject.findAll(this));
 
-  private VirtualEnvironment(Path root, String pythonVersion, List<String> sitePackagesPaths) {
+  private final Map<Release, List<String>> installedFiles = new ConcurrentHashMap<>();
+
+  private VirtualEnvironment(
+      Path root,
+      String pythonVersion,
+      List<String> sitePackagesPaths,
+      Function<Path, DiskFileTree> scanner) {
     this.root = root;
     this.realRoot = PathCanonicalizer.of(root);
     this.pythonVersion = pythonVersion;
     this.sitePackagesPaths = sitePackagesPaths;
-    this.files = DiskFileTree.scanUntrusted(realRoot);
+    this.files = scanner.apply(realRoot);
     for (String sitePackagesPath : sitePackagesPaths) {
       files.pathsUnder(sitePackagesPath).stream()
           .map(path ->
@@ -69,6 +80,20 @@ public final class VirtualEnvironment {
   }
 
   public static VirtualEnvironment of(Path root) {
+    return of(root, DiskFileTree::scanUntrusted);
+  }
+
+  /// Opens an environment whose unchanged files need not be read again.
+  ///
+  /// @param snapshot a fresh snapshot of `root`. If it is empty, every file is read
+  public static VirtualEnvironment of(
+      Path root, Optional<TreeSnapshot> snapshot, FileFactCache facts) {
+    return snapshot.isEmpty()
+        ? of(root)
+        : of(root, realRoot -> DiskFileTree.ofSnapshot(realRoot, snapshot.get(), facts));
+  }
+
+  private static VirtualEnvironment of(Path root, Function<Path, DiskFileTree> scanner) {
     if (OperatingSystem.isWindows() && Files.isDirectory(root.resolve("Lib/site-packages"))) {
       RequestedPythonVersion pythonVersion =
           RequestedPythonVersion.fromVirtualEnvironment(root)
@@ -78,7 +103,10 @@ public final class VirtualEnvironment {
                       "the Python version is missing",
                       Hint.of("recreate the virtual environment")));
       return new VirtualEnvironment(
-          root, pythonVersion.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
+          root,
+          pythonVersion.minor(),
+          List.of("Lib/site-packages/", "lib/site-packages/"),
+          scanner);
     }
     List<String> pythonDirectoryNames = new ArrayList<>();
     ExceptionTranslator.read(root, () -> DirectoryLister.glob(root.resolve("lib"), "python*"))
@@ -104,7 +132,8 @@ public final class VirtualEnvironment {
         pythonDirectoryName.replace("python", ""),
         Stream.of("lib/", "lib64/")
             .map(lib -> lib + pythonDirectoryName + "/site-packages/")
-            .toList());
+            .toList(),
+        scanner);
   }
 
   /// Returns the environment's root directory as the user specified it, without resolving symlinks.
@@ -164,9 +193,12 @@ public final class VirtualEnvironment {
 
   /// Returns the existing files that a release's `RECORD` lists, relative to `site-packages`.
   public List<String> listInstalledFiles(Release release) {
-    return distInfo(release).listInstalledFiles().stream()
-        .map(this::relativizeToSitePackages)
-        .toList();
+    return installedFiles.computeIfAbsent(
+        release,
+        _ ->
+            distInfo(release).listInstalledFiles().stream()
+                .map(this::relativizeToSitePackages)
+                .toList());
   }
 
   public String sitePackagesPath() {
