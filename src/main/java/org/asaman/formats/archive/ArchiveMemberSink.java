@@ -10,6 +10,8 @@ import java.io.InputStream;
 /// [ArchiveValidationMode#SOURCE] mode, no two paths differ only in case or Unicode form.
 ///
 /// An archive need not list parent folders: `a/b.txt` can arrive without `a`.
+///
+/// By default, a sink ignores everything but regular files.
 public interface ArchiveMemberSink {
   default void directory(String path) {}
 
@@ -20,7 +22,7 @@ public interface ArchiveMemberSink {
   ///
   /// For a source archive, `target` is already validated: it is relative, and stays inside the
   /// top-level folder, such as `demo-1.0/`. For a root file system, `target` may point anywhere.
-  void symlink(String path, String target);
+  default void symlink(String path, String target) {}
 
   /// Receives a tar member's mode, owner and timestamp. Called just before [#file], [#directory] or
   /// a link method receives that member. Not called for ZIP archives.
@@ -30,5 +32,5 @@ public interface ArchiveMemberSink {
   default void zipMetadata(ZipMember member) {}
 
   /// Receives a hard link to `target`, a regular file that appeared earlier in the archive.
-  void hardLink(String path, String target);
+  default void hardLink(String path, String target) {}
 }

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32;
 
@@ -130,7 +131,7 @@ public final class CanonicalZipWriter {
           allocateLittleEndian(ZipConstants.LOCAL_HEADER_SIZE + name.length)
               .putInt(ZipConstants.LOCAL_SIGNATURE);
       putCommonFields(header, stored);
-      return toByteArray(header.put(name));
+      return header.put(name).array();
     }
 
     private byte[] centralHeader(boolean stored) {
@@ -143,7 +144,7 @@ public final class CanonicalZipWriter {
       header.putShort((short) 0); // disk number
       header.putShort((short) 0); // internal file attributes
       header.putInt((ZipMember.TYPE_REGULAR | (item.executable() ? 0755 : 0644)) << 16);
-      return toByteArray(header.putInt((int) memberOffset).put(name));
+      return header.putInt((int) memberOffset).put(name).array();
     }
 
     /// Appends the fields that the local and central headers share, from "version needed" to "extra
@@ -188,17 +189,11 @@ public final class CanonicalZipWriter {
     records.putInt(ZipConstants.END_SIGNATURE).putShort((short) 0).putShort((short) 0);
     records.putShort(shortCount).putShort(shortCount);
     records.putInt(directorySize).putInt((int) memberOffset).putShort((short) 0);
-    return toByteArray(records);
+    return Arrays.copyOf(records.array(), records.position());
   }
 
   private static ByteBuffer allocateLittleEndian(int length) {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
-  private static byte[] toByteArray(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.position()];
-    buffer.flip().get(bytes);
-    return bytes;
   }
 
   private void overwrite(byte[] bytes, long position) throws IOException {

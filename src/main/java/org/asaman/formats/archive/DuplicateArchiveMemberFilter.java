@@ -51,12 +51,6 @@ final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
     requireEqual(path, duplicateDigest == null || duplicateDigest.equals(digest(content)));
   }
 
-  @Override
-  public void symlink(String path, String target) {}
-
-  @Override
-  public void hardLink(String path, String target) {}
-
   private static Digest digest(InputStream content) throws IOException {
     return Digest.copyAndHash(content, OutputStream.nullOutputStream());
   }

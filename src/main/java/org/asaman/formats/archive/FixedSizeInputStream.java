@@ -13,23 +13,27 @@ abstract class FixedSizeInputStream extends BulkReadInputStream {
   /// is read.
   private static final int MAX_PREALLOCATED_BYTES = 1 << 20;
 
-  /// Returns the number of unread bytes, according to the archive member's header. If the archive
-  /// is truncated, a later read throws.
-  abstract long remainingBytes();
+  /// The number of unread bytes, according to the archive member's header. If the archive is
+  /// truncated, a later read throws.
+  long remainingBytes;
+
+  FixedSizeInputStream(long size) {
+    this.remainingBytes = size;
+  }
 
   @Override
   public final byte[] readNBytes(int maxBytes) throws IOException {
-    if (remainingBytes() == 0 || Math.min(maxBytes, remainingBytes()) > MAX_PREALLOCATED_BYTES) {
-      return super.readNBytes(remainingBytes() == 0 ? Math.min(maxBytes, 1) : maxBytes);
+    if (remainingBytes == 0 || Math.min(maxBytes, remainingBytes) > MAX_PREALLOCATED_BYTES) {
+      return super.readNBytes(remainingBytes == 0 ? Math.min(maxBytes, 1) : maxBytes);
     }
-    byte[] bytes = new byte[(int) Math.min(maxBytes, remainingBytes())];
+    byte[] bytes = new byte[(int) Math.min(maxBytes, remainingBytes)];
     int length = readNBytes(bytes, 0, bytes.length);
     return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
   @Override
   public final long transferTo(OutputStream out) throws IOException {
-    byte[] buffer = new byte[Math.clamp(remainingBytes(), 1, MAX_BUFFER_BYTES)];
+    byte[] buffer = new byte[Math.clamp(remainingBytes, 1, MAX_BUFFER_BYTES)];
     long totalBytes = 0;
     for (int n = read(buffer); n >= 0; n = read(buffer)) {
       out.write(buffer, 0, n);

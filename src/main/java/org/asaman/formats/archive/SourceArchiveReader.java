@@ -48,12 +48,8 @@ public final class SourceArchiveReader {
       }
       InputStream compressed = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
       try (InputStream tar = format.decompress(compressed, rules)) {
-        TarReader.read(
-            tar,
-            rules.limits().maxUnpackedBytesFor(channel.size()),
-            rules,
-            sink,
-            Optional.of(duplicateFilter));
+        long maxBytes = rules.limits().maxUnpackedBytesFor(channel.size());
+        new TarReader(tar, maxBytes, rules, sink, Optional.of(duplicateFilter)).readMembers();
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);

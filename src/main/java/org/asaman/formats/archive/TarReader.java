@@ -33,14 +33,16 @@ final class TarReader {
   private long totalPaxBytes;
   private int globalHeaderCount;
 
-  private TarReader(
-      InputStream in,
+  /// @param duplicateFilter if present, a path may appear twice with identical content. If absent,
+  ///   a repeated file path is an error
+  TarReader(
+      InputStream tar,
       long maxBytes,
       ArchiveValidationRules rules,
       ArchiveMemberSink sink,
       Optional<DuplicateArchiveMemberFilter> duplicateFilter) {
     this.duplicateFilter = duplicateFilter;
-    this.in = in;
+    this.in = new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, rules), 1 << 16);
     this.allowedBytes = maxBytes;
     this.rules = rules;
     this.sink = sink;
@@ -52,26 +54,10 @@ final class TarReader {
   static void read(
       InputStream tar, long maxBytes, ArchiveValidationRules rules, ArchiveMemberSink sink)
       throws IOException {
-    read(tar, maxBytes, rules, sink, Optional.empty());
+    new TarReader(tar, maxBytes, rules, sink, Optional.empty()).readMembers();
   }
 
-  /// Passes each member of an uncompressed tar stream to `sink`.
-  ///
-  /// @param duplicateFilter if present, a path may appear twice with identical content. If absent,
-  ///   a repeated file path is an error
-  static void read(
-      InputStream tar,
-      long maxBytes,
-      ArchiveValidationRules rules,
-      ArchiveMemberSink sink,
-      Optional<DuplicateArchiveMemberFilter> duplicateFilter)
-      throws IOException {
-    InputStream in =
-        new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, rules), 1 << 16);
-    new TarReader(in, maxBytes, rules, sink, duplicateFilter).readMembers();
-  }
-
-  private void readMembers() throws IOException {
+  void readMembers() throws IOException {
     TarExtendedHeaderParser extendedHeaders = new TarExtendedHeaderParser(rules);
     byte[] block = readFully(TarHeader.BLOCK_SIZE);
     while (!TarHeader.isZero(block, 0, block.length)) {
@@ -268,16 +254,10 @@ final class TarReader {
   /// next member.
   private final class MemberInputStream extends FixedSizeInputStream {
     private final String path;
-    private long remainingBytes;
 
     MemberInputStream(String path, long size) {
+      super(size);
       this.path = path;
-      this.remainingBytes = size;
-    }
-
-    @Override
-    long remainingBytes() {
-      return remainingBytes;
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +35,7 @@ public final class ZipArchive implements AutoCloseable {
     this.file = file;
     this.channel = channel;
     this.rules = rules;
-    ZipEndRecord endRecord =
-        isSource ? ZipEndRecord.readOfSource(channel, rules) : ZipEndRecord.read(channel, rules);
+    ZipEndRecord endRecord = ZipEndRecord.read(channel, rules, isSource);
     this.members =
         readLocalHeaders(
             readCentralDirectory(endRecord, /* allowDuplicates= */ isSource),
@@ -54,15 +52,11 @@ public final class ZipArchive implements AutoCloseable {
   ///
   /// @param fileName the original name, used in errors and to recognize Linux wheels
   public static ZipArchive open(String fileName, Path file, ArchiveLimits limits) {
-    return open(
-        file,
-        new ArchiveValidationRules(
-            fileName,
-            isForLinux(fileName)
-                ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE
-                : ArchiveValidationMode.SOURCE,
-            limits),
-        /* isSource= */ false);
+    ArchiveValidationMode mode =
+        isForLinux(fileName)
+            ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE
+            : ArchiveValidationMode.SOURCE;
+    return open(file, new ArchiveValidationRules(fileName, mode, limits), /* isSource= */ false);
   }
 
   /// Returns true if the archive will be extracted on Linux, where file names are case-sensitive.
@@ -212,7 +206,7 @@ public final class ZipArchive implements AutoCloseable {
       throws IOException {
     List<ZipMember> sortedMembers =
         centralDirectory.stream().sorted(Comparator.comparingLong(ZipMember::localOffset)).toList();
-    Map<Long, ZipMember> membersByCentralOffset = new HashMap<>();
+    List<ZipMember> resolvedMembers = new ArrayList<>();
     long expectedOffset = 0;
     for (int i = 0; i < sortedMembers.size(); i++) {
       ZipMember member = sortedMembers.get(i);
@@ -227,7 +221,7 @@ public final class ZipArchive implements AutoCloseable {
           i + 1 < sortedMembers.size() ? sortedMembers.get(i + 1).localOffset() : directoryOffset;
       long limit = Math.min(nextOffset, directoryOffset);
       ZipMember resolvedMember = new ZipHeaderReader(channel, rules).readLocalHeader(member, limit);
-      membersByCentralOffset.put(resolvedMember.centralOffset(), resolvedMember);
+      resolvedMembers.add(resolvedMember);
       expectedOffset =
           resolvedMember.hasDataDescriptor()
               ? limit
@@ -235,8 +229,7 @@ public final class ZipArchive implements AutoCloseable {
     }
     rules.rejectIf(
         expectedOffset != directoryOffset, "", "has hidden bytes before its central directory");
-    return centralDirectory.stream()
-        .map(member -> membersByCentralOffset.get(member.centralOffset()))
-        .toList();
+    resolvedMembers.sort(Comparator.comparingLong(ZipMember::centralOffset));
+    return List.copyOf(resolvedMembers);
   }
 }

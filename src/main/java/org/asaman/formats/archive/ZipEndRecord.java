@@ -16,20 +16,16 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
   /// The number of hexadecimal digits in a commit ID, with SHA-1 and with SHA-256.
   private static final List<Integer> COMMIT_ID_LENGTHS = List.of(40, 64);
 
-  static ZipEndRecord read(FileChannel channel, ArchiveValidationRules rules) throws IOException {
-    return read(channel, /* commentLength= */ 0, rules);
-  }
-
-  /// Like [#read], but accepts a commit ID as the comment. `git archive` writes that, and so it is
-  /// in the archives of all code hosts.
-  static ZipEndRecord readOfSource(FileChannel channel, ArchiveValidationRules rules)
+  /// @param isSource true to accept a commit ID as the comment. `git archive` writes that, and so
+  ///   it is in the archives of all code hosts
+  static ZipEndRecord read(FileChannel channel, ArchiveValidationRules rules, boolean isSource)
       throws IOException {
     for (int length : COMMIT_ID_LENGTHS) {
-      if (endsWithCommitId(channel, length)) {
+      if (isSource && endsWithCommitId(channel, length)) {
         return read(channel, length, rules);
       }
     }
-    return read(channel, rules);
+    return read(channel, /* commentLength= */ 0, rules);
   }
 
   /// Other tools search backwards for the record's signature. So it must not appear again inside

@@ -1,23 +1,19 @@
 package org.asaman.formats.archive;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
-import java.util.Arrays;
 
 /// Reads small header fields from a byte range of a file, buffering them to save system calls.
 final class ZipHeaderBuffer {
-  private final FileChannel channel;
-  private final long end;
-  private final int readAheadBytes;
+  private final InputStream in;
   private long position;
-  private byte[] buffer = {};
-  private int bufferOffset;
 
   ZipHeaderBuffer(FileChannel channel, long start, long end, int readAheadBytes) {
-    this.channel = channel;
+    this.in =
+        new BufferedInputStream(new FileRangeInputStream(channel, start, end), readAheadBytes);
     this.position = start;
-    this.end = Math.max(start, end);
-    this.readAheadBytes = readAheadBytes;
   }
 
   long position() {
@@ -26,18 +22,8 @@ final class ZipHeaderBuffer {
 
   /// Reads the next `maxBytes` bytes, or fewer if the range ends first.
   byte[] read(int maxBytes) throws IOException {
-    int length = (int) Math.min(maxBytes, end - position);
-    if (length > buffer.length - bufferOffset) {
-      buffer =
-          FileRangeInputStream.readFully(
-                  channel,
-                  position,
-                  (int) Math.min(Math.max(length, readAheadBytes), end - position))
-              .array();
-      bufferOffset = 0;
-    }
-    position += length;
-    bufferOffset += length;
-    return Arrays.copyOfRange(buffer, bufferOffset - length, bufferOffset);
+    byte[] bytes = in.readNBytes(maxBytes);
+    position += bytes.length;
+    return bytes;
   }
 }

@@ -17,13 +17,12 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
   private final Inflater inflater = new Inflater(true);
   private final InputStream compressed;
   private final CheckedInputStream decompressed;
-  private long remainingBytes;
   private boolean finished;
 
   ZipMemberInputStream(ZipMember member, InputStream rawContent, ArchiveValidationRules rules) {
+    super(member.size());
     this.member = member;
     this.rules = rules;
-    this.remainingBytes = member.size();
     this.compressed = new SizeLimitedInputStream(rawContent, Long.MAX_VALUE, rules);
     this.decompressed =
         new CheckedInputStream(
@@ -50,11 +49,6 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
       verifySizeAndCrc();
     }
     return n == 0 ? -1 : n;
-  }
-
-  @Override
-  long remainingBytes() {
-    return remainingBytes;
   }
 
   @Override
