@@ -186,15 +186,12 @@ record CheckoutFileSelector(
       }
     } else if (isDocumentInParentFolder(realPath, project)) {
       collector.addFile(link, realPath);
-    } else {
-
-      if (link.startsWith(project)) {
-        listener.warn(
-            Message.of(
-                    "the build does not see the symlink " + collector.relativePath(link),
-                    Hint.of("if the build needs it, copy the target into the project"))
-                .withCause("it links to " + target + ", which the build may not read"));
-      }
+    } else if (link.startsWith(project)) {
+      listener.warn(
+          Message.of(
+                  "the build does not see the symlink " + collector.relativePath(link),
+                  Hint.of("if the build needs it, copy the target into the project"))
+              .withCause("it links to " + target + ", which the build may not read"));
     }
   }
 

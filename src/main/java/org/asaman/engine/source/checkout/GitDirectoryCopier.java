@@ -77,11 +77,6 @@ record GitDirectoryCopier(CheckoutFileCollector collector, ProgressListener list
     return Files.exists(folder.resolve("HEAD")) && Files.isDirectory(folder.resolve("objects"));
   }
 
-  private static String readConfig(Path gitDirectory) throws IOException {
-    Path file = gitDirectory.resolve("config");
-    return Files.isReadable(file) ? SandboxGitDirectoryWriter.readTextOrEmpty(file) : "";
-  }
-
   void copy(Path gitDirectory) throws IOException {
     if (Files.exists(gitDirectory.resolve("reftable"))) {
       listener.warn(
@@ -95,9 +90,9 @@ record GitDirectoryCopier(CheckoutFileCollector collector, ProgressListener list
     }
     collector.addFolder(gitDirectory.resolve("refs"));
     collector.addFolder(gitDirectory.resolve("objects"));
-    collector.addText(
-        gitDirectory.resolve("config"),
-        GitConfigFilter.renderAllowed(GitConfigFilter.parse(readConfig(gitDirectory))));
+    Path config = gitDirectory.resolve("config");
+    String text = Files.isReadable(config) ? SandboxGitDirectoryWriter.readTextOrEmpty(config) : "";
+    collector.addText(config, GitConfigFilter.renderAllowed(GitConfigFilter.parse(text)));
     copyAllowedFiles(gitDirectory, gitDirectory);
   }
 

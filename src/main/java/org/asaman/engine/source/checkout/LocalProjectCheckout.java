@@ -19,6 +19,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -26,22 +27,13 @@ import org.asaman.formats.requirements.PortablePath;
 
 /// A copy of a local project, used as the input of a build. It includes the tracked files and
 /// history of the project's git repository.
-public final class LocalProjectCheckout {
+///
+/// @param subdirectory the project's path relative to the repository root, or an empty string if
+///   the project is at the root
+public record LocalProjectCheckout(
+    Path root, String subdirectory, SourceTree files, List<GitWorkTree> workTrees) {
   private static final Hint SHRINK_HINT =
       Hint.of("move large data out of the project, or build from a shallow clone");
-  private final Path root;
-  private final String subdirectory;
-  private final SourceTree files;
-  private final List<GitWorkTree> workTrees;
-
-  private LocalProjectCheckout(
-      CheckoutFileCollector collector, Path project, List<GitWorkTree> workTrees)
-      throws IOException {
-    this.root = collector.root();
-    this.subdirectory = project.equals(root) ? "" : collector.relativePath(project);
-    this.files = collector.readIntoCache();
-    this.workTrees = workTrees;
-  }
 
   /// How much of a checkout to copy for the build. The options are tried in order until the files
   /// fit the size limit.
@@ -100,7 +92,11 @@ public final class LocalProjectCheckout {
             events.add(new ProgressEvent.Warning(warning));
           }
           events.forEach(listener::onEvent);
-          return new LocalProjectCheckout(collector, project, workTrees);
+          return new LocalProjectCheckout(
+              collector.root(),
+              collector.relativePath(project),
+              collector.readIntoCache(),
+              workTrees);
         }
       }
       throw AsamanException.badFile(
@@ -132,16 +128,6 @@ public final class LocalProjectCheckout {
     }
   }
 
-  public SourceTree files() {
-    return files;
-  }
-
-  /// Returns the project's path relative to the repository root, or an empty string if the project
-  /// is at the root.
-  public String subdirectory() {
-    return subdirectory;
-  }
-
   public Optional<Instant> readCommitTime() {
     return workTrees.stream().findFirst().flatMap(GitWorkTree::readCommitTime);
   }
@@ -151,15 +137,11 @@ public final class LocalProjectCheckout {
   /// --dirty`.
   public List<String> findUncommittedChanges() {
     List<String> changedPaths = new ArrayList<>();
-    try {
-      for (GitWorkTree workTree : workTrees) {
-        for (String path : workTree.findChangedPaths()) {
-          changedPaths.add(
-              PortablePath.relativize(root.resolve(subdirectory), workTree.root().resolve(path)));
-        }
+    for (GitWorkTree workTree : workTrees) {
+      for (String path : ExceptionTranslator.read(root, workTree::findChangedPaths)) {
+        changedPaths.add(
+            PortablePath.relativize(root.resolve(subdirectory), workTree.root().resolve(path)));
       }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(root, e);
     }
     return changedPaths;
   }

@@ -30,9 +30,7 @@ record CargoConfigGenerator(List<TomlTableReader> sourceConfigs) {
   /// default registry.
   boolean hasVendoredCrates() {
     return sourceConfigs.stream()
-        .flatMap(table -> table.optionalTable("source").stream())
-        .flatMap(sources -> sources.optionalTable("crates-io").stream())
-        .anyMatch(source -> source.has("replace-with"));
+        .anyMatch(table -> table.tableAt("source.crates-io").has("replace-with"));
   }
 
   /// Returns true if the package tells rustc to optimize for the build machine's CPU.
@@ -55,9 +53,8 @@ record CargoConfigGenerator(List<TomlTableReader> sourceConfigs) {
 
   private boolean hasTargetRustFlags() {
     return sourceConfigs.stream()
-        .flatMap(table -> table.optionalTable("target").stream())
-        .flatMap(
-            targets -> targets.keys().stream().flatMap(key -> targets.optionalTable(key).stream()))
+        .map(table -> table.tableOrEmpty("target"))
+        .flatMap(targets -> targets.keys().stream().map(targets::tableOrEmpty))
         .anyMatch(target -> target.has("rustflags"));
   }
 }

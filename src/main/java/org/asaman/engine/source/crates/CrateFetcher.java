@@ -119,7 +119,8 @@ record CrateFetcher(
         .get()
         .filter(Files::isRegularFile)
         .ifPresent(file -> {
-          inputRoot.addFile(WORK_DIRECTORY + "/certificates.pem", store.putFile(realPath(file)));
+          Path realPath = ExceptionTranslator.read(file, () -> file.toRealPath());
+          inputRoot.addFile(WORK_DIRECTORY + "/certificates.pem", store.putFile(realPath));
           variables.put("CARGO_HTTP_CAINFO", "/" + WORK_DIRECTORY + "/certificates.pem");
         });
     BuildActionCommand command =
@@ -146,10 +147,6 @@ record CrateFetcher(
       throw fetchError(request.subject(), store.readText(result.log()));
     }
     return result;
-  }
-
-  private static Path realPath(Path file) {
-    return ExceptionTranslator.read(file, () -> file.toRealPath());
   }
 
   /// Returns a cache key for the registry configuration and the Rust toolchain. Credentials are

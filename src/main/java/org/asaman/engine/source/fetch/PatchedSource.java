@@ -44,12 +44,8 @@ public record PatchedSource(SdistReader.Contents sdist, SourceTree unpatched, Li
       }
       PatchApplier.Result result =
           PatchApplier.applyLeniently(patch.name(), content, before, store);
-      return new Step(
-          patch,
-          before,
-          result.tree(),
-          result.report(),
-          findMisreading(patch, content, before, result.tree(), store));
+      Optional<Message> misreading = findMisreading(patch, content, before, result.tree(), store);
+      return new Step(patch, before, result.tree(), result.report(), misreading);
     }
 
     /// Up to version 1.2.0, asaman read a patch as UTF-16 if exactly one of its first two bytes was

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -25,7 +24,6 @@ import org.asaman.engine.source.sdist.SourceFileTimes;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.config.ProjectConfig;
@@ -65,14 +63,10 @@ public record SourceFetcher(
 
   private SourcePackage fetchAndRead(SdistFetchRequest request) {
     return switch (request) {
-      case SdistFetchRequest.LocalFile(Path path, ProjectConfig config, Kind kind) ->
-          readPackage(
-              kind,
-              importLocalFile(path, List.of()),
-              Optional.empty(),
-              Optional.empty(),
-              config,
-              Optional.empty());
+      case SdistFetchRequest.LocalFile(Path path, ProjectConfig config, Kind kind) -> {
+        SdistFile file = importLocalFile(path, List.of());
+        yield readPackage(kind, file, Optional.empty(), Optional.empty(), config, Optional.empty());
+      }
       case SdistFetchRequest.FromRequirement(
               RequirementLine line,
               ProjectConfig config,
@@ -112,7 +106,7 @@ public record SourceFetcher(
 
   public SourcePackage readArchive(
       Kind kind, SdistFile file, Release release, PackageBuildConfig config) {
-    return createPackage(kind, release, file, unpacker().loadMetadata(file, config, ""), config);
+    return SourcePackage.of(kind, release, file, unpacker().loadMetadata(file, config, ""), config);
   }
 
   /// Creates a source package from the files of a local checkout. The project may be in a
@@ -125,7 +119,7 @@ public record SourceFetcher(
         folder.normalize().toString().isEmpty()
             ? "the project"
             : "the project in " + folder.normalize();
-    return createPackage(
+    return SourcePackage.of(
         Kind.FOLDER,
         SourcePackage.PLACEHOLDER_RELEASE,
         new SdistFile(displayName, tree, Optional.empty(), Optional.empty()),
@@ -280,30 +274,30 @@ public record SourceFetcher(
 
   private SdistFile fetchFromIndex(
       ProjectName name, VersionSpecifierSet versions, List<Hash> hashes) {
-    SdistFinder finder = new SdistFinder(index);
     Optional<Version> pinnedVersion = versions.pinnedVersion();
-    return pinnedVersion
-        .flatMap(version ->
-            hashes.stream()
-                .flatMap(hash -> findCachedSdist(hash.hex()).stream())
-                .filter(entry -> entry.release().equals(new Release(name, version).toString()))
-                .map(CachedSdist::file)
-                .filter(file -> store.has(file.digest()))
-                .findFirst())
-        .orElseGet(() -> {
-          List<SdistCandidate> candidates =
-              pinnedVersion.isPresent()
-                  ? finder.findPinned(name, pinnedVersion.get(), hashes)
-                  : List.of(
-                      finder.selectBest(
-                          name, versions, prereleases.apply(name), pythonVersion, hashes));
-          SdistFinder.FetchedSdist download = finder.fetch(candidates, hashes, store);
-          SdistCandidate sdist = download.sdist();
-          SdistFile file =
-              SdistFile.of(sdist.normalizedFileName(), download.digest(), sdist.file());
-          cacheSdist(new Release(name, sdist.version()), file);
-          return file;
-        });
+    if (pinnedVersion.isPresent()) {
+      String release = new Release(name, pinnedVersion.get()).toString();
+      for (Hash hash : hashes) {
+        Optional<CachedSdist> cached =
+            findCachedSdist(hash.hex())
+                .filter(
+                    entry -> entry.release().equals(release) && store.has(entry.file().digest()));
+        if (cached.isPresent()) {
+          return cached.get().file();
+        }
+      }
+    }
+    SdistFinder finder = new SdistFinder(index);
+    List<SdistCandidate> candidates =
+        pinnedVersion.isPresent()
+            ? finder.findPinned(name, pinnedVersion.get(), hashes)
+            : List.of(
+                finder.selectBest(name, versions, prereleases.apply(name), pythonVersion, hashes));
+    SdistFinder.FetchedSdist download = finder.fetch(candidates, hashes, store);
+    SdistCandidate sdist = download.sdist();
+    SdistFile file = SdistFile.of(sdist.normalizedFileName(), download.digest(), sdist.file());
+    cacheSdist(new Release(name, sdist.version()), file);
+    return file;
   }
 
   private SdistFile importLocalFile(Path path, List<Hash> hashes) {
@@ -328,12 +322,9 @@ public record SourceFetcher(
         && line.isPresent()
         && line.get().target() instanceof RequirementTarget.Archive archive) {
       // The top directory's PKG-INFO says nothing about a project in a subdirectory.
+      Optional<Release> pkgInfo = metadata.release().filter(_ -> archive.subdirectory().isEmpty());
       Optional<Release> release =
-          new ArchiveReleaseIdentifier(
-                  file,
-                  requestedName,
-                  metadata.release().filter(_ -> archive.subdirectory().isEmpty()))
-              .identify(name.get(), archive);
+          new ArchiveReleaseIdentifier(file, requestedName, pkgInfo).identify(name.get(), archive);
       return configurePackage(
           release.isPresent() ? kind : Kind.UNVERSIONED_ARCHIVE,
           release.orElse(new Release(name.get(), SourcePackage.PLACEHOLDER_RELEASE.version())),
@@ -382,36 +373,13 @@ public record SourceFetcher(
         packageConfig.changesSource()
             ? unpacker().loadMetadata(file, packageConfig, config.file())
             : metadata;
-    return createPackage(kind, release, file, patchedMetadata, packageConfig);
+    return SourcePackage.of(kind, release, file, patchedMetadata, packageConfig);
   }
 
   private static Optional<String> archiveName(RequirementLine line) {
     return line.target() instanceof RequirementTarget.Url url
         ? Optional.of(safeFileName(url.uri()))
         : line.target().fileName();
-  }
-
-  private static SourcePackage createPackage(
-      Kind kind,
-      Release release,
-      SdistFile file,
-      SdistMetadata metadata,
-      PackageBuildConfig packageConfig) {
-    return new SourcePackage(
-        release.name(),
-        release.version(),
-        file,
-        metadata.tree(),
-        metadata.requiresPython(),
-        metadata.buildSystem(),
-        metadata.cargo(),
-        metadata.patches(),
-        metadata.cythonFiles(),
-        packageConfig,
-        /* lockedUploadTime= */ Optional.empty(),
-        kind,
-        PackagePins.NONE,
-        InstallerBuildSettings.NONE);
   }
 
   private static AsamanException unbuildableError(RequirementTarget.Unbuildable target) {

@@ -75,6 +75,30 @@ public record SourcePackage(
   /// Stands in for a project folder's name and version until the build backend reports them.
   public static final Release PLACEHOLDER_RELEASE = Release.parse("project==0");
 
+  /// Creates a package that has no pins and no installer settings yet.
+  static SourcePackage of(
+      Kind kind,
+      Release release,
+      SdistFile file,
+      SdistMetadata metadata,
+      PackageBuildConfig config) {
+    return new SourcePackage(
+        release.name(),
+        release.version(),
+        file,
+        metadata.tree(),
+        metadata.requiresPython(),
+        metadata.buildSystem(),
+        metadata.cargo(),
+        metadata.patches(),
+        metadata.cythonFiles(),
+        config,
+        /* lockedUploadTime= */ Optional.empty(),
+        kind,
+        PackagePins.NONE,
+        InstallerBuildSettings.NONE);
+  }
+
   /// Returns a copy with the sdist's upload time, as listed in the application's lock file (such as
   /// `uv.lock`).
   SourcePackage withUploadTimeFrom(List<LockedFile> files) {
@@ -130,21 +154,8 @@ public record SourcePackage(
 
   /// Returns a copy of this package that uses the source tree and build system in `metadata`.
   SourcePackage with(SdistMetadata metadata) {
-    return new SourcePackage(
-        name,
-        version,
-        sdist,
-        metadata.tree(),
-        metadata.requiresPython(),
-        metadata.buildSystem(),
-        metadata.cargo(),
-        metadata.patches(),
-        metadata.cythonFiles(),
-        config,
-        lockedUploadTime,
-        kind,
-        pins,
-        installer);
+    return of(kind, release(), sdist, metadata, config)
+        .copyWith(release(), config, lockedUploadTime, pins, installer);
   }
 
   /// Returns true if a patch changed a Cython source, so that the build must first regenerate the C

@@ -41,9 +41,9 @@ final class CommitDiffFinder {
   ///
   /// @throws PatchException if a commit has no diff, or if it is unclear where a commit message
   ///   ends
-  static List<PatchSection> find(List<String> lines) {
+  static List<PatchSection> find(PatchSection patch) {
     List<PatchSection> diffs = new ArrayList<>();
-    for (Commit commit : split(PatchSection.of(lines))) {
+    for (Commit commit : split(patch)) {
       PatchSection text = commit.text();
       requireNoTransferEncoding(text);
       if (commit.format() == Format.PLAIN) {

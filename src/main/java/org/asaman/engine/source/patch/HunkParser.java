@@ -17,16 +17,12 @@ final class HunkParser {
   private static final int MAX_REMOVED_BLANK_LINES = 3;
 
   private final PatchSection text;
-  private final boolean gotFinalNewline;
   private final boolean isStrict;
   private int position;
 
   /// @param text starts at the first hunk
-  /// @param gotFinalNewline true if the patch's last line had no newline until [PatchDecoder] added
-  ///   one, so that line may be incomplete
-  HunkParser(PatchSection text, boolean gotFinalNewline, Strictness strictness) {
+  HunkParser(PatchSection text, Strictness strictness) {
     this.text = text;
-    this.gotFinalNewline = gotFinalNewline;
     this.isStrict = strictness == Strictness.STRICT;
     this.position = text.start();
   }
@@ -101,7 +97,7 @@ final class HunkParser {
         newLines,
         markers.toString(),
         header.group(5).strip(),
-        isPadded || (gotFinalNewline && position == text.lines().size()));
+        isPadded || (text.gotFinalNewline() && position == text.lines().size()));
   }
 
   /// Returns true at the end of the diff, or at the next file's header. A `---` and `+++` pair is

@@ -31,14 +31,10 @@ final class PatchDecoder {
 
   private PatchDecoder() {}
 
-  /// The lines of a patch, with their line ends and with one character for each byte.
+  /// Returns the lines of a patch, with their line ends and with one character for each byte.
   ///
-  /// @param gotFinalNewline true if the decoder added the final newline, so the last line may be
-  ///   truncated
-  record Text(List<String> lines, boolean gotFinalNewline) {}
-
   /// @throws PatchException if the file is not plain text, or was damaged when it was saved
-  static Text decode(byte[] patch) {
+  static PatchSection decode(byte[] patch) {
     // A patch may edit files in any encoding, so its bytes stay as they are unless a byte order
     // mark names UTF-16 or UTF-32.
     String text =
@@ -66,7 +62,7 @@ final class PatchDecoder {
     for (int index = 0; index < lines.size(); index++) {
       requireUndamaged(lines, index);
     }
-    return new Text(lines, lacksFinalNewline);
+    return PatchSection.of(lines, lacksFinalNewline);
   }
 
   private static byte[] toUtf8(byte[] patch, Charset charset) {

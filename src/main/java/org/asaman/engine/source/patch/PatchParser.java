@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -41,7 +40,6 @@ final class PatchParser {
           "is binary, and the patch lacks its data (`git diff --binary` adds it)");
 
   private final PatchSection text;
-  private final boolean gotFinalNewline;
   private final FileHeaderReader headerReader;
   private final Strictness strictness;
   private final BitSet readLines = new BitSet();
@@ -49,12 +47,8 @@ final class PatchParser {
   private boolean isNewTreeDated1970;
   private int position;
 
-  /// @param gotFinalNewline true if [PatchDecoder] added the final newline, so the last line may be
-  ///   truncated
-  PatchParser(
-      PatchSection text, boolean gotFinalNewline, SourceTree source, Strictness strictness) {
+  PatchParser(PatchSection text, SourceTree source, Strictness strictness) {
     this.text = text;
-    this.gotFinalNewline = gotFinalNewline;
     this.headerReader = new FileHeaderReader(source);
     this.strictness = strictness;
     this.position = text.start();
@@ -164,7 +158,7 @@ final class PatchParser {
     }
     String newName = fields.getOrDefault("rename to", fields.getOrDefault("copy to", ""));
     boolean isNameCutOff =
-        gotFinalNewline
+        text.gotFinalNewline()
             && position == text.lines().size()
             && !names.endsWith(newName.replaceFirst("^\"", ""));
     return !isNameCutOff
@@ -182,7 +176,7 @@ final class PatchParser {
   /// @param fields git's header lines for this file, such as `new mode`
   private FileChange parseTextChange(Map<String, String> fields) {
     int start = position;
-    HunkParser hunkParser = new HunkParser(text.from(start + 2), gotFinalNewline, strictness);
+    HunkParser hunkParser = new HunkParser(text.from(start + 2), strictness);
     List<Hunk> hunks = hunkParser.parse();
     position++;
     FileHeaderReader.Paths paths =
@@ -224,19 +218,14 @@ final class PatchParser {
     if (oldPath.isEmpty() && newPath.isEmpty()) {
       throw new IllegalArgumentException("neither the old nor the new file exists");
     }
-    // The mode of a file ends its `index` line, unless another line gives it.
-    Predicate<String> hasMode =
-        mode ->
-            fields.entrySet().stream()
-                .anyMatch(field ->
-                    field.getKey().matches(".*mode|index")
-                        && (" " + field.getValue()).endsWith(" " + mode));
-    FileChange.Content supportedContent =
-        hasMode.test("120000")
-            ? new FileChange.Unsupported("is a symbolic link, which a patch cannot change")
-            : hasMode.test("160000")
-                ? new FileChange.Unsupported("is a git submodule, whose code is not in the patch")
-                : content;
+    FileChange.Content supportedContent = content;
+    if (hasMode(fields, "120000")) {
+      supportedContent =
+          new FileChange.Unsupported("is a symbolic link, which a patch cannot change");
+    } else if (hasMode(fields, "160000")) {
+      supportedContent =
+          new FileChange.Unsupported("is a git submodule, whose code is not in the patch");
+    }
     return new FileChange(
         oldPath,
         newPath,
@@ -244,6 +233,13 @@ final class PatchParser {
         Optional.ofNullable(fields.getOrDefault("new mode", fields.get("new file mode")))
             .map("100755"::equals),
         supportedContent);
+  }
+
+  /// The mode of a file ends its `index` line, unless another line gives it.
+  private static boolean hasMode(Map<String, String> fields, String mode) {
+    return fields.entrySet().stream()
+        .filter(field -> field.getKey().matches(".*mode|index"))
+        .anyMatch(field -> (" " + field.getValue()).endsWith(" " + mode));
   }
 
   private FileChange.Content parseBinaryContent(String indexField) {

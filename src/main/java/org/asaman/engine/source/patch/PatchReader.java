@@ -26,15 +26,14 @@ record PatchReader(SourceTree source, DiskCacheStore store) {
     // patches with the same hash must give the same result.
     byte[] pinnedBytes = PackageBuildConfig.Patch.withoutConvertedLineEnds(patch);
     boolean isStrict = strictness == Strictness.STRICT;
-    PatchDecoder.Text text =
+    PatchSection text =
         isStrict
             ? PatchDecoder.decode(pinnedBytes)
-            : new PatchDecoder.Text(Hunk.splitLines(pinnedBytes), /* gotFinalNewline= */ false);
+            : PatchSection.of(Hunk.splitLines(pinnedBytes), /* gotFinalNewline= */ false);
     List<FileChange> changes = new ArrayList<>();
     List<String> doubts = new ArrayList<>();
-    for (PatchSection diff :
-        isStrict ? CommitDiffFinder.find(text.lines()) : List.of(PatchSection.of(text.lines()))) {
-      PatchParser parser = new PatchParser(diff, text.gotFinalNewline(), source, strictness);
+    for (PatchSection diff : isStrict ? CommitDiffFinder.find(text) : List.of(text)) {
+      PatchParser parser = new PatchParser(diff, source, strictness);
       changes.addAll(parser.parse());
       if (isStrict) {
         for (String path : new UnreadLineCheck(diff, parser.readLines()).run()) {

@@ -8,17 +8,19 @@ import java.util.stream.IntStream;
 ///
 /// @param lines all lines of the patch, so that indexes correspond to line numbers in the file
 /// @param end the index after the last line
-record PatchSection(List<String> lines, int start, int end) {
-  static PatchSection of(List<String> lines) {
-    return new PatchSection(lines, 0, lines.size());
+/// @param gotFinalNewline true if the patch's last line had no newline until [PatchDecoder] added
+///   one, so that line may be truncated
+record PatchSection(List<String> lines, int start, int end, boolean gotFinalNewline) {
+  static PatchSection of(List<String> lines, boolean gotFinalNewline) {
+    return new PatchSection(lines, 0, lines.size(), gotFinalNewline);
   }
 
   PatchSection from(int index) {
-    return new PatchSection(lines, index, end);
+    return new PatchSection(lines, index, end, gotFinalNewline);
   }
 
   PatchSection until(int index) {
-    return new PatchSection(lines, start, index);
+    return new PatchSection(lines, start, index, gotFinalNewline);
   }
 
   /// Returns a line with its line end, or an empty string if `index` is outside the section.

@@ -138,13 +138,11 @@ public record PyprojectBuildSystem(
   /// the build environment.
   private static PyprojectBuildSystem parseWrappedBackend(
       List<String> requires, TomlTableReader toml) {
-    TomlTableReader settings =
-        toml.optionalTable("tool")
-            .flatMap(tool -> tool.optionalTable("asaman"))
-            .filter(table -> table.has("backend"))
-            .orElseThrow(() ->
-                toml.error(
-                    "tool", "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls"));
+    TomlTableReader settings = toml.tableAt("tool.asaman");
+    if (!settings.has("backend")) {
+      throw toml.error(
+          "tool", "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls");
+    }
     String backend = parseBackend(settings, "backend");
     if (backend.equals(ASAMAN_BACKEND)) {
       throw settings.error("backend", "backend is not the name of another backend");

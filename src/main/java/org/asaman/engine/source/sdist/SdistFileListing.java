@@ -30,7 +30,7 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
   /// Lists the files in an sdist. `content` is the sdist's digest in the cache.
   public static SdistFileListing read(String fileName, Digest content, DiskCacheStore store) {
     MemberCollector members = new MemberCollector();
-    SdistReader.visitMembers(members, fileName, fileName, content, store);
+    SdistReader.visitMembers(members, fileName, content, store);
     return new SdistFileListing(members.files, members.symlinks);
   }
 

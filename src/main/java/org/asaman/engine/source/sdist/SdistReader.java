@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -58,22 +57,18 @@ public final class SdistReader implements ArchiveMemberSink {
   public static SourceTree read(
       String fileName, String displayName, Digest content, DiskCacheStore store) {
     SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
-    visitMembers(reader, fileName, displayName, content, store);
+    visitMembers(reader, fileName, displayName, content, store, isHostCaseSensitive());
     return reader.buildTree();
   }
 
   public static Contents readWithTimes(String fileName, Digest content, DiskCacheStore store) {
-    return read(fileName, fileName, content, store, (_, _, file) -> store.put(file));
+    return readWithTimes(fileName, content, store, (_, _, file) -> store.put(file));
   }
 
-  static Contents read(
-      String fileName,
-      String displayName,
-      Digest content,
-      DiskCacheStore store,
-      ContentWriter contentWriter) {
-    SdistReader reader = new SdistReader(contentWriter, displayName);
-    visitMembers(reader, fileName, displayName, content, store);
+  static Contents readWithTimes(
+      String fileName, Digest content, DiskCacheStore store, ContentWriter contentWriter) {
+    SdistReader reader = new SdistReader(contentWriter, fileName);
+    visitMembers(reader, fileName, content, store);
     return new Contents(reader.buildTree(), reader.buildFileTimes());
   }
 
@@ -81,14 +76,7 @@ public final class SdistReader implements ArchiveMemberSink {
   /// as `README` and `readme`, even on a case-insensitive file system.
   public static SourceTree readCrate(String displayName, Digest content, DiskCacheStore store) {
     SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
-    withArchiveFile(
-        "crate.tar.gz",
-        displayName,
-        content,
-        store,
-        file ->
-            SourceArchiveReader.readCaseSensitive(
-                file.toString(), file, ArchiveLimits.DEFAULT, reader));
+    visitMembers(reader, "crate.tar.gz", displayName, content, store, /* isCaseSensitive= */ true);
     return reader.buildTree();
   }
 
@@ -111,36 +99,26 @@ public final class SdistReader implements ArchiveMemberSink {
 
   /// Passes each member of a cached archive to `sink`.
   public static void visitMembers(
+      ArchiveMemberSink sink, String fileName, Digest content, DiskCacheStore store) {
+    visitMembers(sink, fileName, fileName, content, store, isHostCaseSensitive());
+  }
+
+  private static void visitMembers(
       ArchiveMemberSink sink,
       String fileName,
       String displayName,
       Digest content,
-      DiskCacheStore store) {
-    withArchiveFile(
-        fileName,
-        displayName,
-        content,
-        store,
-        file -> {
-          if (OperatingSystem.current() == OperatingSystem.LINUX) {
-            SourceArchiveReader.readCaseSensitive(
-                file.toString(), file, ArchiveLimits.DEFAULT, sink);
-          } else {
-            SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);
-          }
-        });
-  }
-
-  private static void withArchiveFile(
-      String fileName,
-      String displayName,
-      Digest content,
       DiskCacheStore store,
-      Consumer<Path> action) {
+      boolean isCaseSensitive) {
     try (ScratchFolder folder = store.createScratchFolder("sdist")) {
       Path archive = folder.resolve(ArchiveFileExtensions.genericSdistName(fileName));
       store.materialize(content, archive);
-      action.accept(archive);
+      if (isCaseSensitive) {
+        SourceArchiveReader.readCaseSensitive(
+            archive.toString(), archive, ArchiveLimits.DEFAULT, sink);
+      } else {
+        SourceArchiveReader.read(archive, ArchiveLimits.DEFAULT, sink);
+      }
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(String _, String member, String message, _)
           ? new AsamanException(new Problem.BadArchive(displayName, member, message), e)
@@ -148,6 +126,10 @@ public final class SdistReader implements ArchiveMemberSink {
     } catch (IOException e) {
       throw AsamanException.unreadable(displayName, e);
     }
+  }
+
+  private static boolean isHostCaseSensitive() {
+    return OperatingSystem.current() == OperatingSystem.LINUX;
   }
 
   private AsamanException invalidArchive(String member, String message) {
@@ -161,10 +143,9 @@ public final class SdistReader implements ArchiveMemberSink {
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    entries.put(
-        requireRelativePath(path),
-        new Entry.File(
-            contentWriter.write(requireRelativePath(path), executable, content), executable));
+    String relativePath = requireRelativePath(path);
+    Digest digest = contentWriter.write(relativePath, executable, content);
+    entries.put(relativePath, new Entry.File(digest, executable));
   }
 
   @Override

@@ -24,7 +24,7 @@ public record SourceTextFileReader(
   private static final int MAX_FILE_BYTES = 1 << 20;
 
   public void readArchive(String fileName, Digest content, DiskCacheStore store) {
-    SdistReader.visitMembers(this, fileName, fileName, content, store);
+    SdistReader.visitMembers(this, fileName, content, store);
   }
 
   public void readFile(String path, Supplier<Path> file) {
@@ -48,10 +48,4 @@ public record SourceTextFileReader(
   private void read(String path, InputStream content) throws IOException {
     consumer.accept(path, new String(content.readNBytes(MAX_FILE_BYTES), UTF_8));
   }
-
-  @Override
-  public void symlink(String path, String target) {}
-
-  @Override
-  public void hardLink(String path, String target) {}
 }

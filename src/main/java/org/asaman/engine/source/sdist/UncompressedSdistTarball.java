@@ -48,7 +48,7 @@ public record UncompressedSdistTarball(SourceTree files, SourceFileTimes times, 
           store.write(out -> {
             Packer packer =
                 new Packer(new SandboxTarWriter(new BufferedOutputStream(out, 1 << 16)), store);
-            contentsHolder.add(SdistReader.read(fileName, fileName, sdist, store, packer));
+            contentsHolder.add(SdistReader.readWithTimes(fileName, sdist, store, packer));
             packer.finish(contentsHolder.getFirst().tree());
           });
       SdistReader.Contents contents = contentsHolder.getFirst();

@@ -1,15 +1,10 @@
 package org.asaman.engine.toolchain.hermetic;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistReader;
-import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.engine.source.sdist.SourceTextFileReader;
 
 /// Estimates the CPU time needed to compile an sdist, without running any of the package's code.
 public final class CompileTimeEstimator {
@@ -36,8 +31,6 @@ public final class CompileTimeEstimator {
               + CompiledPythonFiles.SCRIPT_SETTING_PATTERN.pattern());
 
   private static final Pattern PURE_BACKEND_PATTERN = Pattern.compile("(flit_core|uv_build)\\b.*");
-
-  private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
   private final SourcePackage source;
   private final DiskCacheStore store;
@@ -93,24 +86,8 @@ public final class CompileTimeEstimator {
   private String readFromArchive(String projectPath) {
     String wantedPath = source.resolveProjectPath(projectPath);
     StringBuilder text = new StringBuilder();
-    ArchiveMemberSink sink =
-        new ArchiveMemberSink() {
-          @Override
-          public void file(String member, boolean executable, InputStream content)
-              throws IOException {
-            if (text.isEmpty() && member.substring(member.indexOf('/') + 1).equals(wantedPath)) {
-              text.append(new String(content.readNBytes(MAX_SCRIPT_BYTES), UTF_8));
-            }
-          }
-
-          @Override
-          public void symlink(String path, String target) {}
-
-          @Override
-          public void hardLink(String path, String target) {}
-        };
-    SourcePackage.SdistFile sdist = source.sdist();
-    SdistReader.visitMembers(sink, sdist.fileName(), sdist.fileName(), sdist.digest(), store);
+    new SourceTextFileReader(wantedPath::equals, (_, content) -> text.append(content))
+        .readArchive(source.sdist().fileName(), source.sdist().digest(), store);
     return text.toString();
   }
 

@@ -58,8 +58,7 @@ record SdistCodeSize(long statements, boolean hasConfigureScript, boolean hasArc
         SdistCodeSize.class,
         () -> {
           Counter counter = new Counter(pythonFiles.get().matcher());
-          SdistReader.visitMembers(
-              counter, sdist.fileName(), sdist.fileName(), sdist.digest(), store);
+          SdistReader.visitMembers(counter, sdist.fileName(), sdist.digest(), store);
           return counter.result();
         });
   }
@@ -134,11 +133,5 @@ record SdistCodeSize(long statements, boolean hasConfigureScript, boolean hasArc
               generatedStatements / GENERATED_STATEMENTS_PER_STATEMENT);
       return new SdistCodeSize(statements + cythonStatements, hasConfigureScript, hasArchive);
     }
-
-    @Override
-    public void symlink(String path, String target) {}
-
-    @Override
-    public void hardLink(String path, String target) {}
   }
 }
