@@ -19,6 +19,8 @@ import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Looks up files by hash in the folders of unpacked conda packages. The files can then be used in
 /// place, without copying them into the content-addressed cache.
@@ -26,6 +28,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// Each file's hash is verified the first time that a run uses the file.
 final class CondaFileLocator {
   private final DiskCacheStore store;
+  private final MerkleTreeStore treeStore;
   private final FileDigestCache digestCache;
   private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
   private final Set<Path> corruptFolders = ConcurrentHashMap.newKeySet();
@@ -34,6 +37,7 @@ final class CondaFileLocator {
 
   CondaFileLocator(DiskCacheStore store) {
     this.store = store;
+    this.treeStore = new MerkleTreeStore(store);
     this.digestCache = new FileDigestCache(store, "conda packages");
   }
 
@@ -54,11 +58,10 @@ final class CondaFileLocator {
   /// @param tree the digest of the package's directory listing
   /// @param verified true if this run has already checked the files' hashes
   void addPackage(Digest tree, Path folder, boolean verified) {
-    new MerkleTreeStore(store)
-        .forEachFile(
-            tree,
-            (path, file) ->
-                locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
+    treeStore.forEachFile(
+        tree,
+        (path, file) ->
+            locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
   }
 
   /// Writes a toolchain's file tree or root file system to the cache folder
@@ -68,14 +71,13 @@ final class CondaFileLocator {
     try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path folder = scratch.resolve("tree");
       Map<Path, Digest> digestsByPath = new HashMap<>();
-      new MerkleTreeStore(store)
-          .materialize(
-              tree,
-              folder,
-              (content, target, executable) -> {
-                materialize(content, target, executable);
-                digestsByPath.put(target, content);
-              });
+      treeStore.materialize(
+          tree,
+          folder,
+          (content, target, executable) -> {
+            materialize(content, target, executable);
+            digestsByPath.put(target, content);
+          });
       return directoryCache(cacheSubfolder).put(folder, tree.hash(), digestsByPath);
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -105,16 +107,21 @@ final class CondaFileLocator {
         ExceptionTranslator.read(file, () -> Files.readAllBytes(file)), StandardCharsets.UTF_8);
   }
 
+  /// Parses the `info/index.json` of a package. Returns a missing node if `tree` has no such file.
+  JsonNode readIndex(Digest tree) {
+    return JsonMapper.shared()
+        .readTree(treeStore.findFile(tree, "info/index.json").map(this::readText).orElse(""));
+  }
+
   /// Copies every file of `tree` into the content-addressed cache, as remote execution requires.
   void storeBlobs(Digest tree) {
-    new MerkleTreeStore(store)
-        .forEachFile(
-            tree,
-            (_, file) -> {
-              if (!store.has(file.content())) {
-                Digest _ = store.putFile(locate(file.content()));
-              }
-            });
+    treeStore.forEachFile(
+        tree,
+        (_, file) -> {
+          if (!store.has(file.content())) {
+            Digest _ = store.putFile(locate(file.content()));
+          }
+        });
   }
 
   /// Returns the path of the cached file with this digest. If the file is corrupt, removes the

@@ -11,10 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.event.ToolKind;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -24,7 +25,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
 
 /// Downloads and unpacks uncached conda packages concurrently, each at most once.
 final class CondaPackageDownloader {
@@ -129,22 +130,17 @@ final class CondaPackageDownloader {
   /// Throws if a package's metadata names another package or version than its pin. Online, the
   /// channel ties the two together. Only the packages of a root keep their metadata.
   private void requireOwnName(CondaPackage pkg, Digest tree) {
-    Optional<String> ownName;
+    String ownName;
     try {
+      JsonNode index = fileLocator.readIndex(tree);
       ownName =
-          new MerkleTreeStore(store)
-              .findFile(tree, "info/index.json")
-              .map(file -> JsonMapper.shared().readTree(fileLocator.readText(file)))
-              .map(index ->
-                  index.path("name").asString("")
-                      + "-"
-                      + index.path("version").asString("")
-                      + "-"
-                      + index.path("build").asString(""));
+          Stream.of("name", "version", "build")
+              .map(field -> index.path(field).asString(""))
+              .collect(Collectors.joining("-"));
     } catch (JacksonException _) {
-      ownName = Optional.empty();
+      ownName = "";
     }
-    if (!ownName.equals(Optional.of(pkg.name() + "-" + pkg.versionAndBuild()))) {
+    if (!ownName.equals(pkg.name() + "-" + pkg.versionAndBuild())) {
       throw AsamanException.badFile(
           pkg.fileName(),
           Message.of("the locked file is not this package of conda-forge")
@@ -158,13 +154,13 @@ final class CondaPackageDownloader {
   private static void forEachConcurrently(
       List<CondaPackage> packages, Function<CondaPackage, ?> task) {
     AtomicBoolean failed = new AtomicBoolean();
+    List<CondaPackage> largestFirst =
+        packages.stream().sorted(Comparator.comparingLong(pkg -> -pkg.content().size())).toList();
     try {
       var _ =
           ParallelTasks.map(
               MAX_CONCURRENCY,
-              packages.stream()
-                  .sorted(Comparator.comparingLong(pkg -> -pkg.content().size()))
-                  .toList(),
+              largestFirst,
               pkg -> {
                 try {
                   return failed.get() ? pkg : task.apply(pkg);
@@ -182,13 +178,10 @@ final class CondaPackageDownloader {
     List<CondaPackage> missingPackages = packages.stream().filter(this::needsDownload).toList();
     if (!missingPackages.isEmpty() && offlineSource.isEmpty()) {
       long bytes = missingPackages.stream().mapToLong(pkg -> pkg.content().size()).sum();
+      String size = ProblemFormatter.formatMegabytes(bytes);
       ProgressEvent note =
           new ProgressEvent.Note(
-              "downloading "
-                  + describe(spec, missingPackages)
-                  + " ("
-                  + ProblemFormatter.formatMegabytes(bytes)
-                  + ")");
+              "downloading " + describe(spec, missingPackages) + " (" + size + ")");
       listener.onEvent(
           bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.VerboseMessage(note) : note);
     }

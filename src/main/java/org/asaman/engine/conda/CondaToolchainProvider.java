@@ -18,9 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -133,11 +131,11 @@ public final class CondaToolchainProvider {
   /// Appends solver arguments that exclude packages published after the user's `exclude-newer`
   /// date, if one is set. The given pinned packages stay allowed.
   private List<String> withCutoff(List<String> arguments, List<CondaPackage> pinnedPackages) {
-    return Stream.concat(
-            arguments.stream(),
-            cutoff.get().stream()
-                .flatMap(cutoffDate -> cutoffArguments(cutoffDate, pinnedPackages)))
-        .toList();
+    List<String> allArguments = new ArrayList<>(arguments);
+    cutoff
+        .get()
+        .ifPresent(date -> cutoffArguments(date, pinnedPackages).forEach(allArguments::add));
+    return allArguments;
   }
 
   private static Stream<String> cutoffArguments(
@@ -177,35 +175,31 @@ public final class CondaToolchainProvider {
       PinnedToolchain sharedToolchain,
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
-    NativeOrCrossBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
+    ToolchainSpec spec = sharedToolchain.spec();
     List<String> outputLines = new ArrayList<>();
-    for (LinuxTargetPlatform platform : strategy.platforms()) {
+    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+      List<CondaPackage> pins = sharedToolchain.packagesFor(platform);
       Stream<String> exactRequirements =
-          sharedToolchain.packagesFor(platform).stream()
+          pins.stream()
               .filter(pkg -> pkg.name().matches("python|sysroot_.*"))
               .map(CondaPackage::exactRequirement);
-      List<String> arguments =
-          Stream.concat(
-                  Stream.concat(
-                          sharedRequirements(sharedToolchain.spec(), platform), exactRequirements)
-                      .map(CondaRequirement.Kind.SHARED::of),
-                  requirements.stream()
-                      .flatMap(requirement -> requirement.forPlatform(platform, strategy)))
-              .map(CondaRequirement::toString)
-              .collect(Collectors.toCollection(ArrayList::new));
-      if (sharedToolchain.spec().rules().avoidsIcu()) {
+      List<String> arguments = new ArrayList<>();
+      Stream.concat(sharedRequirements(spec, platform), exactRequirements)
+          .forEach(text -> arguments.add(CondaRequirement.Kind.SHARED.of(text).toString()));
+      forPlatform(requirements, platform, spec)
+          .forEach(requirement -> arguments.add(requirement.toString()));
+      if (spec.rules().avoidsIcu()) {
         arguments.add("avoid icu");
       }
       outputLines.addAll(
           query(
               RattlerCondaClient.Task.CHOOSE,
-              withPlatform(platform, withCutoff(arguments, sharedToolchain.packagesFor(platform))),
+              withPlatform(platform, withCutoff(arguments, pins)),
               today(),
               cachePolicy));
     }
     CondaSolverResult solution = CondaSolverResult.parse(outputLines);
-    PinnedToolchain _ =
-        parseOrThrow(() -> new PinnedToolchain(sharedToolchain.spec(), solution.packages()));
+    PinnedToolchain _ = parseOrThrow(() -> new PinnedToolchain(spec, solution.packages()));
     return solution;
   }
 
@@ -234,29 +228,23 @@ public final class CondaToolchainProvider {
       Collection<CondaRequirement> requirements,
       List<CondaPackage> packages,
       String commandPrefix) {
+    ToolchainSpec spec = toolchain.spec();
     List<String> outputLines = new ArrayList<>();
-    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
-      List<String> commands =
-          toolchain.packagesFor(platform).stream()
-              .filter(packages::contains)
-              .map(pin -> commandPrefix + pin.name())
-              .toList();
-      List<String> arguments =
-          Stream.of(
-                  commands.stream(),
-                  pinArguments(toolchain, platform),
-                  Stream.concat(
-                          sharedRequirements(toolchain.spec(), platform),
-                          compilerRequirements(toolchain.spec(), platform))
-                      .map("bound "::concat),
-                  constraintArguments(requirements, platform, toolchain.spec().buildStrategy()))
-              .flatMap(lines -> lines)
-              .toList();
-      if (!commands.isEmpty()) {
+    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+      List<CondaPackage> pins = toolchain.packagesFor(platform);
+      List<String> arguments = new ArrayList<>();
+      pins.stream()
+          .filter(packages::contains)
+          .forEach(pin -> arguments.add(commandPrefix + pin.name()));
+      if (!arguments.isEmpty()) {
+        pinArguments(toolchain, platform).forEach(arguments::add);
+        Stream.concat(sharedRequirements(spec, platform), compilerRequirements(spec, platform))
+            .forEach(requirement -> arguments.add("bound " + requirement));
+        constraintArguments(requirements, platform, spec).forEach(arguments::add);
         outputLines.addAll(
             query(
                 RattlerCondaClient.Task.UPGRADE,
-                withPlatform(platform, withCutoff(arguments, toolchain.packagesFor(platform))),
+                withPlatform(platform, withCutoff(arguments, pins)),
                 today(),
                 CachePolicy.REFRESH));
       }
@@ -352,13 +340,9 @@ public final class CondaToolchainProvider {
       CachePolicy cachePolicy) {
     List<CondaPackage> unneededPackages = new ArrayList<>(toolchain.packages());
     for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+      Stream<String> baseRequirements = sharedRequirements(toolchain.spec(), platform);
       Set<String> reachableNames =
-          findTransitiveClosure(
-              toolchain,
-              platform,
-              sharedRequirements(toolchain.spec(), platform).toList(),
-              requirements,
-              cachePolicy);
+          findTransitiveClosure(toolchain, platform, baseRequirements, requirements, cachePolicy);
       unneededPackages.removeIf(pkg -> pkg.runsOn(platform) && reachableNames.contains(pkg.name()));
     }
     return unneededPackages;
@@ -367,10 +351,10 @@ public final class CondaToolchainProvider {
   /// Returns the requirements that no package in the toolchain satisfies.
   public List<String> findUnsatisfied(
       PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
-    NativeOrCrossBuildStrategy strategy = toolchain.spec().buildStrategy();
+    ToolchainSpec spec = toolchain.spec();
     List<String> unsatisfiedRequirements = new ArrayList<>();
-    for (LinuxTargetPlatform platform : strategy.platforms()) {
-      List<String> constraints = constraintArguments(requirements, platform, strategy).toList();
+    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+      List<String> constraints = constraintArguments(requirements, platform, spec).toList();
       if (!constraints.isEmpty()) {
         List<String> arguments =
             Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
@@ -403,28 +387,24 @@ public final class CondaToolchainProvider {
     Digest key =
         Digest.ofLines(
             "conda violations 1", origin(), toolchain.toString(), requirements.toString());
-    return store
-        .findText(key)
-        .map(text -> text.lines().toList())
-        .orElseGet(() -> {
-          List<String> violations = new ArrayList<>();
-          NativeOrCrossBuildStrategy strategy = toolchain.spec().buildStrategy();
-          for (LinuxTargetPlatform platform : strategy.platforms()) {
-            NativeLibraryVersionCheck versionCheck =
-                new NativeLibraryVersionCheck(
-                    new MerkleTreeStore(store),
-                    fileLocator,
-                    toolchain.spec(),
-                    downloader.unpack(toolchain.spec(), toolchain.packagesFor(platform)),
-                    this::satisfies);
-            requirements.stream()
-                .flatMap(requirement -> requirement.forPlatform(platform, strategy))
-                .flatMap(versionCheck::findViolations)
-                .forEach(violations::add);
-          }
-          store.putValue(key, String.join("\n", violations));
-          return violations;
-        });
+    Optional<String> cachedText = store.findText(key);
+    if (cachedText.isPresent()) {
+      return cachedText.get().lines().toList();
+    }
+    ToolchainSpec spec = toolchain.spec();
+    List<String> violations = new ArrayList<>();
+    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+      SequencedMap<CondaPackage, Digest> trees =
+          downloader.unpack(spec, toolchain.packagesFor(platform));
+      NativeLibraryVersionCheck versionCheck =
+          new NativeLibraryVersionCheck(
+              new MerkleTreeStore(store), fileLocator, spec, trees, this::satisfies);
+      forPlatform(requirements, platform, spec)
+          .flatMap(versionCheck::findViolations)
+          .forEach(violations::add);
+    }
+    store.putValue(key, String.join("\n", violations));
+    return violations;
   }
 
   private boolean satisfies(CondaPackage pin, String requirement) {
@@ -438,13 +418,16 @@ public final class CondaToolchainProvider {
   }
 
   private static Stream<String> constraintArguments(
-      Collection<CondaRequirement> requirements,
-      LinuxTargetPlatform platform,
-      NativeOrCrossBuildStrategy strategy) {
-    return requirements.stream()
+      Collection<CondaRequirement> requirements, LinuxTargetPlatform platform, ToolchainSpec spec) {
+    return forPlatform(requirements, platform, spec)
         .filter(requirement -> requirement.kind() != CondaRequirement.Kind.GUESSED)
-        .flatMap(requirement -> requirement.forPlatform(platform, strategy))
         .map(requirement -> "bound " + requirement.requirement());
+  }
+
+  private static Stream<CondaRequirement> forPlatform(
+      Collection<CondaRequirement> requirements, LinuxTargetPlatform platform, ToolchainSpec spec) {
+    return requirements.stream()
+        .flatMap(requirement -> requirement.forPlatform(platform, spec.buildStrategy()));
   }
 
   /// Returns the names of the conda packages that a wheel may bundle: the given libraries and their
@@ -452,13 +435,13 @@ public final class CondaToolchainProvider {
   public Set<String> findLinkablePackages(
       PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
     return findTransitiveClosure(
-        toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
+        toolchain, toolchain.spec().platform(), Stream.empty(), libraries, CachePolicy.USE);
   }
 
   private Set<String> findTransitiveClosure(
       PinnedToolchain toolchain,
       LinuxTargetPlatform platform,
-      List<String> sharedRequirements,
+      Stream<String> sharedRequirements,
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
     List<String> names = toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList();
@@ -470,13 +453,10 @@ public final class CondaToolchainProvider {
       dependencies.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
     }
     Stream<String> ownRequirements =
-        requirements.stream()
-            .flatMap(
-                requirement -> requirement.forPlatform(platform, toolchain.spec().buildStrategy()))
+        forPlatform(requirements, platform, toolchain.spec())
             .flatMap(CondaRequirement::namesWithHeaders);
     return Graphs.findReachable(
-        Stream.concat(sharedRequirements.stream(), ownRequirements)
-            .map(PackageBuildConfig::libraryName),
+        Stream.concat(sharedRequirements, ownRequirements).map(PackageBuildConfig::libraryName),
         name ->
             dependencies.getOrDefault(name, List.of()).stream()
                 .map(PackageBuildConfig::libraryName));

@@ -23,7 +23,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Checks that a build really gets the library version that a constraint such as `libsqlite>=3.50`
 /// asks for.
@@ -174,11 +173,10 @@ final class NativeLibraryVersionCheck {
 
   private Stream<String> readDependencies(CondaPackage pin) {
     try {
-      return treeStore
-          .findFile(tree(pin), "info/index.json")
-          .map(file -> JsonMapper.shared().readTree(fileLocator.readText(file)).path("depends"))
-          .stream()
-          .flatMap(JsonNode::valueStream)
+      return fileLocator
+          .readIndex(tree(pin))
+          .path("depends")
+          .valueStream()
           .filter(JsonNode::isString)
           .map(JsonNode::asString);
     } catch (JacksonException _) {

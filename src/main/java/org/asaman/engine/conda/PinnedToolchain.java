@@ -27,14 +27,11 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
       throw new IllegalArgumentException(
           "the toolchain is larger than " + (MAX_TOTAL_BYTES >> 30) + " GiB");
     }
+    Stream<String> names = packages.stream().map(CondaPackage::qualifiedName);
+    Stream<CondaPackage> pythons = packages.stream().filter(pkg -> pkg.name().equals("python"));
     if (spec.isHermetic()
-        && (packages.stream().map(CondaPackage::qualifiedName).distinct().count() < packages.size()
-            || packages.stream()
-                    .filter(pkg -> pkg.name().equals("python"))
-                    .map(CondaPackage::version)
-                    .distinct()
-                    .count()
-                > 1)) {
+        && (names.distinct().count() < packages.size()
+            || pythons.map(CondaPackage::version).distinct().count() > 1)) {
       throw new IllegalArgumentException("the toolchain has two versions of one package");
     }
     for (CondaPackage pkg : packages) {
@@ -51,12 +48,9 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
                 LinuxTargetPlatform.BUILD_HOST.condaSubdir(), platform.condaSubdir());
         if (packages.stream()
             .noneMatch(pkg -> pkg.runsOn(platform) && pkg.matches(name, version))) {
+          String suffix = LinuxTargetPlatform.messageSuffix(List.of(platform));
           throw new IllegalArgumentException(
-              "the toolchain has no package for "
-                  + component
-                  + " "
-                  + version
-                  + LinuxTargetPlatform.messageSuffix(List.of(platform)));
+              "the toolchain has no package for " + component + " " + version + suffix);
         }
       }
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -98,7 +99,7 @@ final class GrpcRetrier {
       serverDown = e.getStatus().getCode() == Status.Code.UNAVAILABLE;
       throw toUserError(callDescription, e);
     }
-    policy.backOff(failures);
+    Thread.sleep(new Backoff(policy.initialDelay(), policy.maxDelay()).delay(failures - 1));
     reconnect.run();
   }
 

@@ -1,7 +1,6 @@
 package org.asaman.engine.execution.remote;
 
 import java.time.Duration;
-import org.asaman.engine.host.concurrent.Backoff;
 
 /// The timeouts and retry limits for calls to a remote server.
 ///
@@ -40,10 +39,5 @@ record RetryPolicy(
         maxDelay,
         callTimeout,
         idleTimeout);
-  }
-
-  /// Sleeps before the next attempt. `failures` is 1 after the first failure.
-  void backOff(int failures) throws InterruptedException {
-    Thread.sleep(new Backoff(initialDelay, maxDelay).delay(Math.max(0, failures - 1)));
   }
 }

@@ -144,25 +144,19 @@ record ContainerImage(
   private static JsonNode selectHostManifest(JsonNode manifests) throws IOException {
     String javaArchitecture = System.getProperty("os.arch");
     String architecture = OCI_ARCHITECTURES.getOrDefault(javaArchitecture, javaArchitecture);
-    List<JsonNode> matches =
-        manifests
-            .valueStream()
-            .filter(descriptor ->
-                descriptor.path("platform").isMissingNode()
-                    || (descriptor.at("/platform/os").asString("").equals("linux")
-                        && descriptor
-                            .at("/platform/architecture")
-                            .asString("")
-                            .equals(architecture)))
-            .toList();
+    List<JsonNode> matches = new ArrayList<>();
+    for (JsonNode descriptor : manifests) {
+      JsonNode platform = descriptor.path("platform");
+      if (platform.isMissingNode()
+          || (platform.path("os").asString("").equals("linux")
+              && platform.path("architecture").asString("").equals(architecture))) {
+        matches.add(descriptor);
+      }
+    }
     if (matches.size() != 1) {
-      String description = matches.isEmpty() ? "no image" : "several images";
       throw new IOException(
-          "the image index lists "
-              + description
-              + " for linux/"
-              + architecture
-              + ", but this machine needs exactly one");
+          "the image index lists %s for linux/%s, but this machine needs exactly one"
+              .formatted(matches.isEmpty() ? "no image" : "several images", architecture));
     }
     return matches.getFirst();
   }

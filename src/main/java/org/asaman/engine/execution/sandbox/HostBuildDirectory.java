@@ -244,6 +244,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     }
     return SandboxSpec.of(
         folder.toString(),
+        /* systemBinds= */ List.of(),
         variables,
         arguments.stream().map(this::rewritePaths).toList(),
         settings);

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -66,21 +65,17 @@ public record RootfsDirectory(Path folder, Digest digest) {
     SortedMap<String, String> variables = new TreeMap<>();
     Path file = resolve(ENVIRONMENT_FILE);
     if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-      try {
-        if (Files.size(file) > MAX_ENVIRONMENT_BYTES) {
-          throw AsamanException.badFile(
-              file,
-              "the image's environment variables exceed " + (MAX_ENVIRONMENT_BYTES >> 10) + " KiB",
-              Hint.of("remove some variables from the image that you pass with `--root`"));
-        }
-        Files.readString(file)
-            .lines()
-            .map(VARIABLE_PATTERN::matcher)
-            .filter(Matcher::matches)
-            .forEach(match -> variables.put(match.group(1), match.group(2)));
-      } catch (IOException e) {
-        throw AsamanException.unreadable(file, e);
+      if (ExceptionTranslator.read(file, () -> Files.size(file)) > MAX_ENVIRONMENT_BYTES) {
+        throw AsamanException.badFile(
+            file,
+            "the image's environment variables exceed " + (MAX_ENVIRONMENT_BYTES >> 10) + " KiB",
+            Hint.of("remove some variables from the image that you pass with `--root`"));
       }
+      ExceptionTranslator.read(file, () -> Files.readString(file))
+          .lines()
+          .map(VARIABLE_PATTERN::matcher)
+          .filter(Matcher::matches)
+          .forEach(match -> variables.put(match.group(1), match.group(2)));
     }
     return variables;
   }
@@ -88,7 +83,7 @@ public record RootfsDirectory(Path folder, Digest digest) {
   /// Resolves a path in the rootfs to a host path, following symlinks as in a chroot. The result
   /// need not exist, and never escapes `folder`.
   public Path resolve(String path) {
-    Deque<String> pendingSegments = splitPath(path);
+    Deque<String> pendingSegments = new ArrayDeque<>(splitPath(path));
     Path current = folder;
     int symlinkCount = 0;
     while (!pendingSegments.isEmpty()) {
@@ -107,10 +102,7 @@ public record RootfsDirectory(Path folder, Digest digest) {
         return folder.resolve(".too-many-links");
       }
       String target = readSymlink(next);
-      Deque<String> targetSegments = splitPath(target);
-      while (!targetSegments.isEmpty()) {
-        pendingSegments.push(targetSegments.removeLast());
-      }
+      splitPath(target).reversed().forEach(pendingSegments::push);
       current = target.startsWith("/") ? folder : current;
     }
     return current;
@@ -132,10 +124,9 @@ public record RootfsDirectory(Path folder, Digest digest) {
     return ExceptionTranslator.tryRead(() -> Files.readSymbolicLink(link).toString()).orElse("");
   }
 
-  private static Deque<String> splitPath(String path) {
-    return new ArrayDeque<>(
-        Arrays.stream(path.split("/"))
-            .filter(segment -> !segment.isEmpty() && !segment.equals("."))
-            .toList());
+  private static List<String> splitPath(String path) {
+    return Arrays.stream(path.split("/"))
+        .filter(segment -> !segment.isEmpty() && !segment.equals("."))
+        .toList();
   }
 }

@@ -227,13 +227,13 @@ public record RootfsProgramRunner(
       }
       SandboxSpec spec =
           SandboxSpec.of(
-                  "/tmp/work",
-                  new TreeMap<>(process.environment()),
-                  writablePaths.isEmpty()
-                      ? process.command()
-                      : wrapToRunOnCopies(process.command(), writablePaths),
-                  settings)
-              .withSystemBinds(binds);
+              "/tmp/work",
+              binds,
+              new TreeMap<>(process.environment()),
+              writablePaths.isEmpty()
+                  ? process.command()
+                  : wrapToRunOnCopies(process.command(), writablePaths),
+              settings);
       ChildProcess sandboxedProcess =
           launcher.createProcess(spec, scratch.path(), process.input(), process.timeout());
       Predicate<Process> exceedsLimits = launcher.limits()::areExceededBy;

@@ -240,9 +240,6 @@ final class SandboxOutputReader {
     }
 
     @Override
-    public void symlink(String path, String target) {}
-
-    @Override
     public void hardLink(String path, String existingPath) {
       OutputFile file = filesByPath.get(existingPath);
       if (path.indexOf('/') < 0 && file != null) {

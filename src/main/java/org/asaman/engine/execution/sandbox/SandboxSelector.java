@@ -154,6 +154,7 @@ record SandboxSelector(
       SandboxSpec spec =
           SandboxSpec.of(
               buildDirectory == null ? PROBE_DIRECTORY : buildDirectory.folder().toString(),
+              /* systemBinds= */ List.of(),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               List.of(
                   "sh",

@@ -31,26 +31,15 @@ record SandboxSpec(
   /// Mounts the host file or directory `source` read-only at `target` in the sandbox.
   record BindMount(Path source, String target) {}
 
-  /// Creates a spec without bind mounts and without an output directory.
+  /// Creates a spec without inputs and without an output directory.
   static SandboxSpec of(
       String workingDirectory,
+      List<BindMount> systemBinds,
       SortedMap<String, String> environment,
       List<String> arguments,
       SandboxExecutionSettings settings) {
     return new SandboxSpec(
-        workingDirectory, List.of(), List.of(), environment, arguments, "", settings, List.of());
-  }
-
-  SandboxSpec withSystemBinds(List<BindMount> systemBinds) {
-    return new SandboxSpec(
-        workingDirectory,
-        systemBinds,
-        inputBinds,
-        environment,
-        arguments,
-        outputDirectory,
-        settings,
-        fileServer);
+        workingDirectory, systemBinds, List.of(), environment, arguments, "", settings, List.of());
   }
 
   /// The sandbox directory for inputs that are tar archives. Before the command starts,

@@ -125,12 +125,10 @@ record SandboxSystemMounts(
   /// file, and none can be created once `/etc` is mounted read-only.
   private static void copyEtc(Path source, Path target) throws IOException {
     if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
-      try (Stream<Path> files = Files.walk(source)) {
-        for (Path file : files.skip(1).toList()) {
-          Path relativePath = source.relativize(file);
-          if (!OVERRIDABLE_ETC_FILES.contains(relativePath.getName(0).toString())) {
-            copy(file, target.resolve(relativePath));
-          }
+      for (Path file : DirectoryLister.walk(source).stream().skip(1).toList()) {
+        Path relativePath = source.relativize(file);
+        if (!OVERRIDABLE_ETC_FILES.contains(relativePath.getName(0).toString())) {
+          copy(file, target.resolve(relativePath));
         }
       }
     }

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Hashes shared libraries, and finds the deb, rpm, apk or conda package that installed each one.
@@ -61,7 +60,7 @@ public record SystemLibraryInspector(ProgramRunner programRunner) {
         ? Optional.empty()
         : pathAliases(path)
             .flatMap(alias ->
-                findCondaOwner(alias)
+                Optional.ofNullable(readCondaLibraryOwners().get(alias))
                     .or(() -> findDebOwner(alias))
                     .or(() -> findRpmOwner(alias))
                     .or(() -> findApkOwner(alias))
@@ -96,10 +95,6 @@ public record SystemLibraryInspector(ProgramRunner programRunner) {
         : file;
   }
 
-  private Optional<SystemPackage> findCondaOwner(String path) {
-    return Optional.ofNullable(readCondaLibraryOwners().get(path));
-  }
-
   /// Returns the file names of the libraries in a conda-forge package. Versioned subpackages count
   /// too: `libxml2` includes `libxml2-16`.
   public List<String> listCondaLibraries(String packageName) {
@@ -116,19 +111,14 @@ public record SystemLibraryInspector(ProgramRunner programRunner) {
   public SortedMap<String, SystemPackage> readCondaLibraryOwners() {
     Path listFile = toHostPath("/" + RootfsDirectory.LIBRARIES_FILE);
     SortedMap<String, SystemPackage> ownersByPath = new TreeMap<>();
-    try {
-      if (Files.isRegularFile(listFile) && Files.size(listFile) <= MAX_TEXT_BYTES) {
-        Files.readAllLines(listFile).stream()
-            .map(line -> line.split(" ", -1))
-            .filter(fields -> fields.length == 3)
-            .forEach(fields ->
-                ownersByPath.put(
-                    fields[0], new SystemPackage("conda", "conda-forge", fields[1], fields[2])));
-      }
-      return ownersByPath;
-    } catch (IOException e) {
-      throw AsamanException.unreadable(listFile, e);
-    }
+    ExceptionTranslator.read(listFile, () -> readText(listFile))
+        .lines()
+        .map(line -> line.split(" ", -1))
+        .filter(fields -> fields.length == 3)
+        .forEach(fields ->
+            ownersByPath.put(
+                fields[0], new SystemPackage("conda", "conda-forge", fields[1], fields[2])));
+    return ownersByPath;
   }
 
   private Optional<SystemPackage> findDebOwner(String path) {
@@ -168,16 +158,17 @@ public record SystemLibraryInspector(ProgramRunner programRunner) {
   }
 
   private String readDistributionId() {
-    try {
-      Path file = toHostPath("/etc/os-release");
-      if (!Files.isRegularFile(file) || Files.size(file) > MAX_TEXT_BYTES) {
-        return "";
-      }
-      Matcher matcher = OS_RELEASE_ID_PATTERN.matcher(Files.readString(file));
-      return matcher.find() ? matcher.group(1) : "";
-    } catch (IOException _) {
-      return "";
-    }
+    String text =
+        ExceptionTranslator.tryRead(() -> readText(toHostPath("/etc/os-release"))).orElse("");
+    Matcher matcher = OS_RELEASE_ID_PATTERN.matcher(text);
+    return matcher.find() ? matcher.group(1) : "";
+  }
+
+  /// Returns an empty string if the file is missing or too large.
+  private static String readText(Path file) throws IOException {
+    return Files.isRegularFile(file) && Files.size(file) <= MAX_TEXT_BYTES
+        ? Files.readString(file)
+        : "";
   }
 
   private Optional<String> runQuery(String... command) {

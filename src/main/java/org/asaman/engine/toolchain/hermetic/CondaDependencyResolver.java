@@ -167,22 +167,18 @@ public record CondaDependencyResolver(
       if (!(e.problem() instanceof Problem.NotFound notFound)) {
         throw e;
       }
+      ToolchainSpec spec = sharedToolchain.spec();
+      String description =
+          spec.buildStrategy().describeFailure("a compatible set of compilers and libraries");
+      Problem.NotFound unsolvable =
+          new Problem.NotFound(
+              source.subject() + ": " + description,
+              notFound.location(),
+              librariesSettingHints(source, requirements));
       throw new AsamanException(
-          new MatchingLibraryCheck(toolchainProvider, sharedToolchain.spec().platform())
+          new MatchingLibraryCheck(toolchainProvider, spec.platform())
               .findProblem(source.release(), source.config())
-              .orElseGet(() ->
-                  new Problem.NotFound(
-                      source.subject()
-                          + ": "
-                          + sharedToolchain
-                              .spec()
-                              .buildStrategy()
-                              .describeFailure("a compatible set of compilers and libraries"),
-                      notFound.location(),
-                      List.of(librariesSettingHints(source, requirements)),
-                      Optional.empty(),
-                      notFound.cause(),
-                      Optional.empty())),
+              .orElse(notFound.cause().map(unsolvable::withCause).orElse(unsolvable)),
           e);
     }
   }

@@ -2,6 +2,7 @@ package org.asaman.engine.toolchain.hermetic;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -157,11 +158,8 @@ record CondaRequirementCollector(
     }
     librariesByName.forEach((name, library) ->
         listener.verbose(
-            source.subject()
-                + ": using conda-forge's "
-                + name
-                + ", because "
-                + describeReason(library)));
+            "%s: using conda-forge's %s, because %s"
+                .formatted(source.subject(), name, describeReason(library))));
   }
 
   private String describeReason(CondaRequirement library) {
@@ -247,30 +245,29 @@ record CondaRequirementCollector(
   private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
     Set<String> configuredNames =
         librariesSetting().map(PackageBuildConfig::libraryName).collect(Collectors.toSet());
+    if (source.config().libraries().filter(List::isEmpty).isPresent()) {
+      return List.of();
+    }
     Set<String> variantNames =
         librariesSetting()
             .filter(entry -> entry.contains("=*="))
             .map(PackageBuildConfig::libraryName)
             .collect(Collectors.toSet());
-    return source.config().libraries().filter(List::isEmpty).isPresent()
-        ? List.of()
-        : requirements
-            .filter(requirement ->
-                requirement.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
-            .flatMap(requirement -> {
-              if (requirement.kind() == CondaRequirement.Kind.FOUND
-                  && requirement.names().anyMatch(variantNames::contains)) {
-                return Stream.of(CondaRequirement.Kind.BOUND.of(requirement.requirement()));
-              }
-              boolean isOverridden =
-                  requirement
-                      .names()
-                      .anyMatch(name ->
-                          configuredNames.contains(name)
-                              || configuredNames.contains(name.replaceFirst("-(devel|\\d+)$", "")));
-              return isOverridden ? Stream.empty() : Stream.of(requirement);
-            })
-            .distinct()
-            .toList();
+    Set<CondaRequirement> kept = new LinkedHashSet<>();
+    for (CondaRequirement requirement : requirements.toList()) {
+      List<String> names = requirement.names().toList();
+      if (!names.stream().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*"))) {
+        continue;
+      }
+      if (requirement.kind() == CondaRequirement.Kind.FOUND
+          && names.stream().anyMatch(variantNames::contains)) {
+        kept.add(CondaRequirement.Kind.BOUND.of(requirement.requirement()));
+      } else if (names.stream()
+          .flatMap(name -> Stream.of(name, name.replaceFirst("-(devel|\\d+)$", "")))
+          .noneMatch(configuredNames::contains)) {
+        kept.add(requirement);
+      }
+    }
+    return List.copyOf(kept);
   }
 }

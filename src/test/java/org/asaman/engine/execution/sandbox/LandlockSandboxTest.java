@@ -146,14 +146,13 @@ final class LandlockSandboxTest {
     SandboxLimits limits = SandboxLimits.forHost();
     SandboxSpec spec =
         SandboxSpec.of(
-                workingDirectory.toString(),
-                new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
-                command,
-                SandboxExecutionSettings.DEFAULT)
-            .withSystemBinds(
-                readablePaths.stream()
-                    .map(path -> new SandboxSpec.BindMount(path, path.toString()))
-                    .toList());
+            workingDirectory.toString(),
+            readablePaths.stream()
+                .map(path -> new SandboxSpec.BindMount(path, path.toString()))
+                .toList(),
+            new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
+            command,
+            SandboxExecutionSettings.DEFAULT);
     LandlockSandbox sandbox =
         new LandlockSandbox(
             Path.of("/usr/bin/python3"),
