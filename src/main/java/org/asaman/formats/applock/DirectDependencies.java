@@ -93,29 +93,25 @@ public record DirectDependencies(
     Set<ProjectName> undetermined = new HashSet<>(packages);
     List<Request> requests = new ArrayList<>();
     Set<String> inputs = new HashSet<>();
-    compiled
-        .readViaComments()
-        .forEach((name, sources) -> {
-          undetermined.remove(name);
-          for (String source : sources) {
-            if (ProjectName.tryParse(source).filter(packages::contains).isEmpty()) {
-              inputs.add(source);
-              requests.add(new Request(name, Set.of(), _ -> true));
-            }
-          }
-        });
+    Map<ProjectName, List<String>> sourcesByName = compiled.readViaComments();
+    undetermined.removeAll(sourcesByName.keySet());
+    sourcesByName.forEach((name, sources) -> {
+      for (String source : sources) {
+        if (ProjectName.tryParse(source).filter(packages::contains).isEmpty()) {
+          inputs.add(source);
+          requests.add(new Request(name, Set.of(), _ -> true));
+        }
+      }
+    });
     Optional<Path> inputFile = compiled.findInputFile();
     List<Problem> problems = new ArrayList<>();
     if (inputFile.isPresent()) {
       RequirementsReader reader = new RequirementsReader(Map.of(), file.path().resolveSibling(""));
       for (RequirementLine line : reader.read(inputFile.get(), problems).lines()) {
+        Set<String> extras = Set.copyOf(line.target().extras());
         line.project()
-            .ifPresent(name ->
-                requests.add(
-                    new Request(
-                        name,
-                        Set.copyOf(line.target().extras()),
-                        markers -> applies(line, markers))));
+            .ifPresent(
+                name -> requests.add(new Request(name, extras, markers -> applies(line, markers))));
       }
     }
     return new DirectDependencies(

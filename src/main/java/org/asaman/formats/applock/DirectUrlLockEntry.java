@@ -65,15 +65,10 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
   }
 
   private Optional<RequirementTarget> parseArchive() {
+    Optional<String> subdirectory = findFirstString("subdirectory");
+    Path lock = Path.of(entry.file());
     return findFirstString("url", "path")
-        .flatMap(location ->
-            parseArchive(
-                location,
-                findFirstString("subdirectory"),
-                Path.of(entry.file()),
-                name,
-                version(),
-                marker));
+        .flatMap(location -> parseArchive(location, subdirectory, lock, name, version(), marker));
   }
 
   /// Parses the URL or path of a source archive or wheel. Returns empty for any other location, or
@@ -92,24 +87,19 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
         || !(ArchiveFileExtensions.isSdist(path) || ArchiveFileExtensions.isWheel(path))) {
       return Optional.empty();
     }
-    return ExceptionTranslator.tryParse(() ->
-        location.matches("https?://[^/]+/.*")
-            ? new RequirementTarget.Url(
-                Optional.of(name),
-                version,
-                new TreeSet<>(),
-                URI.create(location.replaceFirst("#.*", "")),
-                subdirectory.get(),
-                marker)
-            : new RequirementTarget.ArchivePath(
-                Optional.of(name),
-                version,
-                new TreeSet<>(),
-                path.startsWith("file:")
-                    ? Path.of(URI.create(path))
-                    : lock.toAbsolutePath().resolveSibling(path).normalize(),
-                subdirectory.get(),
-                marker));
+    return ExceptionTranslator.tryParse(() -> {
+      if (location.matches("https?://[^/]+/.*")) {
+        URI url = URI.create(location.replaceFirst("#.*", ""));
+        return new RequirementTarget.Url(
+            Optional.of(name), version, new TreeSet<>(), url, subdirectory.get(), marker);
+      }
+      Path file =
+          path.startsWith("file:")
+              ? Path.of(URI.create(path))
+              : lock.toAbsolutePath().resolveSibling(path).normalize();
+      return new RequirementTarget.ArchivePath(
+          Optional.of(name), version, new TreeSet<>(), file, subdirectory.get(), marker);
+    });
   }
 
   private List<Hash> hashes() {

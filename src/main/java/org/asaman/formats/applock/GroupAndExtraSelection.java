@@ -82,14 +82,12 @@ public record GroupAndExtraSelection(
 
   /// Returns a copy that names the default groups that it selects from this lock.
   GroupAndExtraSelection resolveDefaultGroups(ParsedLockFile lock) {
-    return defaultGroupsExcept
-        .map(excluded ->
-            plusGroups(
-                lock.defaultGroups().stream()
-                    .map(ProjectName::normalize)
-                    .filter(group -> !excluded.contains(group))
-                    .toList()))
-        .orElse(this);
+    if (defaultGroupsExcept.isEmpty()) {
+      return this;
+    }
+    Set<String> defaults = normalize(lock.defaultGroups().stream());
+    defaults.removeAll(defaultGroupsExcept.get());
+    return plusGroups(defaults);
   }
 
   /// Returns a copy that also names these groups, unless it already selects them.

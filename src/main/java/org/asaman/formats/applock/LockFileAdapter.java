@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,11 +25,19 @@ public abstract class LockFileAdapter {
     AFTER_REQUIREMENTS
   }
 
+  /// What only some package managers do. The method that tests a trait describes it.
+  enum Trait {
+    HAS_DEFAULT_GROUPS,
+    LOCK_IGNORED_BY_BUILDS,
+    PYLOCK_AS_MAIN_LOCK
+  }
+
   private final String lockName;
   private final String signatureRegex;
   private final Precedence precedence;
   private final List<String> settingsFiles;
   private final String installCommand;
+  private final Set<Trait> traits;
 
   /// @param signatureRegex recognizes the lock by its content. It is used for piped input, which
   ///   has no file name
@@ -37,12 +46,14 @@ public abstract class LockFileAdapter {
       String signatureRegex,
       Precedence precedence,
       List<String> settingsFiles,
-      String installCommand) {
+      String installCommand,
+      Set<Trait> traits) {
     this.lockName = lockName;
     this.signatureRegex = signatureRegex;
     this.precedence = precedence;
     this.settingsFiles = settingsFiles;
     this.installCommand = installCommand;
+    this.traits = traits;
   }
 
   /// Returns the usual file name of the lock, such as `uv.lock`.
@@ -79,20 +90,27 @@ public abstract class LockFileAdapter {
   /// Returns true if the package manager uses `pylock.toml` as its primary lock, and not just as an
   /// export format.
   public boolean canUsePylockAsMainLock() {
-    return false;
+    return traits.contains(Trait.PYLOCK_AS_MAIN_LOCK);
   }
 
   /// Checks that a `pylock.toml` satisfies the project's declared dependencies, and adds the
-  /// differences to `lockCheck`.
+  /// differences to `lockCheck`. Skips a file such as `pylock.dev.toml`, which may list only some
+  /// of the dependencies.
   public void comparePylock(Path file, OutdatedLockCheck lockCheck) {
-    PylockToml.compareWithProject(file, lockCheck);
+    if (file.endsWith("pylock.toml") && !PipCompileOutputReader.read(file).isPartial()) {
+      lockCheck
+          .readPyproject(file)
+          .ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));
+    } else {
+      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
+    }
   }
 
   /// Returns true if the common build backends are known to ignore this kind of lock file.
   /// Verification may then accept an sdist whose lock file differs from the one in its git
   /// repository.
   public boolean isLockIgnoredByBuilds() {
-    return false;
+    return traits.contains(Trait.LOCK_IGNORED_BY_BUILDS);
   }
 
   /// Reads the package manager's section of a `pyproject.toml`, such as `[tool.poetry]`.
@@ -133,14 +151,9 @@ public abstract class LockFileAdapter {
   ///
   /// @param purpose the first words of the hint, such as "to stay on the old release"
   public Hint pinHint(String purpose, Path lock, List<Release> releases) {
-    return Hint.of(
-        "%s, undo the change of %s, or require %s"
-            .formatted(
-                purpose,
-                lock,
-                releases.stream()
-                    .map(release -> "`" + release + "`")
-                    .collect(Collectors.joining(", "))));
+    String pins =
+        releases.stream().map(release -> "`" + release + "`").collect(Collectors.joining(", "));
+    return Hint.of("%s, undo the change of %s, or require %s".formatted(purpose, lock, pins));
   }
 
   /// Returns the command that installs the locked packages, such as `uv sync`.
@@ -196,6 +209,6 @@ public abstract class LockFileAdapter {
 
   /// Whether a plain install of this package manager may take dependency groups.
   public boolean hasDefaultGroups() {
-    return false;
+    return traits.contains(Trait.HAS_DEFAULT_GROUPS);
   }
 }

@@ -67,15 +67,9 @@ record LockedPackageSelector(
         Optional<LockedPackageIndex> index) {}
     Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
+        .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
         .filter(
-            requirement -> !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
-        .filter(requirement ->
-            seenKeys.add(
-                new Key(
-                    requirement.target(),
-                    requirement.hashes(),
-                    requirement.files(),
-                    requirement.index())))
+            line -> seenKeys.add(new Key(line.target(), line.hashes(), line.files(), line.index())))
         .toList();
   }
 

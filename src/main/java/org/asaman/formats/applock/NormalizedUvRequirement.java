@@ -120,13 +120,9 @@ record NormalizedUvRequirement(
                   .orElse(VersionSpecifierSet.ANY),
               entry.parseOptional("marker", Marker::parse),
               Optional.empty());
-      result.addAll(
-          normalize(
-              section,
-              requirement,
-              Stream.of("git", "url", "path", "directory", "editable", "virtual")
-                  .noneMatch(entry::has),
-              markers));
+      boolean isFromIndex =
+          Stream.of("git", "url", "path", "directory", "editable", "virtual").noneMatch(entry::has);
+      result.addAll(normalize(section, requirement, /* withVersions= */ isFromIndex, markers));
     }
     return result;
   }
@@ -137,14 +133,10 @@ record NormalizedUvRequirement(
       throw new IllegalArgumentException(
           "uv leaves this condition out of its lock: " + requirement);
     }
+    List<String> extras =
+        requirement.extras().stream().map(ProjectName::normalize).sorted().toList();
     String name =
-        requirement.name()
-            + (requirement.extras().isEmpty()
-                ? ""
-                : requirement.extras().stream()
-                    .map(ProjectName::normalize)
-                    .sorted()
-                    .collect(Collectors.joining(",", "[", "]")));
+        requirement.name() + (extras.isEmpty() ? "" : "[" + String.join(",", extras) + "]");
     Optional<Set<String>> versionClauses =
         withVersions
             ? Optional.of(

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -32,7 +33,11 @@ public final class OutdatedLockCheck {
   private final List<RequirementLine> lockedRequirements;
   private final Map<String, String> markers;
   private final Supplier<List<Path>> workspaceFolders;
+
+  /// The declared dependencies that no locked version satisfies.
   private final Set<String> unmetDependencies = new LinkedHashSet<>();
+
+  /// The locked packages that the project no longer requires.
   private final Set<String> unneededPackages = new LinkedHashSet<>();
 
   private final Set<String> changedSettings = new LinkedHashSet<>();
@@ -160,16 +165,6 @@ public final class OutdatedLockCheck {
     return List.copyOf(changedSettings);
   }
 
-  /// Returns the declared dependencies that no locked version satisfies.
-  public List<String> unmetDependencies() {
-    return List.copyOf(unmetDependencies);
-  }
-
-  /// Returns the locked packages that the project no longer requires.
-  public List<String> unneededPackages() {
-    return List.copyOf(unneededPackages);
-  }
-
   void checkLocked(List<DependencyEdge> edges, PyprojectDependencies project) {
     edges.stream()
         .filter(edge -> !project.name().equals(Optional.of(edge.name())))
@@ -243,37 +238,22 @@ public final class OutdatedLockCheck {
   ///
   /// @param python the version, such as `3.12`, for which the hints update the lock
   public Optional<Message> describeProblem(String python) {
-    return findCause()
-        .map(cause ->
-            Message.of("the lock file is out of date")
-                .withCause(cause)
-                .withHints(
-                    PackageManager.ownerOf(lockFile)
-                        .lockAdapter()
-                        .updateLockHints(lockFile, python)));
-  }
-
-  private Optional<String> findCause() {
+    String cause;
     if (!unmetDependencies.isEmpty()) {
-      return Optional.of(
-          "it does not satisfy what "
-              + manifestName
-              + " requires of "
-              + ProblemFormatter.abbreviateList(unmetDependencies(), 3));
+      String names = ProblemFormatter.abbreviateList(unmetDependencies, 3);
+      cause = "it does not satisfy what " + manifestName + " requires of " + names;
+    } else if (!unneededPackages.isEmpty()) {
+      String names = ProblemFormatter.abbreviateList(unneededPackages, 3);
+      cause = "it contains " + names + ", which " + manifestName + " no longer requires";
+    } else if (!changedSettings.isEmpty()) {
+      String names = ProblemFormatter.abbreviateList(changedSettings, 3);
+      cause = "it was created before " + manifestName + " changed " + names;
+    } else {
+      return Optional.empty();
     }
-    if (!unneededPackages.isEmpty()) {
-      return Optional.of(
-          "it contains "
-              + ProblemFormatter.abbreviateList(unneededPackages(), 3)
-              + ", which "
-              + manifestName
-              + " no longer requires");
-    }
+    List<Hint> hints =
+        PackageManager.ownerOf(lockFile).lockAdapter().updateLockHints(lockFile, python);
     return Optional.of(
-            "it was created before "
-                + manifestName
-                + " changed "
-                + ProblemFormatter.abbreviateList(changedSettings(), 3))
-        .filter(_ -> !changedSettings.isEmpty());
+        Message.of("the lock file is out of date").withCause(cause).withHints(hints));
   }
 }

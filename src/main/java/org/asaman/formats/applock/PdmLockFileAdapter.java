@@ -3,6 +3,7 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.VenvRedirect;
@@ -17,7 +18,8 @@ final class PdmLockFileAdapter extends LockFileAdapter {
         /* signatureRegex= */ "(?m)^lock_version *= *[\"']",
         Precedence.AFTER_REQUIREMENTS,
         List.of("pdm.toml"),
-        "pdm sync");
+        "pdm sync",
+        Set.of(Trait.HAS_DEFAULT_GROUPS, Trait.LOCK_IGNORED_BY_BUILDS, Trait.PYLOCK_AS_MAIN_LOCK));
   }
 
   @Override
@@ -52,16 +54,6 @@ final class PdmLockFileAdapter extends LockFileAdapter {
   }
 
   @Override
-  public boolean canUsePylockAsMainLock() {
-    return true;
-  }
-
-  @Override
-  public boolean isLockIgnoredByBuilds() {
-    return true;
-  }
-
-  @Override
   public PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
     return new PdmPyprojectSection(pyproject);
   }
@@ -69,10 +61,5 @@ final class PdmLockFileAdapter extends LockFileAdapter {
   @Override
   public Optional<String> keyringService(String indexName) {
     return Optional.of("pdm-pypi-" + indexName);
-  }
-
-  @Override
-  public boolean hasDefaultGroups() {
-    return true;
   }
 }

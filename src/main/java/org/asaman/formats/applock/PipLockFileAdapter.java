@@ -15,7 +15,8 @@ final class PipLockFileAdapter extends LockFileAdapter {
         /* signatureRegex= */ "(?m)^lock-version *= *[\"']",
         Precedence.PYLOCK,
         List.of(),
-        "pip install -r");
+        "pip install -r",
+        Set.of());
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
@@ -17,7 +18,8 @@ final class PipenvLockFileAdapter extends LockFileAdapter {
         /* signatureRegex= */ "\"pipfile-spec\" *:",
         Precedence.AFTER_REQUIREMENTS,
         List.of("Pipfile"),
-        "pipenv sync --dev");
+        "pipenv sync --dev",
+        Set.of(Trait.PYLOCK_AS_MAIN_LOCK));
   }
 
   @Override
@@ -70,11 +72,6 @@ final class PipenvLockFileAdapter extends LockFileAdapter {
     return Pipfile.readNextTo(project.resolve(lockName()))
         .flatMap(Pipfile::pythonVersion)
         .map(version -> Map.entry(project.resolve("Pipfile"), version));
-  }
-
-  @Override
-  public boolean canUsePylockAsMainLock() {
-    return true;
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,17 +67,16 @@ record Pipfile(TomlTableReader root) {
   /// Returns the packages of every category, such as `[packages]` and `[dev-packages]`. Ignores
   /// their versions and markers.
   Stream<DependencyEdge> allDependencies() {
-    return categories().stream()
-        .map(root::table)
-        .flatMap(packages ->
-            packages.keys().stream()
-                .map(name ->
-                    DependencyEdge.of(
-                        packages,
-                        name,
-                        packages.isTable(name)
-                            ? packages.table(name).strings("extras")
-                            : List.of())));
+    List<DependencyEdge> edges = new ArrayList<>();
+    for (String category : categories()) {
+      TomlTableReader packages = root.table(category);
+      for (String name : packages.keys()) {
+        List<String> extras =
+            packages.isTable(name) ? packages.table(name).strings("extras") : List.of();
+        edges.add(DependencyEdge.of(packages, name, extras));
+      }
+    }
+    return edges.stream();
   }
 
   /// Returns the hashes that Pipenv may have stored for this `Pipfile`. There are two, because only
@@ -88,14 +88,9 @@ record Pipfile(TomlTableReader root) {
   private String computeHash(UnaryOperator<String> nameNormalizer) {
     Map<String, Object> values = root.toMap();
     Map<String, Object> content = new TreeMap<>(Map.of("default", Map.of(), "develop", Map.of()));
-    content.put(
-        "_meta",
-        new TreeMap<>(
-            Map.of(
-                "sources",
-                values.getOrDefault("source", List.of()),
-                "requires",
-                values.getOrDefault("requires", Map.of()))));
+    Object sources = values.getOrDefault("source", List.of());
+    Object requires = values.getOrDefault("requires", Map.of());
+    content.put("_meta", new TreeMap<>(Map.of("sources", sources, "requires", requires)));
     for (String category : categories()) {
       Map<String, Object> packages = new TreeMap<>();
       root.table(category)

@@ -87,16 +87,14 @@ record PoetryLock(
                 markers,
                 () -> toRequirement(entry, mainMarker, LockFileReadMode.BUILD));
           }
-          boolean isNeeded =
-              groupMarkers.stream()
-                  .anyMatch(marker ->
-                      marker.isEmpty()
-                          || new LockMarkerEvaluator(
-                                  entry, markers.get(), selectedExtras, List.of())
-                              .evaluate(marker.get(), selection.hasAllGroupsOrExtras()));
-          return isNeeded
-              ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
-              : Optional.empty();
+          for (Optional<Marker> marker : groupMarkers) {
+            if (marker.isEmpty()
+                || new LockMarkerEvaluator(entry, markers.get(), selectedExtras, List.of())
+                    .evaluate(marker.get(), selection.hasAllGroupsOrExtras())) {
+              return Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()));
+            }
+          }
+          return Optional.empty();
         });
   }
 

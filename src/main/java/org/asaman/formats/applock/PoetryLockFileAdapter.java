@@ -3,6 +3,7 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -21,7 +22,8 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
         /* signatureRegex= */ "(?m)^content-hash *= *[\"']",
         Precedence.BEFORE_REQUIREMENTS,
         List.of("poetry.toml"),
-        "poetry install");
+        "poetry install",
+        Set.of(Trait.HAS_DEFAULT_GROUPS, Trait.LOCK_IGNORED_BY_BUILDS));
   }
 
   @Override
@@ -69,11 +71,6 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
   }
 
   @Override
-  public boolean isLockIgnoredByBuilds() {
-    return true;
-  }
-
-  @Override
   public PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
     return new PoetryPyprojectSection(pyproject);
   }
@@ -85,10 +82,5 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
 
   private static String baseCommand(CommandSuggestionInputs inputs) {
     return inputs.withProjectOption("poetry", "-P");
-  }
-
-  @Override
-  public boolean hasDefaultGroups() {
-    return true;
   }
 }

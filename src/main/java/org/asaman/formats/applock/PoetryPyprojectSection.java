@@ -6,9 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The project and dependencies in `[tool.poetry]`.
@@ -95,14 +97,9 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
         continue;
       }
       if (table.isString(key)) {
+        Predicate<Version> versions = PoetryVersionConstraint.parse(table.string(key))::allows;
         edges.add(
-            new DependencyEdge(
-                table,
-                name,
-                List.of(),
-                PoetryVersionConstraint.parse(table.string(key))::allows,
-                _ -> true,
-                /* optional= */ false));
+            new DependencyEdge(table, name, List.of(), versions, _ -> true, /* optional= */ false));
       } else {
         for (TomlTableReader dependency : table.tableOrTables(key)) {
           edges.add(

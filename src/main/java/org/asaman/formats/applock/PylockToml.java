@@ -157,24 +157,21 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                     "subdirectory",
                     "the `subdirectory` of " + name + " must not have `..`",
                     RELOCK_HINT));
-    RequirementTarget target =
-        archive.has("path")
-            ? new RequirementTarget.ArchivePath(
-                Optional.of(name),
-                version,
-                new TreeSet<>(),
-                archive.parseRequired(
-                    "path",
-                    text -> folder.resolve(NetworkShares.requireAllowed(text, folder)).normalize()),
-                subdirectory,
-                marker)
-            : new RequirementTarget.Url(
-                Optional.of(name),
-                version,
-                new TreeSet<>(),
-                URI.create(archive.httpUrl("url").toString().replaceFirst("#.*", "")),
-                subdirectory,
-                marker);
+    RequirementTarget target;
+    if (archive.has("path")) {
+      Path file =
+          archive.parseRequired(
+              "path",
+              text -> folder.resolve(NetworkShares.requireAllowed(text, folder)).normalize());
+      target =
+          new RequirementTarget.ArchivePath(
+              Optional.of(name), version, new TreeSet<>(), file, subdirectory, marker);
+    } else {
+      URI url = URI.create(archive.httpUrl("url").toString().replaceFirst("#.*", ""));
+      target =
+          new RequirementTarget.Url(
+              Optional.of(name), version, new TreeSet<>(), url, subdirectory, marker);
+    }
     return TomlLockEntryParser.create(archive, target, hashes);
   }
 
@@ -193,18 +190,6 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
         .orElse(PackageManager.PIP)
         .lockAdapter()
         .comparePylock(lockFile, lockCheck);
-  }
-
-  /// Checks that `pylock.toml` satisfies the dependencies in `pyproject.toml`. Skips a file such as
-  /// `pylock.dev.toml`, which may list only some of the dependencies.
-  static void compareWithProject(Path file, OutdatedLockCheck lockCheck) {
-    if (file.endsWith("pylock.toml") && !PipCompileOutputReader.read(file).isPartial()) {
-      lockCheck
-          .readPyproject(file)
-          .ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));
-    } else {
-      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
-    }
   }
 
   /// Returns the dependencies in `pyproject.toml` as direct, and allows that any other locked

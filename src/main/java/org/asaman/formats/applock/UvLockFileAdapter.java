@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
@@ -21,7 +22,8 @@ final class UvLockFileAdapter extends LockFileAdapter {
         /* signatureRegex= */ "(?m)^version *= *\\d+$",
         Precedence.BEFORE_PYLOCK,
         List.of("uv.toml"),
-        "uv sync");
+        "uv sync",
+        Set.of(Trait.HAS_DEFAULT_GROUPS, Trait.LOCK_IGNORED_BY_BUILDS));
   }
 
   @Override
@@ -91,11 +93,6 @@ final class UvLockFileAdapter extends LockFileAdapter {
   }
 
   @Override
-  public boolean isLockIgnoredByBuilds() {
-    return true;
-  }
-
-  @Override
   public PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
     return new UvPyprojectSection(pyproject);
   }
@@ -111,10 +108,5 @@ final class UvLockFileAdapter extends LockFileAdapter {
       return Stream.of("override-dependencies", "exclude-dependencies")
           .anyMatch(pyproject.tableAt("tool.uv")::has);
     }
-  }
-
-  @Override
-  public boolean hasDefaultGroups() {
-    return true;
   }
 }

@@ -82,12 +82,9 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
             .toList();
     Optional<VersionSpecifierSet> declaredRange =
         members.stream()
-            .flatMap(member ->
-                member
-                    .root()
-                    .tableAt("project")
-                    .parseOptional("requires-python", VersionSpecifierSet::parse)
-                    .stream())
+            .map(member -> member.root().tableAt("project"))
+            .flatMap(table ->
+                table.parseOptional("requires-python", VersionSpecifierSet::parse).stream())
             .reduce(VersionSpecifierSet::and);
     // If a workspace member's pyproject.toml is missing, assume that `requires-python` is
     // unchanged. Docker builds often copy only the root pyproject.toml.

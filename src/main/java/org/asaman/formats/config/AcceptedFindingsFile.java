@@ -111,8 +111,10 @@ public final class AcceptedFindingsFile {
               "each accepted finding needs a table of its own",
               Hint.of("start it with `[[accepted." + key + "]]`"));
         }
-        findingsByLine.put(
-            table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
+        ProjectName name =
+            ExceptionTranslator.parse(
+                () -> ProjectName.of(key), reason -> acceptedTable.error(key, reason));
+        findingsByLine.put(table.line() - 1, parseFinding(name, table));
       }
     }
     int previousEnd =
@@ -169,11 +171,6 @@ public final class AcceptedFindingsFile {
             .mapToObj(AcceptedFindingsFile::heading)
             .toList()
         : List.of();
-  }
-
-  private static ProjectName parseProjectName(TomlTableReader acceptedTable, String key) {
-    return ExceptionTranslator.parse(
-        () -> ProjectName.of(key), reason -> acceptedTable.error(key, reason));
   }
 
   /// Returns the index of the line after a table's last key. Searches backward from the next table,

@@ -99,6 +99,6 @@ public final class BuiltInPackageSettings {
     return entries
         .map(defaultEntry -> defaultEntry.entry().settings())
         .reduce(PackageBuildConfig.NONE, PackageBuildConfig::mergedWith)
-        .mapLibraries(library -> library.replace("VERSION", version));
+        .mapLibraries(names -> names.map(name -> name.replace("VERSION", version)));
   }
 }

@@ -292,19 +292,12 @@ public record PackageBuildConfig(
             .toList();
     return with(PackageSettings.ENVIRONMENT, variables)
         .with(PackageSettings.CONFIG_SETTINGS, settings)
-        .with(
-            PackageSettings.LIBRARIES,
-            libraries()
-                .map(libraries ->
-                    libraries.stream()
-                        .filter(library -> !userLibraries.contains(libraryName(library)))
-                        .toList()));
+        .mapLibraries(names -> names.filter(name -> !userLibraries.contains(libraryName(name))));
   }
 
-  PackageBuildConfig mapLibraries(UnaryOperator<String> mapper) {
+  PackageBuildConfig mapLibraries(UnaryOperator<Stream<String>> mapper) {
     return with(
-        PackageSettings.LIBRARIES,
-        libraries().map(libraries -> libraries.stream().map(mapper).toList()));
+        PackageSettings.LIBRARIES, libraries().map(names -> mapper.apply(names.stream()).toList()));
   }
 
   /// Returns the package name in a conda requirement: `libpq=17` gives `libpq`. Also strips a

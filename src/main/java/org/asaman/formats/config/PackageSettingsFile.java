@@ -63,11 +63,11 @@ public record PackageSettingsFile(String path, boolean hasTable) {
             .stream()
             .filter(entry -> !tools.contains(Requirement.parse(entry.getKey()).name()))
             .map(Map.Entry::getValue);
+    Stream<Object> matches =
+        tools.stream().map(tool -> requirementTable(tool.value(), /* matchesRuntime= */ true));
     return List.of(
         edit,
-        new TomlEdit(
-            edit.tablePath(),
-            Map.of(key, Stream.concat(otherEntries, matchTables(tools)).toList())));
+        new TomlEdit(edit.tablePath(), Map.of(key, Stream.concat(otherEntries, matches).toList())));
   }
 
   private static List<ProjectName> runtimeMatches(SuggestedBuildSettings suggestion) {
@@ -77,10 +77,6 @@ public record PackageSettingsFile(String path, boolean hasTable) {
         .stream()
         .map(ProjectName::of)
         .toList();
-  }
-
-  private static Stream<Object> matchTables(List<ProjectName> tools) {
-    return tools.stream().map(tool -> requirementTable(tool.value(), /* matchesRuntime= */ true));
   }
 
   private static MutableTomlTable requirementTable(String requirement, boolean matchesRuntime) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -118,11 +119,9 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
         table.string("path"),
         table.parseEach(
             "fixes",
-            text ->
-                requireMatch(
-                    text,
-                    "[A-Z][A-Za-z0-9]{1,20}(-[A-Za-z0-9:.]{1,40}){1,5}",
-                    "the ID of an advisory, such as \"CVE-2025-27516\"")),
+            matching(
+                "[A-Z][A-Za-z0-9]{1,20}(-[A-Za-z0-9:.]{1,40}){1,5}",
+                "the ID of an advisory, such as \"CVE-2025-27516\"")),
         table.parseEach("allow-unused", PackageSettingsParser::parseUnusedPath));
   }
 
@@ -231,47 +230,38 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   }
 
   List<String> parseSystemLibraries(String key) {
-    return toml.parseEach(
-        key, text -> requireMatch(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
+    return toml.parseEach(key, matching("\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
   }
 
   WheelBuildTag parseBuildTag(String key) {
-    return toml.parseRequired(
-        key,
-        text ->
-            WheelBuildTag.parse(
-                requireMatch(
-                    text,
-                    "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",
-                    "a build tag such as \"1\" or \"2_openssl\""
-                        + (text.equals("auto")
-                            ? " (\"auto\" is valid only as a top-level setting)"
-                            : ""))));
+    String description =
+        "a build tag such as \"1\" or \"2_openssl\""
+            + (toml.string(key).equals("auto")
+                ? " (\"auto\" is valid only as a top-level setting)"
+                : "");
+    String regex = "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?";
+    return toml.parseRequired(key, matching(regex, description).andThen(WheelBuildTag::parse));
   }
 
   String parseBuildPython(String key) {
     return toml.parseRequired(
         key,
-        text ->
-            requireMatch(
-                text,
-                "3\\.[1-9][0-9]",
-                "a minor version of Python from 3.10 on, such as \"3.11\""));
+        matching("3\\.[1-9][0-9]", "a minor version of Python from 3.10 on, such as \"3.11\""));
   }
 
   List<String> parseModules(String key) {
     return toml.parseEach(
-        key,
-        text ->
-            requireMatch(
-                text, "(?U)\\w{1,100}(\\.\\w{1,100}){0,20}", "a module such as \"lxml.etree\""));
+        key, matching("(?U)\\w{1,100}(\\.\\w{1,100}){0,20}", "a module such as \"lxml.etree\""));
   }
 
-  private static String requireMatch(String text, String regex, String description) {
-    if (!text.matches(regex)) {
-      throw new IllegalArgumentException(
-          "'" + DisplayTextSanitizer.truncate(text, 100) + "' is not " + description);
-    }
-    return text;
+  /// Returns a parser that accepts only the texts that match `regex`.
+  private static Function<String, String> matching(String regex, String description) {
+    return text -> {
+      if (!text.matches(regex)) {
+        throw new IllegalArgumentException(
+            "'" + DisplayTextSanitizer.truncate(text, 100) + "' is not " + description);
+      }
+      return text;
+    };
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.formats.config;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.toml.TomlValueFormatter;
@@ -30,20 +30,17 @@ public enum PatchLocking {
   private static final String CHECK_LINE = "patch-check 2";
 
   static Stream<String> toLockLines(List<Patch> patches) {
-    return Stream.of(
-            patches.stream().map(Patch::lockLine),
-            patches.stream()
-                .filter(patch -> patch.locking() != LENIENT)
-                .limit(1)
-                .map(_ -> RULES_LINE),
-            patches.stream()
-                .filter(patch -> patch.locking() == REQUIRED || patch.locking() == WEAKLY_CHECKED)
-                .map(PatchLocking::requirementLine),
-            patches.stream()
-                .filter(patch -> patch.locking() == REQUIRED)
-                .limit(1)
-                .map(_ -> CHECK_LINE))
-        .flatMap(Function.identity());
+    List<String> lines = new ArrayList<>(patches.stream().map(Patch::lockLine).toList());
+    if (patches.stream().anyMatch(patch -> patch.locking() != LENIENT)) {
+      lines.add(RULES_LINE);
+    }
+    patches.stream()
+        .filter(patch -> patch.locking() == REQUIRED || patch.locking() == WEAKLY_CHECKED)
+        .forEach(patch -> lines.add(requirementLine(patch)));
+    if (patches.stream().anyMatch(patch -> patch.locking() == REQUIRED)) {
+      lines.add(CHECK_LINE);
+    }
+    return lines.stream();
   }
 
   /// Reads a patch's strictness from the package's lines in the build lock. Never returns

@@ -3,6 +3,7 @@ package org.asaman.formats.config;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -128,12 +129,20 @@ public record ProjectConfig(
                 new PackageEntry(
                     entry.name(), entry.versions(), mapper.apply(entry), entry.runtimeMatches()))
             .toList();
+    return withPackageChoices(entries, seeds, allowBinary, onlyBinary);
+  }
+
+  private ProjectConfig withPackageChoices(
+      List<PackageEntry> newEntries,
+      Set<ProjectName> newSeeds,
+      Set<ProjectName> newAllowBinary,
+      Set<ProjectName> newOnlyBinary) {
     return new ProjectConfig(
         file,
-        entries,
-        seeds,
-        allowBinary,
-        onlyBinary,
+        newEntries,
+        newSeeds,
+        newAllowBinary,
+        newOnlyBinary,
         verify,
         trust,
         options,
@@ -216,15 +225,11 @@ public record ProjectConfig(
   ///
   /// @param input the dependency file, such as `uv.lock`, that the order applies to
   public ProjectConfig withBuildOrder(Path input, List<String> minorVersions) {
-    Optional<SyncCommandConfig> inputSyncConfig = findSyncConfig(input);
-    return withOptionsAndSyncConfigs(
-        options,
-        syncConfigs.stream()
-            .map(syncConfig ->
-                inputSyncConfig.equals(Optional.of(syncConfig))
-                    ? syncConfig.withBuildOrder(minorVersions)
-                    : syncConfig)
-            .toList());
+    List<SyncCommandConfig> ordered = new ArrayList<>(syncConfigs);
+    findSyncConfig(input)
+        .ifPresent(
+            sync -> Collections.replaceAll(ordered, sync, sync.withBuildOrder(minorVersions)));
+    return withOptionsAndSyncConfigs(options, List.copyOf(ordered));
   }
 
   ProjectConfig withOptionsAndSyncConfigs(
@@ -275,38 +280,15 @@ public record ProjectConfig(
   /// allows this only to break a dependency cycle.
   public ProjectConfig withSeedsAndAllowBinary(
       Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
-    return new ProjectConfig(
-        file,
-        packageEntries,
-        union(seeds, extraSeeds),
-        union(allowBinary, extraAllowBinary),
-        onlyBinary,
-        verify,
-        trust,
-        options,
-        remote,
-        syncConfigs,
-        usesGuard,
-        allowInArchives);
+    return withPackageChoices(
+        packageEntries, union(seeds, extraSeeds), union(allowBinary, extraAllowBinary), onlyBinary);
   }
 
   /// Returns a copy whose general `only-binary` list lacks the names that `filter` matches.
   public ProjectConfig withoutOnlyBinary(Predicate<ProjectName> filter) {
     Set<ProjectName> names = new TreeSet<>(onlyBinary);
     names.removeIf(filter);
-    return new ProjectConfig(
-        file,
-        packageEntries,
-        seeds,
-        allowBinary,
-        names,
-        verify,
-        trust,
-        options,
-        remote,
-        syncConfigs,
-        usesGuard,
-        allowInArchives);
+    return withPackageChoices(packageEntries, seeds, allowBinary, names);
   }
 
   private static Set<ProjectName> union(Set<ProjectName> first, Set<ProjectName> second) {

@@ -94,29 +94,26 @@ public record Message(
 
   /// Applies `mapper` to the text of every part, for example to redact passwords.
   public Message mapText(UnaryOperator<String> mapper) {
-    UnaryOperator<List<String>> lineMapper = lines -> lines.stream().map(mapper).toList();
-    UnaryOperator<Hint> hintMapper =
-        hint ->
-            switch (hint) {
-              case Hint.Advice(String text, String textForSync) ->
-                  new Hint.Advice(mapper.apply(text), mapper.apply(textForSync));
-              case Hint.Command(
-                      String text,
-                      List<String> arguments,
-                      List<String> argumentsForSync) ->
-                  new Hint.Command(
-                      mapper.apply(text),
-                      lineMapper.apply(arguments),
-                      lineMapper.apply(argumentsForSync));
-              case Hint.Snippet(String text, List<String> lines) ->
-                  Hint.snippet(mapper.apply(text), lineMapper.apply(lines));
-            };
     return new Message(
         mapper.apply(summary),
-        lineMapper.apply(causes),
-        lineMapper.apply(output),
-        lineMapper.apply(details),
-        hints.stream().map(hintMapper).toList());
+        map(causes, mapper),
+        map(output, mapper),
+        map(details, mapper),
+        map(hints, hint -> mapHint(hint, mapper)));
+  }
+
+  private static Hint mapHint(Hint hint, UnaryOperator<String> mapper) {
+    String text = mapper.apply(hint.text());
+    return switch (hint) {
+      case Hint.Advice(_, String textForSync) -> new Hint.Advice(text, mapper.apply(textForSync));
+      case Hint.Command(_, List<String> arguments, List<String> argumentsForSync) ->
+          new Hint.Command(text, map(arguments, mapper), map(argumentsForSync, mapper));
+      case Hint.Snippet(_, List<String> lines) -> Hint.snippet(text, map(lines, mapper));
+    };
+  }
+
+  private static <T> List<T> map(List<T> items, UnaryOperator<T> mapper) {
+    return items.stream().map(mapper).toList();
   }
 
   /// Returns `SUMMARY: CAUSE; HINT`, for outputs that hold a single line, such as a JSON field.

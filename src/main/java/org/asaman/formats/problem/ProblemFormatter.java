@@ -6,8 +6,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Turns a [Problem] into messages for display, with control characters escaped.
@@ -51,7 +53,8 @@ public final class ProblemFormatter {
         : flatten(problem).map(ProblemFormatter::message).toList();
   }
 
-  private static Stream<Problem> flatten(Problem problem) {
+  /// Returns the single errors that the problem contains.
+  public static Stream<Problem> flatten(Problem problem) {
     return switch (problem) {
       case Problem.Multiple p -> p.problems().stream().flatMap(ProblemFormatter::flatten);
       case Problem.PackagesFailed p -> p.problems().stream().flatMap(ProblemFormatter::flatten);
@@ -292,13 +295,10 @@ public final class ProblemFormatter {
   }
 
   /// Joins up to `maxItems` items and counts the rest, as in `a, b and 3 more`.
-  public static String abbreviateList(List<String> items, int maxItems) {
-    return items.size() > maxItems
-        ? String.join(", ", items.subList(0, maxItems))
-            + " and "
-            + (items.size() - maxItems)
-            + " more"
-        : String.join(", ", items);
+  public static String abbreviateList(Collection<?> items, int maxItems) {
+    String text =
+        items.stream().limit(maxItems).map(String::valueOf).collect(Collectors.joining(", "));
+    return items.size() > maxItems ? text + " and " + (items.size() - maxItems) + " more" : text;
   }
 
   /// Returns up to `maxLines` lines, and then a line such as `and 3 more` for the rest.

@@ -102,21 +102,16 @@ public final class FirstPartyProjectDetector {
   /// caller must resolve symlinks in `folder` first.
   public boolean isUvSource(Path folder) {
     return projectRoots.stream()
-        .anyMatch(root ->
-            readPyproject(
-                    root,
-                    pyproject -> {
-                      TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
-                      return sources.keys().stream()
-                          .filter(sources::isTable)
-                          .flatMap(name -> sources.table(name).optionalString("path").stream())
-                          .filter(path ->
-                              PathCanonicalizer.of(
-                                      root.resolve(NetworkShares.requireAllowed(path, root)))
-                                  .equals(folder))
-                          .findFirst();
-                    })
-                .isPresent());
+        .anyMatch(root -> readPyproject(root, toml -> hasUvSource(toml, root, folder), false));
+  }
+
+  private static boolean hasUvSource(TomlTableReader pyproject, Path root, Path folder) {
+    TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
+    return sources.keys().stream()
+        .filter(sources::isTable)
+        .flatMap(name -> sources.table(name).optionalString("path").stream())
+        .map(path -> PathCanonicalizer.of(root.resolve(NetworkShares.requireAllowed(path, root))))
+        .anyMatch(folder::equals);
   }
 
   /// Returns true if the folder belongs to the project at `root`. Nested repositories and virtual
@@ -135,16 +130,15 @@ public final class FirstPartyProjectDetector {
 
   private static boolean isWorkspaceMember(Path root, Path folder) {
     return readPyproject(
-            root,
-            pyproject ->
-                pyproject
-                    .tableAt("tool.uv")
-                    .optionalTable("workspace")
-                    .filter(workspace ->
-                        matchesAnyGlob(workspace.strings("members"), root.relativize(folder))
-                            && !matchesAnyGlob(
-                                workspace.strings("exclude"), root.relativize(folder))))
-        .isPresent();
+        root,
+        pyproject -> {
+          Optional<TomlTableReader> workspace =
+              pyproject.tableAt("tool.uv").optionalTable("workspace");
+          return workspace.isPresent()
+              && matchesAnyGlob(workspace.get().strings("members"), root.relativize(folder))
+              && !matchesAnyGlob(workspace.get().strings("exclude"), root.relativize(folder));
+        },
+        false);
   }
 
   private static boolean matchesAnyGlob(List<String> globs, Path path) {
@@ -169,13 +163,9 @@ public final class FirstPartyProjectDetector {
   /// groups.
   public static List<Requirement> readDependencies(Path folder) {
     return readPyproject(
-            folder,
-            pyproject ->
-                Optional.of(
-                    pyproject
-                        .tableOrEmpty("project")
-                        .parseEach("dependencies", Requirement::parse)))
-        .orElse(List.of());
+        folder,
+        pyproject -> pyproject.tableAt("project").parseEach("dependencies", Requirement::parse),
+        List.of());
   }
 
   private static <T> Optional<T> readField(Path folder, String key, Function<String, T> parser) {
@@ -185,20 +175,20 @@ public final class FirstPartyProjectDetector {
             pyproject
                 .tableOrEmpty("project")
                 .parseOptional(key, parser)
-                .or(() -> pyproject.tableAt("tool.poetry").parseOptional(key, parser)));
+                .or(() -> pyproject.tableAt("tool.poetry").parseOptional(key, parser)),
+        Optional.empty());
   }
 
-  /// Applies `reader` to the folder's `pyproject.toml`. Returns empty if the file is missing or
-  /// invalid.
-  private static <T> Optional<T> readPyproject(
-      Path folder, Function<TomlTableReader, Optional<T>> reader) {
+  /// Applies `reader` to the folder's `pyproject.toml`. Returns `fallback` if the file is missing
+  /// or invalid.
+  private static <T> T readPyproject(Path folder, Function<TomlTableReader, T> reader, T fallback) {
     Path file = folder.resolve("pyproject.toml");
     try {
       return Files.isRegularFile(FileAccessTracker.track(file))
           ? reader.apply(TomlTableReader.read(file, MAX_PYPROJECT_BYTES))
-          : Optional.empty();
+          : fallback;
     } catch (AsamanException | IllegalArgumentException _) {
-      return Optional.empty();
+      return fallback;
     }
   }
 }

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -59,16 +58,12 @@ public record WheelSbom(
     Map<String, SbomComponent> componentsByRef = new HashMap<>();
     addComponents(document, componentsByRef);
     for (JsonNode entry : document.path("dependencies")) {
-      Optional.ofNullable(componentsByRef.get(sanitizedString(entry.path("ref"))))
-          .ifPresent(component ->
-              dependencies.put(
-                  component,
-                  entry
-                      .path("dependsOn")
-                      .valueStream()
-                      .flatMap(reference ->
-                          Stream.ofNullable(componentsByRef.get(sanitizedString(reference))))
-                      .toList()));
+      SbomComponent component = componentsByRef.get(sanitizedString(entry.path("ref")));
+      if (component != null) {
+        Stream<String> refs = entry.path("dependsOn").valueStream().map(WheelSbom::sanitizedString);
+        dependencies.put(
+            component, refs.flatMap(ref -> Stream.ofNullable(componentsByRef.get(ref))).toList());
+      }
     }
   }
 
@@ -128,12 +123,11 @@ public record WheelSbom(
   }
 
   private static SbomComponent.License parseLicense(JsonNode node) {
+    JsonNode license = node.path("license");
+    boolean hasId = license.has("id");
     return node.has("expression")
         ? SbomComponent.License.expression(sanitizedString(node.path("expression")))
-        : new SbomComponent.License(
-            sanitizedString(
-                node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
-            node.path("license").has("id"));
+        : new SbomComponent.License(sanitizedString(license.path(hasId ? "id" : "name")), hasId);
   }
 
   private static String sanitizedString(JsonNode node) {

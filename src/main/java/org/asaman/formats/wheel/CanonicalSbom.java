@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -179,11 +180,7 @@ public record CanonicalSbom(String text, List<String> changes) {
         mapStrings(
             document,
             text -> {
-              FILE_URL_PATTERN
-                  .matcher(text)
-                  .results()
-                  .map(match -> match.group(1))
-                  .forEach(paths::add);
+              FILE_URL_PATTERN.matcher(text).results().forEach(match -> paths.add(match.group(1)));
               return text;
             });
     String buildFolder = paths.stream().reduce(CanonicalSbom::commonFolder).orElse("");
@@ -197,14 +194,9 @@ public record CanonicalSbom(String text, List<String> changes) {
   }
 
   private static String commonFolder(String left, String right) {
-    List<String> leftParts = List.of(left.split("/"));
-    List<String> rightParts = List.of(right.split("/"));
-    int commonLength = 0;
-    while (commonLength < Math.min(leftParts.size(), rightParts.size())
-        && leftParts.get(commonLength).equals(rightParts.get(commonLength))) {
-      commonLength++;
-    }
-    return String.join("/", leftParts.subList(0, commonLength));
+    String[] leftParts = left.split("/");
+    int mismatch = Arrays.mismatch(leftParts, right.split("/"));
+    return String.join("/", mismatch < 0 ? leftParts : Arrays.copyOf(leftParts, mismatch));
   }
 
   private static String toRelativeUrl(String folder, String path) {
@@ -218,10 +210,7 @@ public record CanonicalSbom(String text, List<String> changes) {
       case StringNode text -> StringNode.valueOf(mapper.apply(text.asString()));
       case ObjectNode object -> {
         ObjectNode copy = object.objectNode();
-        object
-            .properties()
-            .forEach(
-                property -> copy.set(property.getKey(), mapStrings(property.getValue(), mapper)));
+        object.forEachEntry((key, value) -> copy.set(key, mapStrings(value, mapper)));
         yield copy;
       }
       case ArrayNode array -> {
@@ -235,7 +224,7 @@ public record CanonicalSbom(String text, List<String> changes) {
 
   private static void sortUnorderedArrays(String key, JsonNode node) {
     if (node instanceof ObjectNode object) {
-      object.properties().forEach(field -> sortUnorderedArrays(field.getKey(), field.getValue()));
+      object.forEachEntry(CanonicalSbom::sortUnorderedArrays);
     } else if (node instanceof ArrayNode array) {
       array.forEach(child -> sortUnorderedArrays("", child));
       if (UNORDERED_ARRAY_KEYS.contains(key)) {

@@ -54,16 +54,12 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelNormalization> 
         SortedMap<String, Digest> digests = new TreeMap<>(wheel.files());
         Map<String, byte[]> replacements = new HashMap<>();
         sboms.forEach((path, sbom) -> replacements.put(path, sbom.content()));
-        buildTag.ifPresent(newTag ->
-            replacements.put(
-                wheel.distInfo() + "/WHEEL",
-                (new String(wheel.readDistInfoFile("WHEEL"), UTF_8)
-                            .replaceAll("(?im)^Build:.*\\R?", "")
-                            .stripTrailing()
-                        + "\nBuild: "
-                        + newTag
-                        + "\n")
-                    .getBytes(UTF_8)));
+        if (buildTag.isPresent()) {
+          String text = new String(wheel.readDistInfoFile("WHEEL"), UTF_8);
+          String otherFields = text.replaceAll("(?im)^Build:.*\\R?", "").stripTrailing();
+          String newText = otherFields + "\nBuild: " + buildTag.get() + "\n";
+          replacements.put(wheel.distInfo() + "/WHEEL", newText.getBytes(UTF_8));
+        }
         replacements.forEach((path, content) -> digests.put(path, Digest.of(content)));
         byte[] recordContent = WheelRecordFile.renderCanonical(wheel.distInfo(), digests);
         CanonicalZipWriter.write(

@@ -58,12 +58,8 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
   public static Stream<String> toLines(String group, Map<String, String> entries) {
     return entries.entrySet().stream()
         .map(entry ->
-            "["
-                + group
-                + "] "
-                + entry.getKey().strip()
-                + " = "
-                + normalizeTarget(entry.getValue()));
+            "[%s] %s = %s"
+                .formatted(group, entry.getKey().strip(), normalizeTarget(entry.getValue())));
   }
 
   public static Stream<String> toLines(TomlTableReader groups) {

@@ -97,17 +97,16 @@ public final class WheelContentsComparison {
   public Set<ProjectName> lostRequirements(ProjectName project, Map<String, String> markers) {
     List<Requirement> builtRequirements = requirements(built);
     List<Requirement> publishedRequirements = requirements(published);
-    Stream<Optional<String>> extras =
+    Stream<Set<String>> singleExtras =
         values(published, WheelContents.Metadata::requirements)
             .flatMap(text -> EXTRA_PATTERN.matcher(text).results())
             .map(match -> ProjectName.normalize(match.group(1)))
             .filter(DEVELOPMENT_EXTRA_PATTERN.asMatchPredicate().negate())
             .distinct()
             .limit(MAX_EXTRAS)
-            .map(Optional::of);
+            .map(Set::of);
     Set<ProjectName> lostPackages = new TreeSet<>();
-    for (Optional<String> extra :
-        Stream.concat(Stream.of(Optional.<String>empty()), extras).toList()) {
+    for (Set<String> extra : Stream.concat(Stream.of(Set.<String>of()), singleExtras).toList()) {
       Set<String> builtNames = requiredNames(builtRequirements, markers, extra);
       // Skip an extra that requires the package itself, as in `all = ["demo[cache]"]`. Its
       // requirements may come indirectly, here through the `cache` extra.
@@ -124,8 +123,7 @@ public final class WheelContentsComparison {
 
   /// Returns the name of each requirement that applies, and also `name[extra]` for its extras.
   private static Set<String> requiredNames(
-      List<Requirement> requirements, Map<String, String> markers, Optional<String> extra) {
-    Set<String> extras = extra.map(Set::of).orElse(Set.of());
+      List<Requirement> requirements, Map<String, String> markers, Set<String> extras) {
     return requirements.stream()
         .filter(requirement -> requirement.isKnownToApply(markers, extras))
         .flatMap(requirement ->

@@ -153,14 +153,8 @@ final class WheelRepackDiff {
           recompressedFiles.stream().mapToLong(pair -> pair.original().compressedSize()).sum();
       long newSize =
           recompressedFiles.stream().mapToLong(pair -> pair.canonical().compressedSize()).sum();
-      add(
-          "compression",
-          "packed "
-              + countFiles(recompressedFiles)
-              + " again: "
-              + oldSize
-              + " bytes became "
-              + newSize);
+      String files = countFiles(recompressedFiles);
+      add("compression", "packed " + files + " again: " + oldSize + " bytes became " + newSize);
     }
     List<String> droppedHeaders = new ArrayList<>();
     List<MemberPair> withExtraFields = pairsDifferingIn(pairs, ZipMember::hasExtraFields);
