@@ -34,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -43,7 +42,6 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.asaman.proof.result.policy.VerificationPolicy;
 
@@ -69,13 +67,6 @@ public final class PackageIndexServer implements AutoCloseable {
   public record ListenOptions(
       String host, int port, Optional<Path> certificate, Optional<Path> privateKey) {}
 
-  /// The settings that decide which wheels pass verification, and how the server treats wheels that
-  /// do not pass.
-  public record PolicyOptions(
-      UnverifiedWheelServingPolicy servingPolicy,
-      WheelMatchLevel requiredMatchLevel,
-      VerificationConfig config) {}
-
   /// The services and settings that the server needs to run.
   ///
   /// @param upstreamIndex the package index that the server proxies
@@ -96,29 +87,30 @@ public final class PackageIndexServer implements AutoCloseable {
       Consumer<Message> warningSink) {}
 
   /// Starts listening for requests, and starts the background workers that verify queued wheels.
+  ///
+  /// @param verificationPolicy decides which wheels pass verification
+  /// @param servingPolicy how the server treats the wheels that do not pass
   public PackageIndexServer(
-      ListenOptions listenOptions, PolicyOptions policyOptions, Dependencies dependencies) {
+      ListenOptions listenOptions,
+      VerificationPolicy verificationPolicy,
+      UnverifiedWheelServingPolicy servingPolicy,
+      Dependencies dependencies) {
+    this.database = dependencies.database();
     ServerEventLogger log = new ServerEventLogger(dependencies.logSink());
     UnverifiedWheelAndSdistFinder unverifiedFinder =
         new UnverifiedWheelAndSdistFinder(
-            new VerificationPolicy(policyOptions.requiredMatchLevel(), policyOptions.config()),
+            verificationPolicy,
             sha256 ->
-                dependencies
-                    .database()
-                    .findReportJson(sha256)
-                    .map(WheelVerificationResultJson::deserialize));
-    if (unverifiedFinder.policy().requiresRepository()) {
-      dependencies.database().repositoryResultStore().queueUnchecked();
+                database.findReportJson(sha256).map(WheelVerificationResultJson::deserialize));
+    if (verificationPolicy.requiresRepository()) {
+      database.repositoryResultStore().queueUnchecked();
     }
-    this.database = dependencies.database();
-    this.catalog =
-        new ServerPackageCatalog(dependencies, unverifiedFinder, policyOptions.servingPolicy());
-    SimpleIndexApiHandler simpleApi =
-        new SimpleIndexApiHandler(catalog, policyOptions.servingPolicy(), database);
+    this.catalog = new ServerPackageCatalog(dependencies, unverifiedFinder, servingPolicy);
+    SimpleIndexApiHandler simpleApi = new SimpleIndexApiHandler(catalog, servingPolicy, database);
     FileDownloadHandler downloads =
         new FileDownloadHandler(
             catalog,
-            policyOptions.servingPolicy(),
+            servingPolicy,
             dependencies.upstreamIndex(),
             dependencies.cache(),
             database,
@@ -132,7 +124,7 @@ public final class PackageIndexServer implements AutoCloseable {
         new StatusPageHandler(
             database,
             unverifiedFinder,
-            policyOptions.servingPolicy(),
+            servingPolicy,
             dependencies.programNameAndVersion(),
             attestationFiles,
             logFiles,
@@ -169,14 +161,12 @@ public final class PackageIndexServer implements AutoCloseable {
         RuntimeException.class,
         (request, response, e) -> {
           log.logError(request.path().rawPath(), e);
+          Status status =
+              e instanceof HttpException error ? error.status() : Status.INTERNAL_SERVER_ERROR_500;
+          String summary =
+              e instanceof HttpException ? "invalid HTTP request" : "internal server error";
           HttpResponseSender.sendError(
-              response,
-              e instanceof HttpException httpException
-                  ? httpException.status()
-                  : Status.INTERNAL_SERVER_ERROR_500,
-              e instanceof HttpException
-                  ? "invalid HTTP request, see the server's log for the cause"
-                  : "internal server error, see the server's log for the cause");
+              response, status, summary + ", see the server's log for the cause");
         });
     this.server = start(listenOptions, routing);
     this.workers =

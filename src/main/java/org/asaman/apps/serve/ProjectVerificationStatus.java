@@ -1,8 +1,8 @@
 package org.asaman.apps.serve;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.WheelMatchLevel;
 
@@ -38,37 +38,35 @@ public record ProjectVerificationStatus(String name, List<StoredWheelVerificatio
     if (wheelsWithResult.isEmpty()) {
       return "not verified yet";
     }
-    StoredWheelVerification newest =
-        wheelsWithResult.stream()
-            .filter(wheel -> wheel.version().equals(wheelsWithResult.getFirst().version()))
-            // Pick the worst result. UNKNOWN ranks lowest, because the wheel may just be for
-            // another platform.
-            .max(
-                Comparator.comparing(
-                    wheel -> wheel.result().filter(result -> result != WheelMatchLevel.UNKNOWN),
-                    Comparator.comparing(
-                        result -> result.map(WheelMatchLevel::ordinal).orElse(-1))))
-            .orElseThrow();
-    if (newest.result().equals(Optional.of(WheelMatchLevel.MATCH))) {
-      return newest.version()
-          + wheelsWithResult.stream()
-              .filter(wheel -> wheel.version().equals(newest.version()))
+    String version = wheelsWithResult.getFirst().version();
+    List<StoredWheelVerification> newestWheels =
+        wheelsWithResult.stream().filter(wheel -> wheel.version().equals(version)).toList();
+    StoredWheelVerification worst =
+        Collections.max(newestWheels, Comparator.comparingInt(ProjectVerificationStatus::severity));
+    if (worst.result().orElseThrow() == WheelMatchLevel.MATCH) {
+      return version
+          + newestWheels.stream()
               .flatMap(wheel -> wheel.failedRepositoryCheck().stream())
               .findFirst()
               .map(repositoryResult -> ": " + repositoryResult.label())
               .orElse(MATCHES_SOURCE_SUFFIX);
     }
-    Optional<StoredWheelVerification> lastMatchingWheel =
+    String lastMatch =
         wheelsWithResult.stream()
-            .filter(wheel ->
-                wheel.result().equals(Optional.of(WheelMatchLevel.MATCH))
-                    && wheel.failedRepositoryCheck().isEmpty())
-            .findFirst();
-    return newest.version()
-        + ": "
-        + newest.statusLabel()
-        + lastMatchingWheel
+            .filter(wheel -> wheel.result().orElseThrow() == WheelMatchLevel.MATCH)
+            .filter(wheel -> wheel.failedRepositoryCheck().isEmpty())
+            .findFirst()
             .map(wheel -> "; " + wheel.version() + " is the last that matches its source")
             .orElse("");
+    return version + ": " + worst.statusLabel() + lastMatch;
+  }
+
+  /// Ranks UNKNOWN lowest, because the wheel may just be for another platform.
+  private static int severity(StoredWheelVerification wheel) {
+    return wheel
+        .result()
+        .filter(result -> result != WheelMatchLevel.UNKNOWN)
+        .map(WheelMatchLevel::ordinal)
+        .orElse(-1);
   }
 }

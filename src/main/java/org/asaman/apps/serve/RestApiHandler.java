@@ -54,19 +54,15 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
           sendJson(response, JsonMapper.shared().writeValueAsString(names));
         });
     PackageIndexServer.addGetRoute(rules, "/api/projects/{name}", this::sendProjectWheels);
+    Handler requeue =
+        createWheelActionHandler(
+            database::requeueIfFinished, "no finished or cancelled wheel has this SHA-256");
+    Handler cancel =
+        createWheelActionHandler(database::cancel, "no queued or running wheel has this SHA-256");
     rules
         .post("/api/queue", requireToken(this::enqueueRelease))
-        .post(
-            "/api/wheels/{sha256}/again",
-            requireToken(
-                createWheelActionHandler(
-                    database::requeueIfFinished,
-                    "no finished or cancelled wheel has this SHA-256")))
-        .delete(
-            "/api/queue/{sha256}",
-            requireToken(
-                createWheelActionHandler(
-                    database::cancel, "no queued or running wheel has this SHA-256")))
+        .post("/api/wheels/{sha256}/again", requireToken(requeue))
+        .delete("/api/queue/{sha256}", requireToken(cancel))
         .any(
             "/api/*",
             (_, response) ->
@@ -93,24 +89,20 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
   /// filters the list.
   private void sendWheelList(ServerRequest request, ServerResponse response) {
     Optional<String> resultParameter = request.query().first("result").asOptional();
-    Optional<WheelMatchLevel> result =
-        List.of(WheelMatchLevel.values()).stream()
-            .filter(matchLevel -> resultParameter.equals(Optional.of(matchLevel.toString())))
-            .findFirst();
-    if (result.isEmpty() && resultParameter.isPresent()) {
-      sendError(
-          response,
-          Status.BAD_REQUEST_400,
-          "invalid result '%s', expected one of %s"
-              .formatted(resultParameter.get(), List.of(WheelMatchLevel.values())));
-    } else {
-      sendJson(
-          response,
-          toJson(
-              result
-                  .map(matchLevel -> database.findByResult(matchLevel, MAX_LIST_ITEMS))
-                  .orElseGet(() -> database.findRecentlyFinished(MAX_LIST_ITEMS))));
+    if (resultParameter.isEmpty()) {
+      sendJson(response, toJson(database.findRecentlyFinished(MAX_LIST_ITEMS)));
+      return;
     }
+    List<WheelMatchLevel> levels = List.of(WheelMatchLevel.values());
+    for (WheelMatchLevel level : levels) {
+      if (level.toString().equals(resultParameter.get())) {
+        sendJson(response, toJson(database.findByResult(level, MAX_LIST_ITEMS)));
+        return;
+      }
+    }
+    String message =
+        "invalid result '%s', expected one of %s".formatted(resultParameter.get(), levels);
+    sendError(response, Status.BAD_REQUEST_400, message);
   }
 
   private void sendProjectWheels(ServerRequest request, ServerResponse response) {
@@ -118,27 +110,17 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
         ProjectName.tryParse(request.path().pathParameters().get("name"))
             .map(name -> database.findByProject(name.value()))
             .orElse(List.of());
-    if (projectWheels.isEmpty()) {
-      sendError(
-          response,
-          Status.NOT_FOUND_404,
-          "no wheel of this project has been queued, add a release with POST /api/queue");
-    } else {
-      sendJson(response, toJson(projectWheels));
-    }
+    sendIfFound(
+        response,
+        projectWheels.isEmpty() ? Optional.empty() : Optional.of(toJson(projectWheels)),
+        "no wheel of this project has been queued, add a release with POST /api/queue");
   }
 
   private void sendReport(ServerRequest request, ServerResponse response) {
-    Optional<String> report =
-        database.findReportJson(request.path().pathParameters().get("sha256"));
-    if (report.isPresent()) {
-      sendJson(response, report.get());
-    } else {
-      sendError(
-          response,
-          Status.NOT_FOUND_404,
-          "there is no result for this wheel, check its SHA-256 and GET /api/queue");
-    }
+    sendIfFound(
+        response,
+        database.findReportJson(request.path().pathParameters().get("sha256")),
+        "there is no result for this wheel, check its SHA-256 and GET /api/queue");
   }
 
   private void sendHistory(ServerRequest request, ServerResponse response) {
@@ -153,11 +135,15 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
           .put("changed", entry.changedAt().toString())
           .set("report", JsonMapper.shared().readTree(entry.reportJson()));
     }
-    if (jsonArray.isEmpty()) {
-      sendError(response, Status.NOT_FOUND_404, "there is no earlier result for this wheel");
-    } else {
-      sendJson(response, jsonArray.toString());
-    }
+    sendIfFound(
+        response,
+        jsonArray.isEmpty() ? Optional.empty() : Optional.of(jsonArray.toString()),
+        "there is no earlier result for this wheel");
+  }
+
+  private static void sendIfFound(ServerResponse response, Optional<String> json, String message) {
+    json.ifPresentOrElse(
+        text -> sendJson(response, text), () -> sendError(response, Status.NOT_FOUND_404, message));
   }
 
   /// Creates an HTTP handler that applies an action, such as cancelling verification, to the wheel

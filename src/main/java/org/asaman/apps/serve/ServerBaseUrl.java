@@ -1,7 +1,9 @@
 package org.asaman.apps.serve;
 
 import io.helidon.http.HeaderNames;
+import io.helidon.http.Headers;
 import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The base URL through which a client reached this server, such as `https://pypi.example.com`.
@@ -10,18 +12,14 @@ import org.asaman.formats.requirements.ProjectName;
 /// response to another client.
 record ServerBaseUrl(String url) {
   static ServerBaseUrl of(ServerRequest request) {
+    Headers headers = request.headers();
     boolean isHttps =
         request.isSecure()
-            || request
-                .headers()
-                .first(HeaderNames.X_FORWARDED_PROTO)
-                .filter("https"::equals)
-                .isPresent();
+            || headers.first(HeaderNames.X_FORWARDED_PROTO).equals(Optional.of("https"));
     String host =
-        request
-            .headers()
+        headers
             .first(HeaderNames.X_FORWARDED_HOST)
-            .or(() -> request.headers().first(HeaderNames.HOST))
+            .or(() -> headers.first(HeaderNames.HOST))
             .orElse("");
     return new ServerBaseUrl(
         (isHttps ? "https://" : "http://") + host.replaceAll("[^A-Za-z0-9.:\\[\\]-]", ""));

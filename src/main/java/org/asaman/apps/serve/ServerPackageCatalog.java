@@ -149,9 +149,13 @@ final class ServerPackageCatalog {
       upstreamIndex.clearCache();
     }
     project = project.map(this::sanitizePage);
-    project
-        .filter(_ -> database.countPending() < AUTO_ENQUEUE_LIMIT)
-        .ifPresent(this::enqueueNewestRelease);
+    if (project.isPresent() && database.countPending() < AUTO_ENQUEUE_LIMIT) {
+      try {
+        List<String> _ = enqueueNewestRelease(project.get(), VersionSpecifierSet.ANY, 0);
+      } catch (AsamanException _) {
+        // The upstream listing is inconsistent. Installers get the reason separately.
+      }
+    }
     return new CachedListing(project.map(this::buildListing), now, now);
   }
 
@@ -174,13 +178,11 @@ final class ServerPackageCatalog {
         .forEach(wheel -> wheelsBySha256.put(wheel.sha256(), wheel));
     Map<String, StoredWheelVerification> wheelsByFilename = new HashMap<>();
     wheelsBySha256.values().forEach(wheel -> wheelsByFilename.put(wheel.filename(), wheel));
-    List<DistributionFile> filesWithHashes =
-        upstreamPage.files().stream()
-            .map(file ->
-                Optional.ofNullable(wheelsByFilename.get(file.filename()))
-                    .map(wheel -> wheel.addHashIfMissing(file))
-                    .orElse(file))
-            .toList();
+    List<DistributionFile> filesWithHashes = new ArrayList<>();
+    for (DistributionFile file : upstreamPage.files()) {
+      StoredWheelVerification wheel = wheelsByFilename.get(file.filename());
+      filesWithHashes.add(wheel == null ? file : wheel.addHashIfMissing(file));
+    }
     IndexProjectPage project = withLocallyBuiltWheels(upstreamPage.withFiles(filesWithHashes));
     return new ProjectListing(
         project,
@@ -203,14 +205,6 @@ final class ServerPackageCatalog {
           .ifPresent(sdist -> allFiles.add(wheel.toDistributionFile(sdist)));
     }
     return upstreamPage.withFiles(allFiles);
-  }
-
-  private void enqueueNewestRelease(IndexProjectPage project) {
-    try {
-      List<String> _ = enqueueNewestRelease(project, VersionSpecifierSet.ANY, 0);
-    } catch (AsamanException _) {
-      // The upstream listing is inconsistent. Installers get the reason separately.
-    }
   }
 
   /// Finds the project's newest release within the version range, and adds its files to the
@@ -253,14 +247,10 @@ final class ServerPackageCatalog {
   }
 
   private void enqueue(Release release, DistributionFile file, int priority) {
+    String project = release.name().value();
+    String version = release.version().toString();
     file.sha256()
-        .ifPresent(sha256 ->
-            database.enqueue(
-                sha256,
-                release.name().value(),
-                release.version().toString(),
-                file.filename(),
-                priority));
+        .ifPresent(sha256 -> database.enqueue(sha256, project, version, file.filename(), priority));
   }
 
   /// Moves a file forward in the verification queue because a client is downloading it.

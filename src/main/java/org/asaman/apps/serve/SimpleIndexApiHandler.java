@@ -56,11 +56,7 @@ record SimpleIndexApiHandler(
     String cacheKey =
         policy == UnverifiedWheelServingPolicy.AVOID ? contentType + baseUrl.url() : contentType;
     Function<String, SimpleIndexResponseBody> renderer =
-        _ ->
-            policy == UnverifiedWheelServingPolicy.AVOID
-                ? renderWithUnverifiedYanked(listing.get(), contentType, baseUrl)
-                : SimpleIndexResponseBody.renderProjectPage(
-                    listing.get().project(), Map.of(), contentType);
+        _ -> render(listing.get(), contentType, baseUrl);
     // The cache key may contain the `Host` header, which a client can vary without end.
     boolean isCacheable =
         responseCache.size() < MAX_CACHED_PAGES_PER_PROJECT || responseCache.containsKey(cacheKey);
@@ -71,14 +67,14 @@ record SimpleIndexApiHandler(
         response);
   }
 
-  /// Renders a project page that marks every unverified file as yanked.
-  private static SimpleIndexResponseBody renderWithUnverifiedYanked(
+  /// Renders a project page. The policy `avoid` marks every unverified file as yanked.
+  private SimpleIndexResponseBody render(
       ServerPackageCatalog.ProjectListing listing, String contentType, ServerBaseUrl baseUrl) {
     Map<DistributionFile, String> yankReasons = new HashMap<>();
-    String projectLinkSuffix = baseUrl.formatProjectLinkSuffix(listing.project().name());
-    listing
-        .failures()
-        .forEach((file, failure) -> yankReasons.put(file, failure.reason() + projectLinkSuffix));
+    if (policy == UnverifiedWheelServingPolicy.AVOID) {
+      String link = baseUrl.formatProjectLinkSuffix(listing.project().name());
+      listing.failures().forEach((file, failure) -> yankReasons.put(file, failure.reason() + link));
+    }
     return SimpleIndexResponseBody.renderProjectPage(listing.project(), yankReasons, contentType);
   }
 

@@ -57,18 +57,7 @@ record StatusPageHandler(
 
   void registerRoutes(HttpRules rules) {
     PackageIndexServer.addGetRoute(rules, "/", this::sendHomePage);
-    PackageIndexServer.addGetRoute(
-        rules,
-        "/queue",
-        (_, response) ->
-            sendPage(
-                response,
-                out ->
-                    JtequeueGenerated.render(
-                        out,
-                        NO_INTERCEPTOR,
-                        database.findPending(MAX_LIST_ITEMS),
-                        database.countPending())));
+    PackageIndexServer.addGetRoute(rules, "/queue", (_, response) -> sendQueuePage(response));
     PackageIndexServer.addGetRoute(rules, "/search", this::sendSearchResults);
     PackageIndexServer.addGetRoute(rules, "/project/{name}", this::sendProjectPage);
     PackageIndexServer.addGetRoute(rules, "/wheel/{sha256}", this::sendWheelReport);
@@ -105,28 +94,23 @@ record StatusPageHandler(
   }
 
   private void sendHomePage(ServerRequest request, ServerResponse response) {
-    ServerHomePageModel requestedModel =
-        buildHomePageModel(request, /* selectsRequestedWheels= */ true);
-    ServerHomePageModel verifiedInAdvanceModel =
-        buildHomePageModel(request, /* selectsRequestedWheels= */ false);
-    sendPage(
-        response,
-        out ->
-            JtehomeGenerated.render(out, NO_INTERCEPTOR, requestedModel, verifiedInAdvanceModel));
+    ServerHomePageModel requested = buildHomePageModel(request, /* requested= */ true);
+    ServerHomePageModel inAdvance = buildHomePageModel(request, /* requested= */ false);
+    sendPage(response, out -> JtehomeGenerated.render(out, NO_INTERCEPTOR, requested, inAdvance));
   }
 
-  private ServerHomePageModel buildHomePageModel(
-      ServerRequest request, boolean selectsRequestedWheels) {
-    HomePageDatabaseQueries queries = new HomePageDatabaseQueries(database, selectsRequestedWheels);
-    List<StoredWheelVerification> flaggedWheels =
-        queries.findNonMatching().stream().filter(this::shouldFlag).toList();
+  /// Collects the data of one half of the home page.
+  ///
+  /// @param requested true for the wheels that users asked for; false for the wheels that the
+  ///   server queued automatically
+  private ServerHomePageModel buildHomePageModel(ServerRequest request, boolean requested) {
     return new ServerHomePageModel(
         ServerBaseUrl.of(request).simpleIndexUrl(),
-        queries.countByResult(),
+        database.countByResult(requested),
         database.countPending(),
         database.computeDailyTotals(TREND_DAYS),
-        flaggedWheels,
-        queries.findRecentlyFinished(MAX_RECENT_WHEELS).stream()
+        database.findNonMatching(requested).stream().filter(this::shouldFlag).toList(),
+        database.findRecentlyFinished(requested, MAX_RECENT_WHEELS).stream()
             .filter(wheel -> !shouldFlag(wheel))
             .toList(),
         policy);
@@ -144,6 +128,12 @@ record StatusPageHandler(
                 || wheel.failedRepositoryCheck().isPresent()
                 || policy.avoidsUnverified())
         .isPresent();
+  }
+
+  private void sendQueuePage(ServerResponse response) {
+    List<StoredWheelVerification> wheels = database.findPending(MAX_LIST_ITEMS);
+    long count = database.countPending();
+    sendPage(response, out -> JtequeueGenerated.render(out, NO_INTERCEPTOR, wheels, count));
   }
 
   private void sendSearchResults(ServerRequest request, ServerResponse response) {
@@ -169,11 +159,8 @@ record StatusPageHandler(
           name,
           "This project has no results yet. Install it from this index to have it verified.");
     } else {
-      sendPage(
-          response,
-          out ->
-              JteprojectGenerated.render(
-                  out, NO_INTERCEPTOR, ProjectVerificationStatus.of(name, projectWheels)));
+      ProjectVerificationStatus status = ProjectVerificationStatus.of(name, projectWheels);
+      sendPage(response, out -> JteprojectGenerated.render(out, NO_INTERCEPTOR, status));
     }
   }
 
@@ -229,6 +216,8 @@ record StatusPageHandler(
                         wheel.changedAt(),
                         SimpleIndexResponseBody.escapeHtml(wheel.summary())))
             .collect(Collectors.joining());
+    Instant updated =
+        differingWheels.isEmpty() ? Instant.EPOCH : differingWheels.getFirst().changedAt();
     HttpResponseSender.sendText(
         response,
         "application/atom+xml",
@@ -238,13 +227,7 @@ record StatusPageHandler(
         <updated>%2$s</updated><author><name>asaman</name></author>
         %3$s</feed>
         """
-            .formatted(
-                baseUrl,
-                differingWheels.stream()
-                    .map(StoredWheelVerification::changedAt)
-                    .findFirst()
-                    .orElse(Instant.EPOCH),
-                entries));
+            .formatted(baseUrl, updated, entries));
   }
 
   /// Sends the server's metrics in the Prometheus text format.

@@ -118,11 +118,8 @@ final class VerificationWorkerPool implements AutoCloseable {
     boolean isTransient;
     try {
       if (wheel.attempts() > MAX_VERIFY_ATTEMPTS) {
-        saveVerificationResult(
-            wheel,
-            workerId,
-            createUnknownResult(
-                wheel, "the server stopped during each attempt to verify it, see its log"));
+        saveFailure(
+            wheel, workerId, "the server stopped during each attempt to verify it, see its log");
         return;
       }
       if (wheel.isSdist()) {
@@ -158,21 +155,20 @@ final class VerificationWorkerPool implements AutoCloseable {
       writeWithRetry(() ->
           database.retryLater(wheel, workerId, Duration.ofMinutes(1L << wheel.attempts()), reason));
     } else {
-      saveVerificationResult(wheel, workerId, createUnknownResult(wheel, failureReason));
+      saveFailure(wheel, workerId, failureReason);
     }
   }
 
-  /// Creates the result for a file that could not be verified, with the status `unknown` and the
-  /// given reason.
-  private static WheelVerificationResult createUnknownResult(
-      StoredWheelVerification wheel, String failureReason) {
+  /// Saves the result `unknown` for a file that could not be verified.
+  private void saveFailure(StoredWheelVerification wheel, String workerId, String reason)
+      throws InterruptedException {
     // Omit the file name and hash if the name is not a valid wheel name. An index may list such
     // files.
-    return WheelVerificationResult.unknown(
+    DistributionFileId file =
         wheel.fileId().wheelName().isPresent()
             ? wheel.fileId()
-            : new DistributionFileId(wheel.project(), wheel.version(), "", ""),
-        failureReason);
+            : new DistributionFileId(wheel.project(), wheel.version(), "", "");
+    saveVerificationResult(wheel, workerId, WheelVerificationResult.unknown(file, reason));
   }
 
   private void build(StoredWheelVerification sdist, String workerId) throws InterruptedException {
@@ -201,10 +197,7 @@ final class VerificationWorkerPool implements AutoCloseable {
             + quickCheck.map(VerificationWorkerPool::formatQuickCheck).orElse("");
     boolean quickCheckFailed =
         quickCheck.filter(checkResult -> !checkResult.isExplainedBySdist()).isPresent();
-    finishJob(
-        wheel,
-        workerId,
-        report.repositoryCheck(),
+    Runnable save =
         () ->
             database.saveResult(
                 wheel,
@@ -212,7 +205,8 @@ final class VerificationWorkerPool implements AutoCloseable {
                 report.wheelComparison(),
                 summary,
                 quickCheckFailed,
-                WheelVerificationResultJson.serialize(report)));
+                WheelVerificationResultJson.serialize(report));
+    finishJob(wheel, workerId, report.repositoryCheck(), save);
     log.logResult(wheel, result.toString(), summary);
   }
 

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +45,9 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   private static final String REQUEUE_SQL =
       "update wheel set state = 'queued', attempts = 0, due = 0, changed = :now"
           + " where sha256 = :sha256";
+
+  /// Selects the wheels that users asked for, or those that the server queued automatically.
+  private static final String REQUESTED_FILTER_SQL = "(priority > 0) = :requested and ";
 
   private final HikariDataSource readPool;
   private final HikariDataSource writePool;
@@ -186,6 +189,7 @@ where state = 'done' and report not like '%"not-proven"%'
   /// Atomically assigns the next queued wheel to the worker and returns that wheel, or empty if no
   /// wheel is ready.
   public Optional<StoredWheelVerification> claimNext(String workerId) {
+    long now = nowEpochSeconds();
     // Only idle workers call this method. A wheel that is still assigned to the caller was
     // therefore abandoned, and can be claimed again.
     return writer.queryFirst(
@@ -200,13 +204,7 @@ where state = 'done' and report not like '%"not-proven"%'
         returning %s
         """
             .formatted(isPostgres ? "for update skip locked" : "", COLUMNS),
-        Map.of(
-            "worker",
-            workerId,
-            "now",
-            nowEpochSeconds(),
-            "gone",
-            nowEpochSeconds() - HEARTBEAT_TIMEOUT.toSeconds()),
+        Map.of("worker", workerId, "now", now, "gone", now - HEARTBEAT_TIMEOUT.toSeconds()),
         resultMapper::mapRow);
   }
 
@@ -226,11 +224,12 @@ where state = 'done' and report not like '%"not-proven"%'
       String summary,
       boolean quickCheckFailed,
       String reportJson) {
-    writer.update(
+    endAttempt(
+        wheel,
+        workerId,
         """
-        update wheel set state = 'done', result = :result, summary = :summary,
-          report = :report, unexplained = :unexplained, noted = :noted, other_instructions = :weaker, rules = :rules, changed = :now, worker = ''
-        where sha256 = :sha256 and worker = :worker
+        state = 'done', result = :result, summary = :summary, report = :report,
+          unexplained = :unexplained, noted = :noted, other_instructions = :weaker, rules = :rules
         """,
         Map.of(
             "result", outcome.matchLevel().toString(),
@@ -239,10 +238,18 @@ where state = 'done' and report not like '%"not-proven"%'
             "summary", sanitizeSummary(summary),
             "unexplained", quickCheckFailed,
             "report", reportJson,
-            "rules", FindingType.RULES_VERSION,
-            "now", nowEpochSeconds(),
-            "sha256", wheel.sha256(),
-            "worker", workerId));
+            "rules", FindingType.RULES_VERSION));
+  }
+
+  /// Updates a wheel's row and releases its worker. Changes nothing and returns false if the job
+  /// was cancelled or another worker took it over.
+  private boolean endAttempt(
+      StoredWheelVerification wheel, String workerId, String assignments, Map<String, ?> values) {
+    Map<String, Object> parameters = new HashMap<>(values);
+    parameters.putAll(
+        Map.of("now", nowEpochSeconds(), "sha256", wheel.sha256(), "worker", workerId));
+    String sql = "update wheel set changed = :now, worker = '', " + assignments;
+    return writer.update(sql + " where sha256 = :sha256 and worker = :worker", parameters) > 0;
   }
 
   /// Truncates text to 1000 characters and replaces NUL characters, so that every supported
@@ -269,21 +276,18 @@ where state = 'done' and report not like '%"not-proven"%'
       Duration delay,
       String reason,
       int attemptsToSubtract) {
-    long now = nowEpochSeconds();
-    long dueEpochSeconds = now + delay.toSeconds();
-    writer.update(
-        """
-        update wheel set state = 'queued', due = :due, summary = :why, changed = :now,
-          worker = '', attempts = attempts - :uncounted
-        where sha256 = :sha256 and worker = :worker
-        """,
+    long dueEpochSeconds = nowEpochSeconds() + delay.toSeconds();
+    endAttempt(
+        wheel,
+        workerId,
+        "state = 'queued', due = :due, summary = :why, attempts = attempts - :uncounted",
         Map.of(
-            "uncounted", attemptsToSubtract,
-            "due", dueEpochSeconds,
-            "why", sanitizeSummary(reason),
-            "now", now,
-            "sha256", wheel.sha256(),
-            "worker", workerId));
+            "uncounted",
+            attemptsToSubtract,
+            "due",
+            dueEpochSeconds,
+            "why",
+            sanitizeSummary(reason)));
   }
 
   /// Reads a locally built wheel for storage in the database.
@@ -310,24 +314,9 @@ where state = 'done' and report not like '%"not-proven"%'
   /// worker took it over.
   void saveBuiltWheel(
       StoredWheelVerification sdist, String workerId, String filename, byte[] content) {
-    String sha256 = sdist.sha256();
+    String assignments = "state = 'built', summary = '', rules = :rules";
     writer.runInTransaction(() -> {
-      int updatedRows =
-          writer.update(
-              """
-              update wheel set state = 'built', summary = '', rules = :rules, changed = :now, worker = ''
-              where sha256 = :sha256 and worker = :worker
-              """,
-              Map.of(
-                  "rules",
-                  FindingType.RULES_VERSION,
-                  "now",
-                  nowEpochSeconds(),
-                  "sha256",
-                  sha256,
-                  "worker",
-                  workerId));
-      if (updatedRows > 0) {
+      if (endAttempt(sdist, workerId, assignments, Map.of("rules", FindingType.RULES_VERSION))) {
         writer.update(
             """
             insert into built (source, project, filename, sha256, content)
@@ -456,28 +445,21 @@ where state = 'done' and report not like '%"not-proven"%'
   ///
   /// @param maxDays the maximum length of the list; the most recent days are kept
   List<ServerHomePageModel.DailyTotal> computeDailyTotals(int maxDays) {
-    List<ServerHomePageModel.DailyTotal> dailyCounts =
+    List<ServerHomePageModel.DailyTotal> totals =
         reader.queryList(
             """
-            select changed / 86400 as day, count(*) as wheels,
-              sum(case when result = 'match' then 1 else 0 end) as matching
-            from wheel where result <> '' group by changed / 86400 order by day
+            select changed / 86400 as day, sum(count(*)) over days as wheels,
+              sum(sum(case when result = 'match' then 1 else 0 end)) over days as matching
+            from wheel where result <> '' group by changed / 86400
+            window days as (order by changed / 86400) order by day desc limit :most
             """,
-            Map.of(),
+            Map.of("most", maxDays),
             (row, _) ->
                 new ServerHomePageModel.DailyTotal(
                     LocalDate.ofEpochDay(row.getLong("day")),
                     row.getLong("wheels"),
                     row.getLong("matching")));
-    List<ServerHomePageModel.DailyTotal> runningTotals = new ArrayList<>();
-    long wheelCount = 0;
-    long matchingCount = 0;
-    for (ServerHomePageModel.DailyTotal day : dailyCounts) {
-      wheelCount += day.wheelCount();
-      matchingCount += day.matchingCount();
-      runningTotals.add(new ServerHomePageModel.DailyTotal(day.date(), wheelCount, matchingCount));
-    }
-    return runningTotals.subList(Math.max(0, runningTotals.size() - maxDays), runningTotals.size());
+    return totals.reversed();
   }
 
   /// Returns true if the wheel is being verified, or is queued with no retry delay remaining.
@@ -502,6 +484,23 @@ where state = 'done' and report not like '%"not-proven"%'
         Map.of("most", limit));
   }
 
+  List<StoredWheelVerification> findRecentlyFinished(boolean requested, int limit) {
+    return select(
+        REQUESTED_FILTER_SQL
+            + "state in ('done', 'built') order by changed desc, filename limit :most",
+        Map.of("requested", requested, "most", limit));
+  }
+
+  /// Returns the wheels whose verification or Git repository check found a difference or was
+  /// inconclusive, most severe first.
+  List<StoredWheelVerification> findNonMatching(boolean requested) {
+    return select(
+        REQUESTED_FILTER_SQL
+            + "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"
+            + " order by result = 'differs' desc, unexplained desc, changed desc, filename",
+        Map.of("requested", requested));
+  }
+
   /// Returns the wheels with the given verification result, most recently changed first.
   public List<StoredWheelVerification> findByResult(WheelMatchLevel result, int limit) {
     return select(
@@ -518,7 +517,7 @@ where state = 'done' and report not like '%"not-proven"%'
         Map.of("most", limit));
   }
 
-  List<StoredWheelVerification> select(String condition, Map<String, ?> parameters) {
+  private List<StoredWheelVerification> select(String condition, Map<String, ?> parameters) {
     return reader.queryList(
         "select " + COLUMNS + " from wheel where " + condition, parameters, resultMapper::mapRow);
   }
@@ -555,7 +554,11 @@ where state = 'done' and report not like '%"not-proven"%'
     return countByResult("result <> ''", Map.of());
   }
 
-  Map<WheelMatchLevel, Long> countByResult(String condition, Map<String, ?> parameters) {
+  Map<WheelMatchLevel, Long> countByResult(boolean requested) {
+    return countByResult(REQUESTED_FILTER_SQL + "result <> ''", Map.of("requested", requested));
+  }
+
+  private Map<WheelMatchLevel, Long> countByResult(String condition, Map<String, ?> parameters) {
     Map<WheelMatchLevel, Long> counts = new EnumMap<>(WheelMatchLevel.class);
     reader.queryList(
         "select result, count(*) as wheels from wheel where " + condition + " group by result",

@@ -96,7 +96,7 @@ final class GitRepositoryCheckResultStoreTest {
       assertThat(findRejectionReasons(database, true))
           .containsExactly("repository-differs: the commit is on no branch of the repository");
       assertThat(findRejectionReasons(database, false)).isEmpty();
-      assertThat(new HomePageDatabaseQueries(database, true).findNonMatching()).hasSize(1);
+      assertThat(database.findNonMatching(/* requested= */ true)).hasSize(1);
       assertThat(
               ProjectVerificationStatus.of("tool", database.findByProject("tool"))
                   .newestReleaseMatches())
@@ -111,7 +111,7 @@ final class GitRepositoryCheckResultStoreTest {
       database.repositoryResultStore().queueUnchecked();
       assertThat(database.countPending()).isZero();
       assertThat(findRejectionReasons(database, true)).isEmpty();
-      assertThat(new HomePageDatabaseQueries(database, true).findNonMatching()).isEmpty();
+      assertThat(database.findNonMatching(/* requested= */ true)).isEmpty();
 
       database.repositoryResultStore().scheduleRetry(database.findByProject("tool").getFirst());
       assertThat(database.countPending()).isOne();

@@ -46,6 +46,7 @@ import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.testing.FakeIndex;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -141,8 +142,8 @@ final class PackageIndexServerTest {
         new PackageIndexServer(
             new PackageIndexServer.ListenOptions(
                 "127.0.0.1", 0, Optional.empty(), Optional.empty()),
-            new PackageIndexServer.PolicyOptions(
-                policy, WheelMatchLevel.COMPILED, VerificationConfig.NONE),
+            new VerificationPolicy(WheelMatchLevel.COMPILED, VerificationConfig.NONE),
+            policy,
             new PackageIndexServer.Dependencies(
                 database,
                 new FakeJobExecutor(index),

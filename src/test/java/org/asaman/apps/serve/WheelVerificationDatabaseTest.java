@@ -287,12 +287,12 @@ abstract class WheelVerificationDatabaseTest {
         "",
         false,
         "{}");
-    assertThat(new HomePageDatabaseQueries(database, true).countByResult())
+    assertThat(database.countByResult(/* requested= */ true))
         .isEqualTo(Map.of(WheelMatchLevel.UNKNOWN, 1L));
-    assertThat(new HomePageDatabaseQueries(database, true).findNonMatching())
+    assertThat(database.findNonMatching(/* requested= */ true))
         .map(StoredWheelVerification::quickCheckFailed)
         .containsExactly(true);
-    assertThat(new HomePageDatabaseQueries(database, false).findRecentlyFinished(9))
+    assertThat(database.findRecentlyFinished(/* requested= */ false, 9))
         .map(StoredWheelVerification::version)
         .containsExactly("1.2");
   }

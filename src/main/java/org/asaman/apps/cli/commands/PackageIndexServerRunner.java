@@ -1,5 +1,6 @@
 package org.asaman.apps.cli.commands;
 
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -28,6 +29,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.service.WheelBuildService;
@@ -48,6 +50,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.evidence.AttestationAuthor;
 import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -167,13 +170,13 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
     // that an invalid configuration fails at startup.
     String locations = lookupSession.index().describeLocations();
     try (lookupSession;
-        ServeCommand.JsonLogWriter log = options.new JsonLogWriter();
+        PrintWriter logFile = options.openLogFile();
         PackageIndexServer server =
             new PackageIndexServer(
                 new PackageIndexServer.ListenOptions(
                     options.host, options.port, options.tlsCertificateFile, options.tlsKeyFile),
-                new PackageIndexServer.PolicyOptions(
-                    options.policy, policy.requiredLevel(), policy.config()),
+                policy,
+                options.policy,
                 new PackageIndexServer.Dependencies(
                     database,
                     this,
@@ -183,7 +186,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
                     AsamanVersion.nameAndVersion(),
                     maxConcurrentJobs(),
                     InstantSource.system(),
-                    log,
+                    options.logsToStdout() ? options.console::printLine : logFile::println,
                     createDeduplicatingListener()::warn))) {
       String serverUrl = formatLocalUrl(server.port());
       listener.note("listening on " + serverUrl + ", with packages " + locations);
@@ -192,14 +195,13 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
       }
       switchToPlainOutput();
       if (!commonOptions.quiet) {
-        options.console.printLine(
-            "pip install -i "
-                + serverUrl
-                + "simple/ "
-                + (options.requirementsFiles.isEmpty()
-                        || DependencyFileReader.isLock(options.requirementsFiles.getFirst())
-                    ? "PACKAGE"
-                    : "-r " + options.requirementsFiles.getFirst()));
+        String target =
+            options.requirementsFiles.stream()
+                .findFirst()
+                .filter(file -> !DependencyFileReader.isLock(file))
+                .map(file -> "-r " + file)
+                .orElse("PACKAGE");
+        options.console.printLine("pip install -i " + serverUrl + "simple/ " + target);
       }
       while (server.isRunning()) {
         Thread.sleep(POLL_INTERVAL_MILLIS);
@@ -219,11 +221,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
           case String hostName when hostName.contains(":") -> "[" + hostName + "]";
           case String hostName -> hostName;
         };
-    return (options.tlsCertificateFile.isPresent() ? "https://" : "http://")
-        + host
-        + ":"
-        + port
-        + "/";
+    String scheme = options.tlsCertificateFile.isPresent() ? "https" : "http";
+    return scheme + "://" + host + ":" + port + "/";
   }
 
   /// Returns how many verification or build jobs the server may run at once. A remote execution
@@ -380,11 +379,9 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
                   wheel.sha256(),
                   wheel.result().isPresent() && !needsOnlyRepositoryCheck);
       synchronized (this) { // Writing also updates the directory's shared index pages.
+        AttestationAuthor author = AttestationSigningOptions.createAuthor(Optional.of(key));
         new VerificationAttestationWriter(List.of(result), List.of(), service.store())
-            .writeTo(
-                new AttestationDirectory(
-                    attestationDirectory,
-                    AttestationSigningOptions.createAuthor(Optional.of(key))));
+            .writeTo(new AttestationDirectory(attestationDirectory, author));
       }
       return result;
     } catch (AsamanException e) {
@@ -417,37 +414,29 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   public Path build(StoredWheelVerification job, Path directory) throws InterruptedException {
     try (DiskCacheStore _ = openCacheHandle()) {
       DistributionFile file = findFileInIndex(job);
-      Digest sdistDigest =
-          lookupSession
-              .index()
-              .downloadPinned(ProjectName.of(job.project()), file, service.store());
+      ProjectName name = ProjectName.of(job.project());
+      Digest sdistDigest = lookupSession.index().downloadPinned(name, file, service.store());
       Path sdist = directory.resolve(file.filename());
       ExceptionTranslator.write(sdist, () -> service.store().materialize(sdistDigest, sdist));
       BuildInputOptions inputOptions = new BuildInputOptions();
       inputOptions.sdistFiles = List.of(sdist);
+      PythonInterpreter python = lookupSession.python();
+      List<ExcludeNewerCutoff> cutoffs =
+          ExcludeNewerCutoff.candidates(file.uploadTime(), Optional.empty(), python, Instant.now());
       BuildRequest request =
           commonOptions
               .createRequest(
                   inputOptions, directory.resolve("wheels"), WheelRepairSettings.NONE, servers)
-              .withPython(lookupSession.python().executable())
-              .withDefaultCutoff(
-                  ExcludeNewerCutoff.candidates(
-                          file.uploadTime(),
-                          Optional.empty(),
-                          lookupSession.python(),
-                          Instant.now())
-                      .getFirst());
-      return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
-        case PackageBuildOutcome.Published _ ->
-            throw new IllegalStateException("only a source was asked for");
-        case PackageBuildOutcome.Wheel wheel -> {
-          String subject = job.project() + " " + job.version();
-          listener.onEvent(
-              new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
-          yield wheel.file();
-        }
-        case PackageBuildOutcome.Failed failure -> throw new AsamanException(failure.problem());
-      };
+              .withPython(python.executable())
+              .withDefaultCutoff(cutoffs.getFirst());
+      List<PackageBuildOutcome> outcomes = service.run(request, _ -> {}).outcomes();
+      if (outcomes.getFirst() instanceof PackageBuildOutcome.Failed failure) {
+        throw new AsamanException(failure.problem());
+      }
+      String subject = job.project() + " " + job.version();
+      listener.onEvent(
+          new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
+      return PackageBuildOutcome.builtWheels(outcomes).getFirst().file();
     }
   }
 

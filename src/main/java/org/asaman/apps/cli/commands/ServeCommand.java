@@ -4,7 +4,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,7 +12,6 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.serve.UnverifiedWheelServingPolicy;
 import org.asaman.apps.serve.WheelVerificationDatabase;
@@ -206,39 +205,23 @@ public final class ServeCommand extends AbstractCliCommand {
     return SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file));
   }
 
-  /// Appends log lines to the `--log` file, or prints them for `--log -`. Without `--log`, the
-  /// lines are discarded.
-  final class JsonLogWriter implements Consumer<String>, AutoCloseable {
-    private final Optional<PrintWriter> fileWriter =
-        logDestination.filter(name -> !name.equals("-")).map(name -> openForAppend(Path.of(name)));
+  boolean logsToStdout() {
+    return logDestination.equals(Optional.of("-"));
+  }
 
-    private static PrintWriter openForAppend(Path logFile) {
-      try {
-        return new PrintWriter(
-            Files.newBufferedWriter(
-                logFile,
-                StandardCharsets.UTF_8,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND),
-            true);
-      } catch (IOException e) {
-        throw AsamanException.badFile(
-            logFile, "failed to write the file", e, Hint.of("pass a writable file with `--log`"));
-      }
+  /// Opens the `--log` file for appending. If the option names no file, the lines are discarded.
+  PrintWriter openLogFile() {
+    if (logDestination.isEmpty() || logsToStdout()) {
+      return new PrintWriter(Writer.nullWriter());
     }
-
-    @Override
-    public void accept(String line) {
-      if (fileWriter.isPresent()) {
-        fileWriter.get().println(line);
-      } else if (logDestination.isPresent()) {
-        console.printLine(line);
-      }
-    }
-
-    @Override
-    public void close() {
-      fileWriter.ifPresent(PrintWriter::close);
+    Path file = Path.of(logDestination.get());
+    try {
+      return new PrintWriter(
+          Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+          /* autoFlush= */ true);
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          file, "failed to write the file", e, Hint.of("pass a writable file with `--log`"));
     }
   }
 }
