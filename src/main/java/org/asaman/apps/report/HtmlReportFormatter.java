@@ -42,16 +42,12 @@ public final class HtmlReportFormatter {
 
   private static String renderPage(String json, String formAction) {
     String style = readStylesheet();
+    String rules =
+        "\"use strict\";\nconst RULES = " + FindingTypeDocumentation.readRulesJson() + ";\n";
     String script =
         SCRIPT_RESOURCES.stream()
             .map(name -> ClasspathResources.text("apps/report/" + name))
-            .collect(
-                Collectors.joining(
-                    "\n",
-                    "\"use strict\";\nconst RULES = "
-                        + FindingTypeDocumentation.readRulesJson()
-                        + ";\n",
-                    ""));
+            .collect(Collectors.joining("\n", rules, ""));
     return ClasspathResources.text("apps/report/page.html")
         .formatted(
             computeCspHash(style),

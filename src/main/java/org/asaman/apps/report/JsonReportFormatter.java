@@ -1,11 +1,11 @@
 package org.asaman.apps.report;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.diff.ArchiveComparisonResult;
@@ -71,7 +71,7 @@ public final class JsonReportFormatter {
       List<BuildInputDifference> inputDifferences,
       ChangedFiles changes) {
     Map<String, Object> document = createDiffDocument(programVersion, comparison, inputDifferences);
-    document.put("files", changes.files().stream().map(ChangedFileJson::new).toList());
+    document.put("files", changes.files().stream().map(JsonReportFormatter::toFileJson).toList());
     return serialize(document);
   }
 
@@ -89,35 +89,24 @@ public final class JsonReportFormatter {
             changes.files().stream().map(ChangedFile::toDifference).toList());
     Map<String, Object> document = createDiffDocument(programVersion, comparison, List.of());
     document.put("notes", result.notes());
-    document.put("files", changes.files().stream().map(ChangedFileJson::new).toList());
+    document.put("files", changes.files().stream().map(JsonReportFormatter::toFileJson).toList());
     return serialize(document);
   }
 
-  private record ChangedFileJson(
-      String path,
-      String status,
-      String left,
-      String right,
-      long added,
-      long removed,
-      String omitted,
-      List<String> notes,
-      List<String> lines) {
-    ChangedFileJson(ChangedFile file) {
-      this(
-          file.path(),
-          file.status().toString(),
-          file.left(),
-          file.right(),
-          file.countAddedLines(),
-          file.countRemovedLines(),
-          file.omission().map(ChangedFile.Omission::toString).orElse(""),
-          Stream.concat(
-                  file.notes().stream(),
-                  file.omission().map(ChangedFile.Omission::describe).stream())
-              .toList(),
-          file.lines());
-    }
+  private static Map<String, Object> toFileJson(ChangedFile file) {
+    List<String> notes = new ArrayList<>(file.notes());
+    file.omission().ifPresent(omission -> notes.add(omission.describe()));
+    Map<String, Object> fileJson = new LinkedHashMap<>();
+    fileJson.put("path", file.path());
+    fileJson.put("status", file.status().toString());
+    fileJson.put("left", file.left());
+    fileJson.put("right", file.right());
+    fileJson.put("added", file.countAddedLines());
+    fileJson.put("removed", file.countRemovedLines());
+    fileJson.put("omitted", file.omission().map(ChangedFile.Omission::toString).orElse(""));
+    fileJson.put("notes", notes);
+    fileJson.put("lines", file.lines());
+    return fileJson;
   }
 
   private static Map<String, Object> createDiffDocument(
@@ -154,20 +143,19 @@ public final class JsonReportFormatter {
     wheelJson.put("sha256", result.sha256());
     wheelJson.put("verdict", result.verdict());
     wheelJson.put("rebuilds", result.rebuilds());
-    wheelJson.put(
-        "causes", result.causes().stream().map(JsonReportFormatter::toFindingJson).toList());
+    wheelJson.put("causes", toFindingsJson(result.causes()));
     wheelJson.put("naked-tried", result.causesWithoutAsaman().isPresent());
-    wheelJson.put(
-        "naked",
-        result.causesWithoutAsaman().orElse(List.of()).stream()
-            .map(JsonReportFormatter::toFindingJson)
-            .toList());
+    wheelJson.put("naked", toFindingsJson(result.causesWithoutAsaman().orElse(List.of())));
     wheelJson.put("notes", result.notes());
     result
         .problem()
         .ifPresent(problem -> wheelJson.put("problem", ProblemFormatter.lines(problem)));
     wheelJson.put("seconds", result.duration().toMillis() / 1000.0);
     return wheelJson;
+  }
+
+  private static List<Map<String, Object>> toFindingsJson(List<NondeterminismFinding> findings) {
+    return findings.stream().map(JsonReportFormatter::toFindingJson).toList();
   }
 
   private static Map<String, Object> toFindingJson(NondeterminismFinding finding) {

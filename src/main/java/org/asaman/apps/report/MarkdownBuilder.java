@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
@@ -51,12 +52,10 @@ final class MarkdownBuilder {
                 .replaceAll(token -> Matcher.quoteReplacement(formatToken(token)));
     switch (hint) {
       case Hint.Advice _ -> appendParagraph(sentence + ".");
-      case Hint.Command command ->
-          appendParagraph(
-              sentence
-                  + " "
-                  + formatCodeSpan(String.join(" ", ShellQuoter.quoteCommand(command.arguments())))
-                  + ".");
+      case Hint.Command command -> {
+        String line = String.join(" ", ShellQuoter.quoteCommand(command.arguments()));
+        appendParagraph(sentence + " " + formatCodeSpan(line) + ".");
+      }
       case Hint.Snippet snippet -> {
         appendParagraph(sentence + ":");
         appendCodeBlock("text", snippet.lines());
@@ -104,13 +103,8 @@ final class MarkdownBuilder {
   }
 
   private static String createFence(String body, int minBackticks) {
-    return "`"
-        .repeat(
-            BACKTICKS
-                .matcher(body)
-                .results()
-                .mapToInt(backtickRun -> backtickRun.group().length() + 1)
-                .reduce(minBackticks, Math::max));
+    IntStream runLengths = BACKTICKS.matcher(body).results().mapToInt(run -> run.group().length());
+    return "`".repeat(Math.max(minBackticks, runLengths.max().orElse(0) + 1));
   }
 
   @Override

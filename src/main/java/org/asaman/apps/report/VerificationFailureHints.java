@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -42,11 +43,8 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
       group.repositoryProblems().forEach(obstacle -> ruleIds.add(obstacle.reason().toString()));
 
       if (group.findings().isEmpty() && group.repositoryResult().isEmpty()) {
-        group
-            .firstResult()
-            .wheelComparison()
-            .causes()
-            .forEach(cause -> ruleIds.add(cause.toString()));
+        WheelVerificationResult wheel = group.firstResult();
+        wheel.wheelComparison().causes().forEach(cause -> ruleIds.add(cause.toString()));
       }
     }
 
@@ -69,22 +67,16 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
       return List.of(
           report.command().withoutQuick().toHint("to see if a rebuild explains it, run"));
     }
-    if (!isBuildableHere(group.firstResult())) {
+    Optional<Release> release = group.artifact().release();
+    if (release.isEmpty()
+        || !isBuildableHere(group.firstResult())
+        || !group.firstResult().hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED)) {
       return List.of();
     }
-    return group
-        .artifact()
-        .release()
-        .filter(_ -> group.firstResult().hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED))
-        .map(release ->
-            List.of(
-                Hint.command(
-                    "to see if a rebuild explains it, install a compiler and run",
-                    "asaman",
-                    "verify",
-                    release),
-                Hint.of("if that rebuild matches, accept the finding")))
-        .orElse(List.of());
+    String purpose = "to see if a rebuild explains it, install a compiler and run";
+    return List.of(
+        Hint.command(purpose, "asaman", "verify", release.get()),
+        Hint.of("if that rebuild matches, accept the finding"));
   }
 
   private static boolean rebuildMayHelp(WheelsWithSameFindings group) {

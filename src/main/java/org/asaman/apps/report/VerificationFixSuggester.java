@@ -62,8 +62,8 @@ public final class VerificationFixSuggester {
           "it does not match your lock file and settings",
           "find out who changed it, then restore or delete it");
     }
-    if (group.findings().stream()
-        .anyMatch(finding -> finding.type() == FindingType.INSTALLED_OWN_FILE)) {
+    List<FindingType> types = group.findings().stream().map(VerificationFinding::type).toList();
+    if (types.contains(FindingType.INSTALLED_OWN_FILE)) {
       return fix(
           "its installed files do not match your project",
           "if the project has changed, install it again");
@@ -73,9 +73,7 @@ public final class VerificationFixSuggester {
           "the virtual environment has content that belongs to no package",
           "find out who changed the virtual environment, then create it again");
     }
-    if (group.findings().stream()
-        .map(VerificationFinding::type)
-        .anyMatch(INSTALLED_FILE_TYPES::contains)) {
+    if (types.stream().anyMatch(INSTALLED_FILE_TYPES::contains)) {
       return Optional.of(describeChangedInstallation(group, report));
     }
     if (wheel.isAltered()) {

@@ -49,10 +49,7 @@ public final class VerificationMarkdownFormatter {
     while (shownCount < Math.min(failures.size(), MAX_WHEELS) && !output.isFull()) {
       appendFailure(failures.get(shownCount++));
     }
-    if (shownCount < failures.size()) {
-      output.appendParagraph(
-          "And " + (failures.size() - shownCount) + " more; `--html FILE` shows all.");
-    }
+    appendOmittedCount(failures.size() - shownCount);
     report.formatMissingSdistSummary().ifPresent(output::appendCodeParagraph);
     updates.appendRemarks();
     updates.appendUnchecked();
@@ -156,13 +153,8 @@ public final class VerificationMarkdownFormatter {
     hints.fixes().forEach(output::appendHint);
     for (String id : report.isReview() ? Set.<String>of() : hints.ruleIds()) {
       FindingTypeDocumentation rule = FindingTypeDocumentation.findById(id).orElseThrow();
-      output.appendParagraph(
-          "**"
-              + id
-              + "** (`"
-              + FindingTypeDocumentation.formatManualLink(id)
-              + "`): "
-              + rule.meaningAndAdvice());
+      String link = FindingTypeDocumentation.formatManualLink(id);
+      output.appendParagraph("**%s** (`%s`): %s".formatted(id, link, rule.meaningAndAdvice()));
     }
     hints.acceptHint().ifPresent(output::appendHint);
   }
@@ -172,9 +164,12 @@ public final class VerificationMarkdownFormatter {
       output.appendParagraph("### Verified against their repositories");
       output.appendCodeBlock("text", releases.stream().limit(MAX_WHEELS).toList());
     }
-    if (releases.size() > MAX_WHEELS) {
-      output.appendParagraph(
-          "And " + (releases.size() - MAX_WHEELS) + " more; `--html FILE` shows all.");
+    appendOmittedCount(releases.size() - MAX_WHEELS);
+  }
+
+  private void appendOmittedCount(int count) {
+    if (count > 0) {
+      output.appendParagraph("And " + count + " more; `--html FILE` shows all.");
     }
   }
 }

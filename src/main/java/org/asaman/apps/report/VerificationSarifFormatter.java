@@ -22,6 +22,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
+import org.asaman.proof.result.VerificationScope;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -69,13 +70,11 @@ public final class VerificationSarifFormatter {
         new VerificationSarifFormatter(
             report, SarifLocationResolver.forWorkingDirectory(workingDirectory));
     report.failures().forEach(formatter::addFailureAlerts);
-    report
-        .coverage()
+    VerificationScope coverage = report.coverage();
+    coverage
         .loosenedSettings()
-        .ifPresent(loosenedSettings ->
-            loosenedSettings.settings().forEach(formatter::addLoosenedSettingAlert));
-    report
-        .coverage()
+        .ifPresent(changes -> changes.settings().forEach(formatter::addLoosenedSettingAlert));
+    coverage
         .offline()
         .filter(SkippedOnlineChecks::weakensProof)
         .ifPresent(formatter::addOfflineAlert);
@@ -109,13 +108,9 @@ public final class VerificationSarifFormatter {
         .forEach(warning -> putMessage(notifications.addObject(), "warning", warning.lines()));
     int omittedCount = formatter.alerts.size() - reportedAlerts.size();
     if (omittedCount > 0) {
-      putMessage(
-          notifications.addObject(),
-          "warning",
-          List.of(
-              "left out: "
-                  + ProblemFormatter.pluralize(omittedCount, "result")
-                  + " (`--json` lists all)"));
+      String results = ProblemFormatter.pluralize(omittedCount, "result");
+      String text = "left out: " + results + " (`--json` lists all)";
+      putMessage(notifications.addObject(), "warning", List.of(text));
     }
     run.putArray("results").addAll(reportedAlerts.stream().map(Alert::sarifJson).toList());
     return JsonReportFormatter.serialize(sarifLog);
@@ -137,16 +132,13 @@ public final class VerificationSarifFormatter {
   /// Sets the `security-severity` score for `risk`. GitHub displays 9.5 as critical, 8.0 as high
   /// and 3.0 as low.
   private static void putSecuritySeverity(ObjectNode node, FileExecutionRisk risk) {
-    node.putObject("properties")
-        .put(
-            "security-severity",
-            switch (risk) {
-              case STARTUP -> "9.5";
-              case CODE -> "8.0";
-              case DATA -> "3.0";
-            })
-        .putArray("tags")
-        .add("security");
+    String score =
+        switch (risk) {
+          case STARTUP -> "9.5";
+          case CODE -> "8.0";
+          case DATA -> "3.0";
+        };
+    node.putObject("properties").put("security-severity", score).putArray("tags").add("security");
   }
 
   private void addLoosenedSettingAlert(LoosenedVerificationSetting change) {
@@ -192,13 +184,10 @@ public final class VerificationSarifFormatter {
           AlertContent.forGeneralFailure("", group.summaryWithoutHints()));
       return;
     }
-    findings.stream()
-        .limit(MAX_FILES_PER_FAILURE)
-        .forEach(finding ->
-            addAlert(
-                group,
-                SarifRule.forFindingType(finding.type()),
-                AlertContent.forFinding(finding, group.diffLabels())));
+    for (VerificationFinding finding : findings.stream().limit(MAX_FILES_PER_FAILURE).toList()) {
+      AlertContent content = AlertContent.forFinding(finding, group.diffLabels());
+      addAlert(group, SarifRule.forFindingType(finding.type()), content);
+    }
     if (findings.size() > MAX_FILES_PER_FAILURE) {
       addAlert(
           group,

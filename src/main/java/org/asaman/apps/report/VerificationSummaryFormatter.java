@@ -33,6 +33,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -83,9 +84,7 @@ record VerificationSummaryFormatter(
                 pluralize(counts.wheels(), "installed package"),
                 wheelDirectory,
                 formatNonPackageFailures()));
-    addReleaseList(
-        "not built by asaman: ",
-        allResults().filter(wheel -> wheel.hasCause(VerificationResultCause.NO_RECORD)));
+    addReleaseList("not built by asaman: ", resultsWithCause(VerificationResultCause.NO_RECORD));
     addCoverage();
   }
 
@@ -146,7 +145,7 @@ record VerificationSummaryFormatter(
                     + sdist.path()));
     addReleaseList(
         "compared with a build of its commit, as its source distribution does not build: ",
-        allResults().filter(wheel -> wheel.hasCause(VerificationResultCause.FROM_COMMIT)));
+        resultsWithCause(VerificationResultCause.FROM_COMMIT));
     addReleaseList(
         "compiled differently, so not proven to match the source: ",
         passingResults().filter(wheel -> wheel.matchLevel() == WheelMatchLevel.COMPILED));
@@ -161,11 +160,9 @@ record VerificationSummaryFormatter(
         .filter(wheel -> wheel.isAltered() && !VerificationResultCounts.isNonPackageFailure(wheel))
         .forEach(wheel -> outputLines.add("not the published file: " + wheel.displayName()));
     for (WheelVerificationVerdict entry : run.evaluatedWheels()) {
-      VerificationResultLabel label = entry.result().wheelComparison().label();
-      entry
-          .wheelDecision()
-          .allowEntries()
-          .forEach(allowEntry -> addAllowEntryLine(entry.result(), label, allowEntry));
+      for (VerificationConfig.AllowEntry allowEntry : entry.wheelDecision().allowEntries()) {
+        addAllowEntryLine(entry.result(), entry.result().wheelComparison().label(), allowEntry);
+      }
     }
     allResults().forEach(this::addYankedNotice);
     WheelsWithSameFindings.groupBy(allResults(), WheelVerificationResult::displayName)
@@ -253,10 +250,8 @@ record VerificationSummaryFormatter(
     // Assume that a wheel without an sdist contains machine code if it has a platform tag.
     String packagesWithoutSdist =
         formatPackageNames(
-            allResults()
-                .filter(wheel ->
-                    wheel.hasCause(VerificationResultCause.NO_SDIST)
-                        && wheel.artifact().isPlatformSpecificWheel()));
+            resultsWithCause(VerificationResultCause.NO_SDIST)
+                .filter(wheel -> wheel.artifact().isPlatformSpecificWheel()));
     if (!packagesWithoutSdist.isEmpty()) {
       outputLines.add(
           "machine code without a source distribution was not checked: " + packagesWithoutSdist);
@@ -274,9 +269,9 @@ record VerificationSummaryFormatter(
   }
 
   private void addMachineCodeHints() {
-    allResults()
-        .forEach(wheel ->
-            wheel.localRebuild().manylinuxImage().ifPresent(image -> addImageHint(wheel, image)));
+    for (WheelVerificationResult wheel : run.results()) {
+      wheel.localRebuild().manylinuxImage().ifPresent(image -> addImageHint(wheel, image));
+    }
     if (hasCause(VerificationResultCause.NOT_PROVEN)) {
       outputHints.add(BUILD_YOURSELF_HINT);
     }
@@ -369,20 +364,15 @@ record VerificationSummaryFormatter(
     if (bestResultCount < counts.wheels()
         && resultsWithStatus(PolicyDecisionStatus.PASSES).count() == counts.wheels()
         && formatNonPackageFailures().isEmpty()) {
-      String matchCountText =
-          bestResultCount == 0
-              ? ""
-              : bestResultCount
-                  + (bestResultCount == 1 ? " matches" : " match")
-                  + timestampRemark
-                  + ", ";
-      return "%s%s %s verification: %s%s"
-          .formatted(
-              counts.wheels(),
-              ofTotalText,
-              isSingleWheel ? "passes" : "pass",
-              matchCountText,
-              otherCounts);
+      String matches = bestResultCount + (bestResultCount == 1 ? " matches" : " match");
+      String matchCountText = bestResultCount == 0 ? "" : matches + timestampRemark + ", ";
+      String verb = isSingleWheel ? " passes" : " pass";
+      return counts.wheels()
+          + ofTotalText
+          + verb
+          + " verification: "
+          + matchCountText
+          + otherCounts;
     }
     String timestampSuffix =
         copiedTimestampCount > 0 && copiedTimestampCount == bestResultCount
@@ -429,10 +419,9 @@ record VerificationSummaryFormatter(
   private void addNoteCount() {
     Set<List<String>> filesWithMinorFindings = new HashSet<>();
     for (WheelVerificationResult wheel : run.results()) {
-      wheel
-          .minorFindings()
-          .forEach(
-              finding -> filesWithMinorFindings.add(List.of(wheel.displayName(), finding.path())));
+      for (VerificationFinding finding : wheel.minorFindings()) {
+        filesWithMinorFindings.add(List.of(wheel.displayName(), finding.path()));
+      }
     }
     addWheelCountLine(
         allResults().filter(wheel -> !wheel.minorFindings().isEmpty()).count(),
@@ -471,15 +460,13 @@ record VerificationSummaryFormatter(
 
   private void addRepositoryResults(List<WheelsWithSameFindings> groups) {
     Map<String, GitRepositoryCheckResult.Status> statusByRelease = new HashMap<>();
+    BinaryOperator<GitRepositoryCheckResult.Status> worse =
+        BinaryOperator.maxBy(Comparator.naturalOrder());
     for (WheelsWithSameFindings group : groups) {
       group
           .firstResult()
           .repositoryCheck()
-          .ifPresent(check ->
-              statusByRelease.merge(
-                  group.subject(),
-                  check.status(),
-                  BinaryOperator.maxBy(Comparator.naturalOrder())));
+          .ifPresent(check -> statusByRelease.merge(group.subject(), check.status(), worse));
     }
     int differingCount =
         Collections.frequency(statusByRelease.values(), GitRepositoryCheckResult.Status.DIFFERS);
@@ -505,11 +492,9 @@ record VerificationSummaryFormatter(
         addLineIfAbsent(
             "no source distribution, but the commit explains the wheel: " + group.subject());
       }
-      group
-          .decision()
-          .allowEntries()
-          .forEach(allowEntry ->
-              addAllowEntryLine(group.firstResult(), allowEntry.result(), allowEntry));
+      for (VerificationConfig.AllowEntry allowEntry : group.decision().allowEntries()) {
+        addAllowEntryLine(group.firstResult(), allowEntry.result(), allowEntry);
+      }
     }
   }
 
@@ -654,6 +639,10 @@ record VerificationSummaryFormatter(
 
   private boolean hasCause(VerificationResultCause cause) {
     return allResults().anyMatch(wheel -> wheel.hasCause(cause));
+  }
+
+  private Stream<WheelVerificationResult> resultsWithCause(VerificationResultCause cause) {
+    return allResults().filter(wheel -> wheel.hasCause(cause));
   }
 
   private Stream<WheelVerificationResult> passingResults() {

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
@@ -107,39 +108,36 @@ public record WheelsWithSameFindings(
     return groupBy(
             entries.stream().filter(entry -> entry.repositoryDecision().isPresent()),
             entry -> List.of(entry.result().displayName(), entry.repositoryDecision()))
-        .map(groupWheels -> {
-          VerificationPolicyDecision<GitRepositoryCheckResult> decision =
-              groupWheels.getFirst().repositoryDecision().orElseThrow();
-          GitRepositoryCheckResult repositoryResult = decision.remainingResult();
-          List<GitRepositoryCheckResult.RepositoryProblem> problems = repositoryResult.problems();
-          List<VerificationFinding> findings = repositoryResult.blockingFindings();
-          return new WheelsWithSameFindings(
-              groupWheels,
-              decision,
-              repositoryResult.label(),
-              problems.isEmpty()
-                  ? Message.of(repositoryResult.summary())
-                  : describeRepositoryProblems(problems),
-              problems.isEmpty() && !findings.isEmpty(),
-              findings);
-        })
+        .map(WheelsWithSameFindings::ofRepositoryCheck)
         .sorted(
             Comparator.comparing(
                 group -> VerificationFindingFormatter.findHighestRisk(group.findings)))
         .toList();
   }
 
-  private static Message describeRepositoryProblems(
-      List<GitRepositoryCheckResult.RepositoryProblem> problems) {
-    return problems
-        .getFirst()
-        .message()
-        .withDetails(problems.stream().skip(1).map(problem -> problem.describe()).toList())
-        .withHints(
-            problems.stream()
-                .flatMap(problem ->
-                    VerificationFailureHints.suggestForRepository(problem.reason()).stream())
-                .toList());
+  private static WheelsWithSameFindings ofRepositoryCheck(List<WheelVerificationVerdict> wheels) {
+    VerificationPolicyDecision<GitRepositoryCheckResult> decision =
+        wheels.getFirst().repositoryDecision().orElseThrow();
+    GitRepositoryCheckResult result = decision.remainingResult();
+    List<GitRepositoryCheckResult.RepositoryProblem> problems = result.problems();
+    List<VerificationFinding> findings = result.blockingFindings();
+    if (problems.isEmpty()) {
+      return new WheelsWithSameFindings(
+          wheels,
+          decision,
+          result.label(),
+          Message.of(result.summary()),
+          !findings.isEmpty(),
+          findings);
+    }
+    List<String> details = problems.stream().skip(1).map(problem -> problem.describe()).toList();
+    List<Hint> hints =
+        problems.stream()
+            .flatMap(
+                problem -> VerificationFailureHints.suggestForRepository(problem.reason()).stream())
+            .toList();
+    Message message = problems.getFirst().message().withDetails(details).withHints(hints);
+    return new WheelsWithSameFindings(wheels, decision, result.label(), message, false, findings);
   }
 
   private static WheelsWithSameFindings of(List<WheelVerificationVerdict> groupWheels) {
@@ -307,15 +305,14 @@ public record WheelsWithSameFindings(
   /// Returns a remark for `verify --quick` reports that a build hook may have generated the wheel's
   /// unexpected files. Returns empty if the remark does not apply.
   Optional<String> formatBuildHookRemark() {
-    return decision.remainingResult() instanceof QuickVerificationResult quickCheck
-            && !findings.isEmpty()
-        ? quickCheck
-            .buildHook()
-            .map(name ->
-                "the source distribution has a build hook ("
-                    + name
-                    + "), which may write such files")
-        : Optional.empty();
+    if (!(decision.remainingResult() instanceof QuickVerificationResult quickCheck)
+        || findings.isEmpty()) {
+      return Optional.empty();
+    }
+    return quickCheck
+        .buildHook()
+        .map(
+            "the source distribution has a build hook (%s), which may write such files"::formatted);
   }
 
   boolean isUnconfirmed() {
@@ -357,18 +354,17 @@ public record WheelsWithSameFindings(
 
   /// Names the checked files for a report, such as `demo-1.0-py3-none-any.whl and 2 more wheels`.
   String formatFileNames() {
-    String otherWheelsSuffix =
-        wheels.size() == 1
-            ? ""
-            : " and "
-                + ProblemFormatter.pluralize(wheels.size() - 1, "more wheel")
-                + (wheels.stream().map(entry -> of(List.of(entry)).groupingKey()).distinct().count()
-                            > 1
-                        && !findings.isEmpty()
-                    ? ", whose findings are not all the same"
-                    : "");
-    return repositoryResult()
-        .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().filename())
-        .orElse(artifact().filename() + otherWheelsSuffix);
+    if (repositoryResult().isPresent()) {
+      return repositoryResult().get().comparedFileOrEmpty().filename();
+    }
+    if (wheels.size() == 1) {
+      return artifact().filename();
+    }
+    long variantCount =
+        wheels.stream().map(entry -> of(List.of(entry)).groupingKey()).distinct().count();
+    return artifact().filename()
+        + " and "
+        + ProblemFormatter.pluralize(wheels.size() - 1, "more wheel")
+        + (variantCount > 1 && !findings.isEmpty() ? ", whose findings are not all the same" : "");
   }
 }

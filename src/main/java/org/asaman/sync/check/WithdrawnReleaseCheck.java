@@ -24,6 +24,7 @@ import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -31,6 +32,7 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -42,6 +44,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 /// Asks the index whether a locked package or build dependency was quarantined, deleted or yanked.
@@ -99,6 +102,7 @@ public final class WithdrawnReleaseCheck {
       Release tool = pin.release();
       Stream<String> hashes =
           pin.files().stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
+      String purpose = "to lock a version that the index has, run";
       return WheelVerificationResult.ofFault(
           pin.planned()
               .wheel()
@@ -109,13 +113,7 @@ public final class WithdrawnReleaseCheck {
               "unlisted-build-dependency", tool.toString(), BuiltWheelCheck.hash(hashes)),
           Message.of("the index does not list the locked build dependency " + tool.displayName())
               .withDetail("it may have been deleted, or made up to alter this wheel")
-              .withHints(
-                  Hint.command(
-                      "to lock a version that the index has, run",
-                      "asaman",
-                      "sync",
-                      "--upgrade",
-                      tool.name())));
+              .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", tool.name())));
     }
   }
 
@@ -152,17 +150,12 @@ public final class WithdrawnReleaseCheck {
 
   private static Stream<Pin> buildDependencyPins(PlannedWheel planned) {
     BuildLock lock = planned.buildLock();
+    Map<ProjectName, ?> nonIndexSources = planned.target().input().installer().nonIndexSources();
     List<Pin> pins = new ArrayList<>();
     for (LockedPackage entry : lock.sourceBuildEntries(planned.lockedRelease()).toList()) {
       for (Release release : entry.buildRequirements()) {
         LockedBuildRequirement tool = lock.requirement(release);
-        if (!tool.isFromProject()
-            && !planned
-                .target()
-                .input()
-                .installer()
-                .nonIndexSources()
-                .containsKey(release.name())) {
+        if (!tool.isFromProject() && !nonIndexSources.containsKey(release.name())) {
           pins.add(new Pin(planned, release, tool.files(), Optional.of(entry)));
         }
       }
@@ -304,6 +297,13 @@ public final class WithdrawnReleaseCheck {
       listener.warn(yanked.asPinIn(lockFile));
       return;
     }
+    PackageSettingsFile settings = pin.planned().target().input().config().settingsFile();
+    Hint trustHint =
+        settings.packageHint(
+            "if you trust this version",
+            entry.release().name().value(),
+            "extra-build-requires",
+            List.of(pin.release().toString()));
     errors.add(
         WheelVerificationResult.ofSyncOutputMismatch(
             DistributionFileId.ofName(DisplayTextSanitizer.escape(lockFile.toString())),
@@ -313,18 +313,7 @@ public final class WithdrawnReleaseCheck {
                 .withDetails(yanked.details())
                 .withDetail(
                     "it builds " + entry.release().displayName() + ", and can alter that wheel")
-                .withHints(
-                    yanked.upgradeHint(),
-                    pin.planned()
-                        .target()
-                        .input()
-                        .config()
-                        .settingsFile()
-                        .packageHint(
-                            "if you trust this version",
-                            entry.release().name().value(),
-                            "extra-build-requires",
-                            List.of(pin.release().toString())))));
+                .withHints(yanked.upgradeHint(), trustHint)));
   }
 
   /// Returns true if the sdist's build requirements or the user's own files pin exactly this
@@ -332,15 +321,14 @@ public final class WithdrawnReleaseCheck {
   /// who edits that file could add a pin there.
   private boolean isRequiredExactly(Pin pin, LockedPackage entry) {
     Release release = pin.release();
-    Map<String, String> markers = pin.planned().target().markers();
+    SyncTarget target = pin.planned().target();
+    Map<String, String> markers = target.markers();
     Stream<Requirement> requirements =
         Stream.concat(
             entry.requires().stream()
                 .flatMap(text -> Requirement.tryParse(text).stream())
                 .filter(requirement -> requirement.isKnownToApply(markers, Set.of())),
-            pin
-                .planned()
-                .target()
+            target
                 .input()
                 .installer()
                 .forPackage(entry.release().name())

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.sync.log.SyncChange;
@@ -45,28 +46,21 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
     }
     List<Path> wheels =
         wheelPaths(plan.files().stream().filter(wheel -> wheel.origin() != WheelFile.Origin.KEPT));
-    List<Path> changed =
-        Stream.of(
-                files.stream().filter(written::contains).toList(),
-                wheels,
-                wheelPaths(removed.stream()))
-            .flatMap(List::stream)
-            .toList();
+    List<Path> changed = new ArrayList<>(files.stream().filter(written::contains).toList());
+    changed.addAll(wheels);
+    changed.addAll(wheelPaths(removed.stream()));
     if (request.locked() || changed.isEmpty()) {
       return Optional.empty();
     }
     // Also ask git about related files that this sync did not write. A failed sync or the package
     // manager may have changed them, and they belong in the same commit.
-    List<Path> related =
-        Stream.of(
-                List.of(
-                    request.input(),
-                    AcceptedFindingsFile.pathFor(
-                        ProjectDependencyFiles.settingsLookupPath(request.input()))),
-                files,
-                request.sources().hasWheelhouse() ? List.<Path>of() : List.of(request.output()))
-            .flatMap(List::stream)
-            .toList();
+    Path accepted =
+        AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(request.input()));
+    List<Path> related = new ArrayList<>(List.of(request.input(), accepted));
+    related.addAll(files);
+    if (!request.sources().hasWheelhouse()) {
+      related.add(request.output());
+    }
     Set<Path> before =
         plan.project().allWheels().stream().map(WheelFile::file).collect(Collectors.toSet());
     return git()
@@ -94,14 +88,10 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
 
   private Optional<SyncChange.ToCommit> describe(
       List<Path> changed, List<Path> added, Optional<SyncChange.Ignored> ignored) {
+    List<Path> deleted = changed.stream().filter(Files::notExists).toList();
     return changed.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            new SyncChange.ToCommit(
-                display(changed),
-                added,
-                changed.stream().filter(Files::notExists).toList(),
-                ignored));
+        : Optional.of(new SyncChange.ToCommit(display(changed), added, deleted, ignored));
   }
 
   /// Returns the `absolutePaths` that equal one of `paths` or are inside one, rewritten to start
@@ -148,17 +138,14 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
     Path output = plan.request().output();
     Map<Path, String> rules = git().ignored(files);
     List<Path> paths = display(rules.keySet());
-    return rules.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new SyncChange.Ignored(
-                paths,
-                rules.values().stream().distinct().toList(),
-                paths.contains(output)
-                    ? OwnPackageCheck.of(output, environment)
-                        .map(OwnPackageCheck::hintsBeforeCommitting)
-                        .orElse(List.of())
-                    : List.of()));
+    if (rules.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<OwnPackageCheck> check =
+        paths.contains(output) ? OwnPackageCheck.of(output, environment) : Optional.empty();
+    List<Hint> hints = check.map(OwnPackageCheck::hintsBeforeCommitting).orElse(List.of());
+    return Optional.of(
+        new SyncChange.Ignored(paths, rules.values().stream().distinct().toList(), hints));
   }
 
   private ProjectGit git() {

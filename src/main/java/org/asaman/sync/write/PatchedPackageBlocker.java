@@ -181,8 +181,7 @@ public record PatchedPackageBlocker(
     listener.warn(
         Message.of(
                 "in a fresh clone, `uv run` would install these without your patches: "
-                    + ProblemFormatter.abbreviateList(
-                        names.stream().map(ProjectName::value).toList(), 3))
+                    + ProblemFormatter.abbreviateList(names, 3))
             .withCause(cause)
             .withHints(Hint.of("in a fresh clone, run `asaman sync` before any uv command")));
   }

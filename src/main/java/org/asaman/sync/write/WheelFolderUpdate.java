@@ -201,15 +201,13 @@ record WheelFolderUpdate(
         Message.of("refusing to overwrite this file")
             .withCause("it is not the wheel that asaman produces for " + request.input());
     Message message =
-        otherVerifiedFile
-            .map(other ->
-                refusal
-                    .withDetail(other + " lists it")
-                    .withHints(SEPARATE_OUTPUT_HINT, Hint.of("or use the same settings for both")))
-            .orElseGet(() ->
-                refusal
-                    .withDetail("it may be the only copy")
-                    .withHints(Hint.of("find out who wrote it, then move or delete it")));
+        otherVerifiedFile.isPresent()
+            ? refusal
+                .withDetail(otherVerifiedFile.get() + " lists it")
+                .withHints(SEPARATE_OUTPUT_HINT, Hint.of("or use the same settings for both"))
+            : refusal
+                .withDetail("it may be the only copy")
+                .withHints(Hint.of("find out who wrote it, then move or delete it"));
     return new Problem.Outdated(file.toString(), message, List.of());
   }
 

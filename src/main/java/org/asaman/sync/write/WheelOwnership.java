@@ -225,12 +225,10 @@ public final class WheelOwnership {
 
   /// Finds another verified file that lists the wheel, as requirements files may share a folder.
   Optional<Path> otherVerifiedFile(WheelFile wheel) {
+    Path outputParent = request.output().toAbsolutePath().resolveSibling("");
     Stream<Path> below =
-        Stream.of(
-                request.output().toAbsolutePath().resolveSibling(""),
-                request.root().toAbsolutePath().resolveSibling(""))
-            .filter(
-                parent -> parent.startsWith(request.output().toAbsolutePath().resolveSibling("")))
+        Stream.of(outputParent, request.root().toAbsolutePath().resolveSibling(""))
+            .filter(parent -> parent.startsWith(outputParent))
             .distinct()
             .flatMap(parent -> Stream.ofNullable(parent.toFile().listFiles(File::isDirectory)))
             .flatMap(Stream::of)

@@ -3,9 +3,11 @@ package org.asaman.sync.write;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.build.output.MissingRuntimeDependencyCheck;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
@@ -20,6 +22,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
@@ -131,21 +134,18 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
   /// Before the build, the wheel's file name is known only if the verified file lists it.
   public static void requireFreeNames(SyncPlan plan, WheelBuildService engine) {
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
-    AsamanException.throwIfAny(
-        plan.wheels().stream()
-            .filter(planned ->
-                planned.isMissing()
-                    && planned.wheel().isPresent()
-                    && !plan.changesBuildTag(planned))
-            .filter(planned ->
-                isInTheWay(planned.chosenWheel(), plan.fetchable(planned))
-                    && ownership.isForeign(planned.chosenWheel(), planned))
-            .map(PlannedWheel::chosenWheel)
-            .map(old ->
-                WheelFolderUpdate.refuseOverwrite(
-                    plan.request(), old.file(), ownership.otherVerifiedFile(old)))
-            .distinct()
-            .toList());
+    Set<Problem> refusals = new LinkedHashSet<>();
+    for (PlannedWheel planned : plan.wheels()) {
+      if (planned.isMissing() && planned.wheel().isPresent() && !plan.changesBuildTag(planned)) {
+        WheelFile old = planned.chosenWheel();
+        if (isInTheWay(old, plan.fetchable(planned)) && ownership.isForeign(old, planned)) {
+          refusals.add(
+              WheelFolderUpdate.refuseOverwrite(
+                  plan.request(), old.file(), ownership.otherVerifiedFile(old)));
+        }
+      }
+    }
+    AsamanException.throwIfAny(List.copyOf(refusals));
   }
 
   /// Returns true if a sync would overwrite the existing wheel `old`, because the verified file
@@ -221,13 +221,14 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     SyncRequest request = plan.request();
     PackageSettingsFile settings = request.settingsFile();
     if (!request.sources().hasWheelhouse()) {
-      new LargeWheelCheck(new ProjectGit(request.root(), engine.environment()), settings)
-          .findWarning(
-              added.stream()
-                  .map(wheel -> request.output().resolve(wheel.fileName()))
-                  .distinct()
-                  .toList())
-          .ifPresent(log::warn);
+      List<Path> files =
+          added.stream()
+              .map(WheelFile::fileName)
+              .distinct()
+              .map(request.output()::resolve)
+              .toList();
+      ProjectGit git = new ProjectGit(request.root(), engine.environment());
+      new LargeWheelCheck(git, settings).findWarning(files).ifPresent(log::warn);
       return;
     }
     List<String> names =
@@ -266,11 +267,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       if (!missing.isEmpty()) {
         log.warn(
             Message.of("your application may not start, because dependencies are missing")
-                .withCause(
-                    input
-                        + " does not list "
-                        + ProblemFormatter.abbreviateList(
-                            missing.stream().map(ProjectName::value).toList(), 8))
+                .withCause(input + " does not list " + ProblemFormatter.abbreviateList(missing, 8))
                 .withHints(
                     new PipCompileCommand(input).hintsToAdd(missing, target.languageVersion())));
         return;

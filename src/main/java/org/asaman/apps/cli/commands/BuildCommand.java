@@ -210,15 +210,10 @@ public final class BuildCommand extends AbstractCliCommand {
       }
     }
     if (!commonOptions.quiet) {
-      String attestationLocation =
-          signingOptions
-              .directory
-              .map(Path::toString)
-              .orElse(
-                  release
-                      ? selectOutputLayout().recordsFolder(resolveOutputDirectory()).toString()
-                      : "the directory of the wheels");
-      console.status("wrote the signed results to " + attestationLocation);
+      String defaultLocation =
+          release ? recordsDirectory().toString() : "the directory of the wheels";
+      String location = signingOptions.directory.map(Path::toString).orElse(defaultLocation);
+      console.status("wrote the signed results to " + location);
     }
   }
 
@@ -243,10 +238,12 @@ public final class BuildCommand extends AbstractCliCommand {
         : keepSources ? OutputFolderLayout.WITH_SOURCES : OutputFolderLayout.WHEELS;
   }
 
+  private Path recordsDirectory() {
+    return selectOutputLayout().recordsFolder(resolveOutputDirectory());
+  }
+
   private Path resolveInRecordsDirectory(PackageBuildOutcome.Wheel wheel) {
-    return selectOutputLayout()
-        .recordsFolder(resolveOutputDirectory())
-        .resolve(String.valueOf(wheel.file().getFileName()));
+    return recordsDirectory().resolve(String.valueOf(wheel.file().getFileName()));
   }
 
   private BuildRecord readBuildRecord(PackageBuildOutcome.Wheel wheel) {

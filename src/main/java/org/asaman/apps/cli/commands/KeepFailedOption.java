@@ -59,13 +59,9 @@ final class KeepFailedOption {
   }
 
   private static void publish(Problem problem, DiskCacheStore store, ProgressDisplay progress) {
-    switch (problem.rootCause()) {
-      case Problem.PackagesFailed failures ->
-          failures.problems().forEach(failure -> publish(failure, store, progress));
-      case Problem.Multiple failures ->
-          failures.problems().forEach(failure -> publish(failure, store, progress));
-      case Problem.BuildFailed failure
-          when failure.directory() instanceof FailedBuildDirectory.Kept(Path path, _) -> {
+    for (Problem part : ProblemFormatter.flatten(problem).toList()) {
+      if (part.rootCause() instanceof Problem.BuildFailed failure
+          && failure.directory() instanceof FailedBuildDirectory.Kept(Path path, _)) {
         try {
           store.failedBuilds().publish(path);
         } catch (IOException e) {
@@ -75,7 +71,6 @@ final class KeepFailedOption {
                   .withHints(DiskCacheStore.ioErrorHints()));
         }
       }
-      default -> {}
     }
   }
 }

@@ -98,8 +98,7 @@ final class NoBinaryOption {
   }
 
   private static String format(List<ProjectName> names) {
-    return ProblemFormatter.abbreviateList(
-        names.stream().map(ProjectName::value).toList(), MAX_NAMED);
+    return ProblemFormatter.abbreviateList(names, MAX_NAMED);
   }
 
   DependencySelectionOptions applyTo(DependencySelectionOptions saved) {

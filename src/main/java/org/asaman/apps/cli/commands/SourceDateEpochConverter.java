@@ -13,21 +13,17 @@ public final class SourceDateEpochConverter implements ITypeConverter<Long> {
 
   @Override
   public Long convert(String text) {
-    long seconds = parseEpochSeconds(text);
+    long seconds;
+    try {
+      seconds = BuildSettings.parseEpoch(text);
+    } catch (IllegalArgumentException _) {
+      throw new TypeConversionException(
+          "'%s' is neither Unix seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z"
+              .formatted(text));
+    }
     if (seconds < 0 || seconds > MAX_EPOCH_SECONDS) {
       throw new TypeConversionException("'" + text + "' is not between 1970 and 2107");
     }
     return seconds;
-  }
-
-  private static long parseEpochSeconds(String text) {
-    try {
-      return BuildSettings.parseEpoch(text);
-    } catch (IllegalArgumentException _) {
-      throw new TypeConversionException(
-          "'"
-              + text
-              + "' is neither Unix seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z");
-    }
   }
 }

@@ -3,9 +3,11 @@ package org.asaman.apps.cli.terminal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.apps.report.JsonReportFormatter;
@@ -48,26 +50,21 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
   }
 
   private void printWheelRemarks(List<PackageBuildOutcome> outcomes) {
-    outcomes.stream()
-        .flatMap(outcome ->
-            switch (outcome) {
-              case PackageBuildOutcome.Wheel wheel ->
-                  findMissingFiles(wheel)
-                      .map(paths ->
-                          wheel.subject()
-                              + " is missing files that its published wheel has: "
-                              + ProblemFormatter.abbreviateList(paths, 3))
-                      .stream();
-              case PackageBuildOutcome.Published wheel ->
-                  Stream.of(wheel.subject() + " is the published wheel, not built from source");
-              case PackageBuildOutcome.Failed _ -> Stream.empty();
-            })
-        .distinct()
-        .forEach(console::printLine);
+    Set<String> remarks = new LinkedHashSet<>();
+    for (PackageBuildOutcome outcome : outcomes) {
+      if (outcome instanceof PackageBuildOutcome.Published) {
+        remarks.add(outcome.subject() + " is the published wheel, not built from source");
+      } else if (outcome instanceof PackageBuildOutcome.Wheel wheel
+          && !missingFiles(wheel).isEmpty()) {
+        String paths = ProblemFormatter.abbreviateList(missingFiles(wheel), 3);
+        remarks.add(wheel.subject() + " is missing files that its published wheel has: " + paths);
+      }
+    }
+    remarks.forEach(console::printLine);
   }
 
-  private static Optional<List<String>> findMissingFiles(PackageBuildOutcome.Wheel wheel) {
-    return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
+  private static List<String> missingFiles(PackageBuildOutcome.Wheel wheel) {
+    return wheel.checks().lacks().orElse(List.of());
   }
 
   /// Prints one row for each build. The `PYTHON` column appears only if several interpreters were
@@ -86,25 +83,19 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
 
   private static List<String> formatRow(String pythonVersion, PackageBuildOutcome outcome) {
     String time = LiveProgressDisplay.formatDuration(outcome.time());
+    String file = outcome.outputFile().map(path -> String.valueOf(path.getFileName())).orElse("");
     return switch (outcome) {
-      case PackageBuildOutcome.Wheel wheel ->
-          List.of(
-              pythonVersion,
-              wheel.name(),
-              wheel.version(),
-              String.valueOf(wheel.file().getFileName()),
-              wheel.digest().hash().substring(0, 12),
-              time,
-              formatResult(wheel));
-      case PackageBuildOutcome.Published(Release release, Path file, Digest digest, _) ->
-          List.of(
-              pythonVersion,
-              release.name().value(),
-              release.version().toString(),
-              String.valueOf(file.getFileName()),
-              digest.hash().substring(0, 12),
-              time,
-              "published");
+      case PackageBuildOutcome.Wheel wheel -> {
+        String hash = wheel.digest().hash().substring(0, 12);
+        yield List.of(
+            pythonVersion, wheel.name(), wheel.version(), file, hash, time, formatResult(wheel));
+      }
+      case PackageBuildOutcome.Published(Release release, _, Digest digest, _) -> {
+        String hash = digest.hash().substring(0, 12);
+        String version = release.version().toString();
+        yield List.of(
+            pythonVersion, release.name().value(), version, file, hash, time, "published");
+      }
       case PackageBuildOutcome.Failed failure -> {
         String[] nameAndVersion = failure.subject().split(" ", 2);
         String version = nameAndVersion.length > 1 ? nameAndVersion[1] : "";
@@ -114,10 +105,9 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
   }
 
   private static String formatResult(PackageBuildOutcome.Wheel wheel) {
+    int missingCount = missingFiles(wheel).size();
     return (wheel.cached() ? "cached" : "built")
-        + findMissingFiles(wheel)
-            .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
-            .orElse("")
+        + (missingCount == 0 ? "" : ", lacks " + ProblemFormatter.pluralize(missingCount, "file"))
         + wheel.checks().load().map(BuildResultPrinter::formatLoadResult).orElse("");
   }
 
@@ -179,15 +169,10 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
   }
 
   private static void putLoadResult(Map<String, Object> entry, WheelLoadResult loadResult) {
-    entry.put(
-        "load",
-        new TreeMap<>(
-            Map.of(
-                "status",
-                loadResult.status().jsonName(),
-                "reason",
-                loadResult.reason(),
-                "imported",
-                loadResult.imported())));
+    Map<String, Object> load = new TreeMap<>();
+    load.put("status", loadResult.status().jsonName());
+    load.put("reason", loadResult.reason());
+    load.put("imported", loadResult.imported());
+    entry.put("load", load);
   }
 }

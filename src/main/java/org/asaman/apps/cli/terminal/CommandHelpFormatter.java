@@ -168,15 +168,11 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
     }
     String indent = " ".repeat(NAME_COLUMN_WIDTH + 4);
     text.append('\n').append(heading).append(":\n");
-    rows.forEach((name, description) ->
-        text.append("  ")
-            .append(name)
-            .append(
-                name.length() > NAME_COLUMN_WIDTH
-                    ? "\n" + indent
-                    : " ".repeat(NAME_COLUMN_WIDTH + 2 - name.length()))
-            .append(wrapText(description, NAME_COLUMN_WIDTH + 4))
-            .append('\n'));
+    rows.forEach((name, description) -> {
+      int padding = NAME_COLUMN_WIDTH - name.length();
+      text.append("  ").append(name).append(padding < 0 ? "\n" + indent : " ".repeat(padding + 2));
+      text.append(wrapText(description, indent.length())).append('\n');
+    });
   }
 
   /// Wraps `text` at spaces, and indents continuation lines by `indent` columns.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.python.PythonInterpreter;
@@ -32,14 +33,10 @@ public record InstallInstructionsFormatter(
     BuildResult result, BuildRequest request, Map<String, String> environment) {
   public List<String> formatLines() {
     if (request.requirements().isEmpty()) {
-      return result.outcomes().stream()
-          .flatMap(outcome -> outcome.outputFile().stream())
+      String command = (canUsePip() ? "pip" : "uv pip") + " install --force-reinstall --no-deps ";
+      return outputFiles()
           .limit(1)
-          .map(wheel ->
-              "To install it: "
-                  + (canUsePip() ? "pip" : "uv pip")
-                  + " install --force-reinstall --no-deps "
-                  + quote(wheel))
+          .map(wheel -> "To install it: " + command + quote(wheel))
           .toList();
     }
     if (request.packages().isSynced()) {
@@ -56,15 +53,14 @@ public record InstallInstructionsFormatter(
     formatInstallCommands().forEach(command -> lines.add("  " + command));
     lines.add(
         "To check the environment: asaman verify "
-            + formatEnvironmentPath()
+            + installer().lockAdapter().environmentExpression(createSuggestionInputs())
             + " --wheels "
             + quote(wheelDirectory()));
-    List<String> nonIndexPackages =
+    List<ProjectName> nonIndexPackages =
         result.inputs().stream()
             .flatMap(input -> input.lines().stream())
             .filter(line -> !(line.target() instanceof RequirementTarget.Named))
             .flatMap(line -> line.project().stream())
-            .map(ProjectName::value)
             .distinct()
             .toList();
     if (!nonIndexPackages.isEmpty() && installer() != PackageManager.PIP) {
@@ -113,19 +109,11 @@ public record InstallInstructionsFormatter(
     return installer().lockAdapter().pipCommands(createSuggestionInputs(), options);
   }
 
-  /// Returns a shell expression for the path of the project's virtual environment.
-  private String formatEnvironmentPath() {
-    return installer().lockAdapter().environmentExpression(createSuggestionInputs());
-  }
-
   /// Returns a warning for each leftover wheel in the output directory that the installer might
   /// choose instead of a newly built wheel.
   private List<String> formatLeftoverWheelWarnings() {
     Set<String> builtWheelNames =
-        result.outcomes().stream()
-            .flatMap(outcome -> outcome.outputFile().stream())
-            .map(file -> String.valueOf(file.getFileName()))
-            .collect(Collectors.toSet());
+        outputFiles().map(file -> String.valueOf(file.getFileName())).collect(Collectors.toSet());
     Set<Release> releases =
         builtWheelNames.stream()
             .map(name -> WheelName.parse(name).release())
@@ -142,12 +130,12 @@ public record InstallInstructionsFormatter(
         .toList();
   }
 
-  private PackageManager installer() {
-    return PackageManager.of(request.requirements().getFirst());
+  private Stream<Path> outputFiles() {
+    return result.outcomes().stream().flatMap(outcome -> outcome.outputFile().stream());
   }
 
-  private Path projectDirectory() {
-    return request.requirements().getFirst().resolveSibling("");
+  private PackageManager installer() {
+    return PackageManager.of(request.requirements().getFirst());
   }
 
   private Path wheelDirectory() {
@@ -170,7 +158,8 @@ public record InstallInstructionsFormatter(
   }
 
   private CommandSuggestionInputs createSuggestionInputs() {
+    Path project = request.requirements().getFirst().resolveSibling("");
     return new CommandSuggestionInputs(
-        projectDirectory(), environment, () -> python().name().minor(), this::canUsePip);
+        project, environment, () -> python().name().minor(), this::canUsePip);
   }
 }

@@ -31,7 +31,6 @@ final class LiveProgressDisplay implements ProgressDisplay {
   private final Terminal terminal;
   private final Display display;
   private final Console console;
-  private final boolean useColours;
   private final boolean verbose;
   private final ScheduledExecutorService redrawScheduler =
       Executors.newSingleThreadScheduledExecutor(
@@ -49,7 +48,6 @@ final class LiveProgressDisplay implements ProgressDisplay {
     this.terminal = terminal;
     this.display = new Display(terminal, false);
     this.console = console;
-    this.useColours = console.allowsColours();
     this.verbose = verbose;
     var _ = redrawScheduler.scheduleAtFixedRate(this::draw, 0, 100, TimeUnit.MILLISECONDS);
   }
@@ -109,21 +107,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
         plannedTaskCount = 0;
         countsByOutcome.clear();
       }
-      case ProgressEvent.Download _,
-          ProgressEvent.FetchingTools _,
-          ProgressEvent.Phase _,
-          ProgressEvent.BuildProgress _,
-          ProgressEvent.DurationEstimate _,
-          ProgressEvent.Waiting _,
-          ProgressEvent.Note _,
-          ProgressEvent.Overview _,
-          ProgressEvent.BuildStarting _,
-          ProgressEvent.Warning _,
-          ProgressEvent.VerboseMessage _,
-          ProgressEvent.UncacheableRun _,
-          ProgressEvent.SkippedOffline _,
-          ProgressEvent.WheelCached _,
-          ProgressEvent.WheelReplaced _ -> {}
+      default -> {}
     }
     if (shouldPrint && !(event instanceof ProgressEvent.Download)) {
       ProgressDisplay.print(
@@ -169,7 +153,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
     return new AttributedStringBuilder()
         .append(String.format("%s %-31.31s ", spinner, Console.sanitize(task.subject)))
         .styled(
-            useColours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
+            console.allowsColours() ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
             String.format(
                 "%-20s %6s%s",
                 task.formatPhase(), formatDuration(elapsedTime), task.formatRemainingTime()))

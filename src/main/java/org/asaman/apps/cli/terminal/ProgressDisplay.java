@@ -67,18 +67,17 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
   }
 
   private static void printFinished(ProgressEvent.Finished finishedEvent, MessagePrinter printer) {
+    String subject = finishedEvent.subject();
+    String detail = finishedEvent.detail();
     String line =
         switch (finishedEvent.outcome()) {
-          case BUILT ->
-              ("built   " + finishedEvent.subject() + "  " + finishedEvent.detail()).strip();
-          case CACHED ->
-              ("cached  " + finishedEvent.subject() + "  " + finishedEvent.detail()).strip();
-          case FETCHED -> "fetched " + finishedEvent.detail();
-          case LOCKED -> "locked  " + finishedEvent.subject();
-          case REPRODUCIBLE -> formatStatusLabel(finishedEvent, "same") + finishedEvent.subject();
-          case DIFFERENT ->
-              ("differs " + finishedEvent.subject() + "  " + finishedEvent.detail()).strip();
-          case FAILED -> formatStatusLabel(finishedEvent, "failed") + finishedEvent.subject();
+          case BUILT -> ("built   " + subject + "  " + detail).strip();
+          case CACHED -> ("cached  " + subject + "  " + detail).strip();
+          case FETCHED -> "fetched " + detail;
+          case LOCKED -> "locked  " + subject;
+          case REPRODUCIBLE -> "%-7s %s".formatted(detail.isEmpty() ? "same" : detail, subject);
+          case DIFFERENT -> ("differs " + subject + "  " + detail).strip();
+          case FAILED -> "%-7s %s".formatted(detail.isEmpty() ? "failed" : detail, subject);
         };
     String style =
         switch (finishedEvent.outcome()) {
@@ -87,11 +86,5 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
           case DIFFERENT, FAILED -> "bold,red";
         };
     printer.status(line, style);
-  }
-
-  private static String formatStatusLabel(
-      ProgressEvent.Finished finishedEvent, String defaultLabel) {
-    return String.format(
-        "%-7s ", finishedEvent.detail().isEmpty() ? defaultLabel : finishedEvent.detail());
   }
 }

@@ -3,8 +3,10 @@ package org.asaman.apps.cli.terminal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.formats.problem.Message;
@@ -75,16 +77,15 @@ public record ReproducibilityReportPrinter(
   /// Prints each distinct note, such as `building at another date was not tested`, with the
   /// packages that it applies to.
   private void printNotes(List<WheelReproducibilityResult> results) {
-    Map<String, List<String>> subjectsByNote = new LinkedHashMap<>();
+    Map<String, Set<String>> subjectsByNote = new LinkedHashMap<>();
     for (WheelReproducibilityResult result : results) {
       for (String note : result.notes()) {
-        subjectsByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(result.displayName());
+        subjectsByNote.computeIfAbsent(note, _ -> new LinkedHashSet<>()).add(result.displayName());
       }
     }
     subjectsByNote.forEach((note, subjects) -> {
       console.printLine("");
-      String names =
-          ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MAX_LISTED_ITEMS);
+      String names = ProblemFormatter.abbreviateList(subjects, MAX_LISTED_ITEMS);
       console.resultPrinter().note(Message.of(note + " (" + names + ")"));
     });
   }
@@ -99,23 +100,22 @@ public record ReproducibilityReportPrinter(
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("WHAT CHANGES", "BUILT WITH ASAMAN", "WITH OTHER TOOLS"));
-    Stream.of(result.causes(), findingsWithoutAsaman)
-        .flatMap(List::stream)
-        .map(NondeterminismFinding::cause)
-        .distinct()
-        .forEach(cause ->
-            rows.add(
-                List.of(
-                    cause.toString(),
-                    formatSameOrDifferent(result.causes(), cause),
-                    formatSameOrDifferent(findingsWithoutAsaman, cause))));
+    List<BuildDifferenceCause> withAsaman = causesOf(result.causes());
+    List<BuildDifferenceCause> withOthers = causesOf(findingsWithoutAsaman);
+    for (BuildDifferenceCause cause :
+        Stream.concat(withAsaman.stream(), withOthers.stream()).distinct().toList()) {
+      rows.add(
+          List.of(
+              cause.toString(),
+              withAsaman.contains(cause) ? "different" : "same",
+              withOthers.contains(cause) ? "different" : "same"));
+    }
     console.printLine("");
     console.printLine(result.displayName() + ":");
     console.printTable(rows);
     List<NondeterminismFinding> unreportedFindings =
         findingsWithoutAsaman.stream()
-            .filter(
-                finding -> formatSameOrDifferent(result.causes(), finding.cause()).equals("same"))
+            .filter(finding -> !withAsaman.contains(finding.cause()))
             .toList();
     if (!unreportedFindings.isEmpty()) {
       console.printLine("");
@@ -124,9 +124,8 @@ public record ReproducibilityReportPrinter(
     }
   }
 
-  private static String formatSameOrDifferent(
-      List<NondeterminismFinding> findings, BuildDifferenceCause cause) {
-    return findings.stream().anyMatch(finding -> finding.cause() == cause) ? "different" : "same";
+  private static List<BuildDifferenceCause> causesOf(List<NondeterminismFinding> findings) {
+    return findings.stream().map(NondeterminismFinding::cause).toList();
   }
 
   private void printFinding(NondeterminismFinding finding) {
@@ -167,13 +166,9 @@ public record ReproducibilityReportPrinter(
 
   private void printReproducibleCount(
       List<WheelReproducibilityResult> results, String distributionType) {
+    long count = results.stream().filter(WheelReproducibilityResult::isReproducible).count();
+    String total = ProblemFormatter.pluralize(results.size(), distributionType);
     console.printLine(
-        results.stream().filter(WheelReproducibilityResult::isReproducible).count()
-            + " of "
-            + results.size()
-            + " "
-            + distributionType
-            + (results.size() == 1 ? " is" : "s are")
-            + " reproducible");
+        count + " of " + total + (results.size() == 1 ? " is" : " are") + " reproducible");
   }
 }

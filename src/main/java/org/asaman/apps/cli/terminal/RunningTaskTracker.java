@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ToolKind;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the phase, progress and elapsed time of each running build or download.
 final class RunningTaskTracker {
@@ -36,8 +37,8 @@ final class RunningTaskTracker {
     final String subject;
     private final long startNanos = nanoClock.getAsLong();
     private String phase = "";
-    private Optional<ProgressSample> firstSample = Optional.empty();
-    private Optional<ProgressSample> latestSample = Optional.empty();
+    private @Nullable ProgressSample firstSample;
+    private @Nullable ProgressSample latestSample;
     private OptionalLong expectedEndNanos = OptionalLong.empty();
 
     private RunningTask(String subject) {
@@ -50,71 +51,60 @@ final class RunningTaskTracker {
 
     /// Returns the phase name with the step count if known, such as `build step 212/344`.
     String formatPhase() {
-      return phase
-          + latestSample
-              .map(ProgressSample::progress)
-              .map(progress ->
-                  " step "
-                      + progress.completedSteps()
-                      + (progress.totalSteps().isPresent()
-                          ? "/" + progress.totalSteps().getAsInt()
-                          : ""))
-              .orElse("");
+      if (latestSample == null) {
+        return phase;
+      }
+      ProgressEvent.BuildProgress progress = latestSample.progress();
+      String total =
+          progress.totalSteps().isPresent() ? "/" + progress.totalSteps().getAsInt() : "";
+      return phase + " step " + progress.completedSteps() + total;
     }
 
     /// Returns a suffix such as `, about 3m left`, or an empty string if no estimate is available.
     String formatRemainingTime() {
       long nowNanos = nanoClock.getAsLong();
-      OptionalLong endNanos =
-          expectedEndNanos.isPresent() && expectedEndNanos.getAsLong() > nowNanos
-              ? expectedEndNanos
-              : extrapolateEndNanos();
-      return endNanos.isPresent() && endNanos.getAsLong() > nowNanos
-          ? ", about "
-              + Math.ceilDiv(endNanos.getAsLong() - nowNanos, Duration.ofMinutes(1).toNanos())
-              + "m left"
-          : "";
+      long remainingNanos = expectedEndNanos.orElse(nowNanos) - nowNanos;
+      if (remainingNanos <= 0) {
+        remainingNanos = extrapolateEndNanos().orElse(nowNanos) - nowNanos;
+      }
+      long minutes = Math.ceilDiv(remainingNanos, Duration.ofMinutes(1).toNanos());
+      return minutes > 0 ? ", about " + minutes + "m left" : "";
     }
 
     private OptionalLong extrapolateEndNanos() {
-      if (firstSample.isEmpty()
-          || latestSample.isEmpty()
-          || latestSample.get().progress().totalSteps().isEmpty()) {
+      if (firstSample == null
+          || latestSample == null
+          || latestSample.progress().totalSteps().isEmpty()) {
         return OptionalLong.empty();
       }
-      ProgressEvent.BuildProgress progress = latestSample.get().progress();
-      int observedSteps = progress.completedSteps() - firstSample.get().progress().completedSteps();
-      long elapsedNanos =
-          latestSample.get().observedAtNanos() - firstSample.get().observedAtNanos();
-      return observedSteps * MIN_PROGRESS_DIVISOR < progress.totalSteps().getAsInt()
-              || elapsedNanos < MIN_TIME_BEFORE_ESTIMATE.toNanos()
-          ? OptionalLong.empty()
-          : OptionalLong.of(
-              latestSample.get().observedAtNanos()
-                  + elapsedNanos
-                      / observedSteps
-                      * (progress.totalSteps().getAsInt() - progress.completedSteps()));
+      int totalSteps = latestSample.progress().totalSteps().getAsInt();
+      int completedSteps = latestSample.progress().completedSteps();
+      int observedSteps = completedSteps - firstSample.progress().completedSteps();
+      long elapsedNanos = latestSample.observedAtNanos() - firstSample.observedAtNanos();
+      if (observedSteps * MIN_PROGRESS_DIVISOR < totalSteps
+          || elapsedNanos < MIN_TIME_BEFORE_ESTIMATE.toNanos()) {
+        return OptionalLong.empty();
+      }
+      long remainingNanos = elapsedNanos / observedSteps * (totalSteps - completedSteps);
+      return OptionalLong.of(latestSample.observedAtNanos() + remainingNanos);
     }
 
     private void startPhase(String nextPhase) {
       phase = nextPhase;
-      firstSample = Optional.empty();
-      latestSample = Optional.empty();
+      firstSample = null;
+      latestSample = null;
       expectedEndNanos = OptionalLong.empty();
     }
 
     private void updateProgress(ProgressEvent.BuildProgress progress) {
-      Optional<ProgressEvent.BuildProgress> previousProgress =
-          latestSample.map(ProgressSample::progress);
-      if (!previousProgress.equals(Optional.of(progress))) {
-        latestSample = Optional.of(new ProgressSample(progress, nanoClock.getAsLong()));
+      ProgressEvent.BuildProgress previous = latestSample == null ? null : latestSample.progress();
+      if (!progress.equals(previous)) {
+        latestSample = new ProgressSample(progress, nanoClock.getAsLong());
         // Restart the estimate if the step count drops or the total changes, because another build
         // tool has started.
-        if (previousProgress
-            .filter(previous ->
-                previous.completedSteps() < progress.completedSteps()
-                    && previous.totalSteps().equals(progress.totalSteps()))
-            .isEmpty()) {
+        if (previous == null
+            || previous.completedSteps() >= progress.completedSteps()
+            || !previous.totalSteps().equals(progress.totalSteps())) {
           firstSample = latestSample;
         }
       }

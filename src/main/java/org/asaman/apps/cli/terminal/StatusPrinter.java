@@ -51,7 +51,7 @@ public record StatusPrinter(Console console, ProjectStatus status, List<Path> fi
   private static String describe(CommitCheckStatus check) {
     return check.result() == Result.UNCHECKED
         ? check.reason().orElseThrow()
-        : label(check.result());
+        : check.result().toString().replace('-', ' ');
   }
 
   public void printSummary() {
@@ -131,27 +131,20 @@ public record StatusPrinter(Console console, ProjectStatus status, List<Path> fi
             uncheckedByReason.computeIfAbsent(describe(check), _ -> new ArrayList<>()).add(release);
           }
         });
-    output.accept(
-        ProblemFormatter.pluralize(status.releases().size(), "locked release")
-            + formatCounts(
-                byResult,
-                result ->
-                    switch (result) {
-                      case COMPARED -> "compared with their commit";
-                      case NEVER_COMPARED ->
-                          byResult.containsKey(Result.COMPARED)
-                              ? "never compared"
-                              : "never compared with their commit";
-                      case UNCHECKED -> "unchecked";
-                    }));
+    String suffix = byResult.containsKey(Result.COMPARED) ? "" : " with their commit";
+    Function<Result, String> label =
+        result ->
+            switch (result) {
+              case COMPARED -> "compared with their commit";
+              case NEVER_COMPARED -> "never compared" + suffix;
+              case UNCHECKED -> "unchecked";
+            };
+    String total = ProblemFormatter.pluralize(status.releases().size(), "locked release");
+    output.accept(total + formatCounts(byResult, label));
     uncheckedByReason.forEach((reason, releases) ->
         output.accept(
             formatNames(
                 "unchecked (" + reason + ")", releases.stream().map(Release::displayName))));
-  }
-
-  private static String label(Result result) {
-    return result.toString().replace('-', ' ');
   }
 
   /// Returns text such as `: 2 published, 1 missing`, or nothing if there are no groups.

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -218,20 +219,19 @@ public final class SyncChangeFormatter {
   }
 
   public static Optional<Message> createIgnoredFilesWarning(SyncChange.ToCommit files) {
-    return files
-        .ignored()
-        .map(ignoredFiles ->
-            Message.of(
-                    "git ignores files that should be committed: "
-                        + formatPaths(ignoredFiles.paths()),
-                    Hint.of(
-                        "change the ignore rule at "
-                            + ProblemFormatter.abbreviateList(ignoredFiles.rules(), 3)))
-                .withHints(ignoredFiles.packagingHints())
-                .withHints(
-                    Hint.onlyIf(
-                        ignoredFiles.paths().stream().allMatch(Files::isDirectory),
-                        "or host the wheels elsewhere, and pass that URL to `asaman sync --wheels-from`")));
+    if (files.ignored().isEmpty()) {
+      return Optional.empty();
+    }
+    SyncChange.Ignored ignored = files.ignored().get();
+    String rules = ProblemFormatter.abbreviateList(ignored.rules(), 3);
+    return Optional.of(
+        Message.of("git ignores files that should be committed: " + formatPaths(ignored.paths()))
+            .withHints(Hint.of("change the ignore rule at " + rules))
+            .withHints(ignored.packagingHints())
+            .withHints(
+                Hint.onlyIf(
+                    ignored.paths().stream().allMatch(Files::isDirectory),
+                    "or host the wheels elsewhere, and pass that URL to `asaman sync --wheels-from`")));
   }
 
   private static String formatPaths(List<Path> paths) {
@@ -267,15 +267,10 @@ public final class SyncChangeFormatter {
           .forEach(lines::add);
       lines.addAll(buildInputChanges);
     }
-    addSection(
-        lines, "would fetch, or else build", " + ", addOldVersions(preview.fetch(), preview));
-    addSection(lines, "would build", " + ", addOldVersions(preview.build(), preview));
+    addWheels(lines, "would fetch, or else build", preview.fetch(), releases);
+    addWheels(lines, "would build", preview.build(), releases);
     addSection(lines, "would add a build tag to", "   ", preview.tag());
-    addSection(
-        lines,
-        "would download the published wheel of",
-        " + ",
-        addOldVersions(preview.published(), preview));
+    addWheels(lines, "would download the published wheel of", preview.published(), releases);
     addSection(
         lines,
         "would remove",
@@ -320,13 +315,16 @@ public final class SyncChangeFormatter {
     };
   }
 
-  private static List<String> addOldVersions(List<String> subjects, SyncPreview preview) {
-    Map<String, String> descriptions =
-        preview.releases().added().stream()
-            .collect(
-                Collectors.toMap(
-                    Release::toString, release -> describeAdded(release, preview.releases())));
-    return subjects.stream().map(subject -> descriptions.getOrDefault(subject, subject)).toList();
+  /// Adds a section of new wheels, each with the version that it replaces.
+  private static void addWheels(
+      List<String> lines, String title, List<String> subjects, ReleaseChanges releases) {
+    Map<String, String> texts = new HashMap<>();
+    releases.added().forEach(added -> texts.put(added.toString(), describeAdded(added, releases)));
+    addSection(
+        lines,
+        title,
+        " + ",
+        subjects.stream().map(subject -> texts.getOrDefault(subject, subject)).toList());
   }
 
   private static void addSection(
@@ -393,10 +391,7 @@ public final class SyncChangeFormatter {
     if (affectedPackages.shared()) {
       return " in all builds";
     }
-    String names =
-        ProblemFormatter.abbreviateList(
-            affectedPackages.names().stream().map(ProjectName::value).toList(),
-            MAX_LISTED_PACKAGES);
+    String names = ProblemFormatter.abbreviateList(affectedPackages.names(), MAX_LISTED_PACKAGES);
     return names.isEmpty() ? "" : " in " + names;
   }
 }
