@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,38 +63,32 @@ public final class GitAttributes {
 
   /// Returns the attribute's value for a path relative to the repository root. As in Git, the last
   /// matching line of the innermost `.gitattributes` file wins.
-  private synchronized Optional<String> resolveAttribute(String path, String attributeName) {
-    Optional<String> value = Optional.empty();
+  private synchronized Optional<String> resolveAttribute(String path, String name) {
+    Set<String> flags = Set.of(name, "-" + name, "!" + name);
+    String setting = "!" + name; // In Git's syntax, this leaves the attribute unspecified.
     for (String directory : ArchiveMemberPaths.ancestorDirectories(path).reversed()) {
       for (AttributeRule rule : rulesByDirectory.computeIfAbsent(directory, this::readRules)) {
-        List<String> attributes =
+        projectFiles.consumeSteps(100);
+        List<String> settings =
             rule.attributes().stream()
                 .flatMap(attribute ->
                     Stream.concat(
                         Stream.of(attribute), macros.getOrDefault(attribute, List.of()).stream()))
-                .filter(attribute ->
-                    attribute.startsWith(attributeName + "=")
-                        || attribute.equals(attributeName)
-                        || attribute.equals("-" + attributeName)
-                        || attribute.equals("!" + attributeName))
+                .filter(attribute -> attribute.startsWith(name + "=") || flags.contains(attribute))
                 .toList();
-        projectFiles.consumeSteps(100);
-        if (!attributes.isEmpty()
+        if (!settings.isEmpty()
             && (path.endsWith("/") || !rule.directoriesOnly())
             && rule.glob().matches(path.substring(directory.length()))) {
-          value =
-              Optional.of(attributes.getLast())
-                  .filter(attribute -> !attribute.startsWith("!"))
-                  .map(attribute ->
-                      attribute.equals(attributeName)
-                          ? VALUE_WHEN_SET
-                          : attribute.startsWith("-")
-                              ? "false"
-                              : attribute.substring(attributeName.length() + 1));
+          setting = settings.getLast();
         }
       }
     }
-    return value;
+    return switch (setting.charAt(0)) {
+      case '!' -> Optional.empty();
+      case '-' -> Optional.of("false");
+      default ->
+          Optional.of(setting.equals(name) ? VALUE_WHEN_SET : setting.substring(name.length() + 1));
+    };
   }
 
   private List<AttributeRule> readRules(String directory) {
@@ -102,13 +97,12 @@ public final class GitAttributes {
             ? commit.readRepositoryText(directory + FILE_NAME)
             : projectFiles.tree.readText(directory + FILE_NAME);
     List<AttributeRule> rules = new ArrayList<>();
-    // Skip lines of 2048 characters or more, as Git does.
-    for (Matcher lineMatcher :
-        text.lines()
-            .filter(line -> line.length() < 2048)
-            .map(LINE_PATTERN::matcher)
-            .filter(Matcher::matches)
-            .toList()) {
+    for (String line : text.lines().toList()) {
+      Matcher lineMatcher = LINE_PATTERN.matcher(line);
+      // Skip lines of 2048 characters or more, as Git does.
+      if (line.length() >= 2048 || !lineMatcher.matches()) {
+        continue;
+      }
       String pattern = Objects.requireNonNullElse(lineMatcher.group(1), lineMatcher.group(2));
       String path = pattern.replaceFirst("/$", "");
       List<String> attributes = Stream.of(lineMatcher.group(3).split("\\s+")).limit(20).toList();

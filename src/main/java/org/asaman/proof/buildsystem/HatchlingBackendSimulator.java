@@ -1,11 +1,11 @@
 package org.asaman.proof.buildsystem;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,24 +49,18 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         && selectedFiles.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
       addFilesFromOriginalLayout(context, buildSettings, wheelSelector);
     }
-    Map.of(
-            "shared-data",
-            InstalledLayout.ENVIRONMENT_ROOT,
-            "shared-scripts",
-            InstalledLayout.SCRIPTS,
-            "extra-metadata",
-            InstalledLayout.DIST_INFO + "extra_metadata/")
-        .forEach((key, wheelDirectory) ->
+    BiConsumer<String, String> addSharedFiles =
+        (key, wheelDirectory) ->
             wheelSelector
                 .selectExplicitPaths(buildSettings.tableAt("targets.wheel." + key).toStringMap())
                 .forEach(
-                    (path, source) -> predictedContents.addFile(wheelDirectory + path, source)));
+                    (path, source) -> predictedContents.addFile(wheelDirectory + path, source));
+    addSharedFiles.accept("shared-data", InstalledLayout.ENVIRONMENT_ROOT);
+    addSharedFiles.accept("shared-scripts", InstalledLayout.SCRIPTS);
+    addSharedFiles.accept("extra-metadata", InstalledLayout.DIST_INFO + "extra_metadata/");
     Supplier<Set<String>> sdistFiles =
         new Lazy<>(() ->
-            new HashSet<>(
-                new HatchlingFileSelector(context, buildSettings, "sdist", false)
-                    .selectFiles()
-                    .values()));
+            new HatchlingFileSelector(context, buildSettings, "sdist", false).selectSources());
     predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
     for (TomlTableReader buildHooks :
         List.of(buildSettings.tableAt("hooks"), buildSettings.tableAt("targets.wheel.hooks"))) {
@@ -111,7 +105,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     List<Hint> hints = new ArrayList<>();
     for (String target : List.of("sdist", "wheel")) {
       HatchlingFileSelector selector = new HatchlingFileSelector(context, settings, target, false);
-      if (selector.selectFiles().values().stream().anyMatch(folder::contains)) {
+      if (selector.selectSources().stream().anyMatch(folder::contains)) {
         // A target's list replaces the global one, so the hint must repeat that.
         hints.add(
             folder.listHint(

@@ -1,14 +1,12 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +22,6 @@ final class HatchlingFileSelector {
   private final ProjectFileReader projectFiles;
   private final TomlTableReader globalSettings;
   private final TomlTableReader targetSettings;
-  private final List<String> packages;
   private final List<String> onlyIncludePaths;
   private final boolean packageDetectionFailed;
   private final boolean keepAmbiguousFiles;
@@ -54,25 +51,19 @@ final class HatchlingFileSelector {
         targetName.equals("wheel")
             && Stream.of("include", "packages", "only-include")
                 .allMatch(key -> readListOption(key).isEmpty());
-    List<String> detectedPackages =
-        shouldDetectPackage ? detectDefaultPackage(context).stream().toList() : List.of();
-    packageDetectionFailed = shouldDetectPackage && detectedPackages.isEmpty();
-    packages =
-        (shouldDetectPackage ? detectedPackages : readListOption("packages"))
+    List<String> packages =
+        (shouldDetectPackage ? detectDefaultPackage(context) : readListOption("packages"))
             .stream().map(ArchiveMemberPaths::normalize).toList();
+    packageDetectionFailed = shouldDetectPackage && packages.isEmpty();
     onlyIncludePaths =
         readListOption("only-include").isEmpty() ? packages : readListOption("only-include");
     includePatterns = GitignorePatterns.parse(readListOption("include").stream(), projectFiles);
     explicitExcludePatterns =
         GitignorePatterns.parse(readListOption("exclude").stream(), projectFiles);
-    excludePatterns =
-        GitignorePatterns.parse(
-            Stream.of(
-                    Stream.of("*.py[cdo]", "/dist"),
-                    readVcsIgnorePatterns(),
-                    readListOption("exclude").stream())
-                .flatMap(Function.identity()),
-            projectFiles);
+    List<String> excludes = new ArrayList<>(List.of("*.py[cdo]", "/dist"));
+    excludes.addAll(readVcsIgnorePatterns().toList());
+    excludes.addAll(readListOption("exclude"));
+    excludePatterns = GitignorePatterns.parse(excludes.stream(), projectFiles);
     artifactPatterns = GitignorePatterns.parse(readListOption("artifacts").stream(), projectFiles);
     if (findTableForOption("sources").isTable("sources")) {
       readMapOption("sources").forEach(this::addPrefixRewrite);
@@ -82,10 +73,9 @@ final class HatchlingFileSelector {
     packages.stream()
         .filter(path -> path.contains("/") && !prefixRewrites.containsKey(path + "/"))
         .forEach(path -> prefixRewrites.put(ArchiveMemberPaths.parentDirectory(path), ""));
-    readMapOption("force-include")
-        .keySet()
-        .forEach(
-            source -> forceIncludedPaths.add(toArchivePath(ArchiveMemberPaths.normalize(source))));
+    for (String source : readMapOption("force-include").keySet()) {
+      forceIncludedPaths.add(toArchivePath(ArchiveMemberPaths.normalize(source)));
+    }
   }
 
   /// Registers a directory rename from hatch's `sources` option, such as `src/pkg` to `pkg`.
@@ -127,25 +117,23 @@ final class HatchlingFileSelector {
                 .flatMap(section -> section.lines().skip(1)));
   }
 
-  private Optional<String> detectDefaultPackage(BuildSimulationContext context) {
+  private List<String> detectDefaultPackage(BuildSimulationContext context) {
     for (String name :
         List.of(context.projectName().replaceAll("[^\\w.]+", "_"), context.moduleName())) {
       List<String> namespaceInitFiles = projectFiles.globFiles("*/" + name + "/__init__.py", false);
-      Optional<String> packagePath =
-          Stream.of(name, "src/" + name)
-              .filter(path -> projectFiles.hasFile(path + "/__init__.py"))
-              .findFirst()
-              .or(() -> Optional.of(name + ".py").filter(projectFiles::hasFile))
-              .or(() ->
-                  namespaceInitFiles.stream()
-                      .filter(_ -> namespaceInitFiles.size() == 1)
-                      .map(ArchiveMemberPaths::topLevelDirectory)
-                      .findFirst());
-      if (packagePath.isPresent()) {
-        return packagePath;
+      for (String path : List.of(name, "src/" + name)) {
+        if (projectFiles.hasFile(path + "/__init__.py")) {
+          return List.of(path);
+        }
+      }
+      if (projectFiles.hasFile(name + ".py")) {
+        return List.of(name + ".py");
+      }
+      if (namespaceInitFiles.size() == 1) {
+        return List.of(ArchiveMemberPaths.topLevelDirectory(namespaceInitFiles.getFirst()));
       }
     }
-    return Optional.empty();
+    return List.of();
   }
 
   /// Returns the files that hatchling would package, as a map from the path in the wheel or sdist
@@ -153,59 +141,51 @@ final class HatchlingFileSelector {
   Map<String, String> selectFiles() {
     Map<String, String> files = new TreeMap<>();
     if (onlyIncludePaths.isEmpty()) {
-      projectFiles.listFiles("").stream()
-          .filter(path ->
-              !ALWAYS_EXCLUDED_PATTERN.matcher(path).find()
-                  && !forceIncludedPaths.contains(toArchivePath(path))
-                  && shouldInclude(path, path, false))
-          .filter(path ->
-              ArchiveMemberPaths.ancestorDirectories(path).stream()
-                  .noneMatch(parentDirectory ->
-                      !parentDirectory.isEmpty()
-                          && (forceIncludedPaths.contains(
-                                  ArchiveMemberPaths.normalize(parentDirectory))
-                              || (isOptionEnabled("skip-excluded-dirs")
-                                  && excludePatterns.matches(parentDirectory)))))
-          .forEach(path -> files.put(toArchivePath(path), path));
+      for (String path : projectFiles.listFiles("")) {
+        if (!ALWAYS_EXCLUDED_PATTERN.matcher(path).find()
+            && !forceIncludedPaths.contains(toArchivePath(path))
+            && shouldInclude(path, path, false)
+            && ArchiveMemberPaths.ancestorDirectories(path).stream().noneMatch(this::isSkipped)) {
+          files.put(toArchivePath(path), path);
+        }
+      }
     }
     onlyIncludePaths.forEach(path -> files.putAll(selectExplicitPaths(Map.of(path, path))));
-    readMapOption("force-include")
-        .forEach((sourcePrefix, targetPrefix) ->
-            visitFiles(
-                sourcePrefix,
-                targetPrefix,
-                (path, source) -> {
-                  if (projectFiles.hasFile(sourcePrefix)
-                      || !forceIncludedPaths.contains(toArchivePath(path))) {
-                    files.put(toArchivePath(path), source);
-                  }
-                }));
+    files.putAll(selectPaths(readMapOption("force-include"), /* isForced= */ true));
     return files;
+  }
+
+  Set<String> selectSources() {
+    return new HashSet<>(selectFiles().values());
+  }
+
+  private boolean isSkipped(String directory) {
+    return !directory.isEmpty()
+        && (forceIncludedPaths.contains(ArchiveMemberPaths.normalize(directory))
+            || (isOptionEnabled("skip-excluded-dirs") && excludePatterns.matches(directory)));
   }
 
   Map<String, String> selectExplicitPaths(Map<String, String> targetsBySource) {
-    Map<String, String> files = new TreeMap<>();
-    targetsBySource.forEach((sourcePrefix, targetPrefix) ->
-        visitFiles(
-            sourcePrefix,
-            targetPrefix,
-            (path, source) -> {
-              if (!forceIncludedPaths.contains(toArchivePath(path))
-                  && (projectFiles.hasFile(sourcePrefix) || shouldInclude(path, source, true))) {
-                files.put(toArchivePath(path), source);
-              }
-            }));
-    return files;
+    return selectPaths(targetsBySource, /* isForced= */ false);
   }
 
-  private void visitFiles(
-      String sourcePrefix, String targetPrefix, BiConsumer<String, String> visitor) {
-    for (String source : projectFiles.listFiles(sourcePrefix)) {
-      String relativePath = source.substring(ArchiveMemberPaths.normalize(sourcePrefix).length());
-      if (!ALWAYS_EXCLUDED_PATTERN.matcher(relativePath).find()) {
-        visitor.accept(ArchiveMemberPaths.join(targetPrefix, relativePath), source);
+  private Map<String, String> selectPaths(Map<String, String> targetsBySource, boolean isForced) {
+    Map<String, String> files = new TreeMap<>();
+    targetsBySource.forEach((sourcePrefix, targetPrefix) -> {
+      boolean isSingleFile = projectFiles.hasFile(sourcePrefix);
+      for (String source : projectFiles.listFiles(sourcePrefix)) {
+        String relativePath = source.substring(ArchiveMemberPaths.normalize(sourcePrefix).length());
+        String path = ArchiveMemberPaths.join(targetPrefix, relativePath);
+        boolean isReserved = forceIncludedPaths.contains(toArchivePath(path));
+        if (!ALWAYS_EXCLUDED_PATTERN.matcher(relativePath).find()
+            && (isForced
+                ? isSingleFile || !isReserved
+                : !isReserved && (isSingleFile || shouldInclude(path, source, true)))) {
+          files.put(toArchivePath(path), source);
+        }
       }
-    }
+    });
+    return files;
   }
 
   private boolean shouldInclude(String path, String source, boolean isExplicitlyListed) {
@@ -227,7 +207,7 @@ final class HatchlingFileSelector {
   /// @param wheelSelector holds the wheel's settings, which still refer to the original paths
   /// @return a map from each file's original path to its path in the sdist
   Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
-    Set<String> sdistFiles = new HashSet<>(selectFiles().values());
+    Set<String> sdistFiles = selectSources();
     Set<String> wheelSourceDirectories =
         Stream.concat(
                 wheelSelector.onlyIncludePaths.stream(),

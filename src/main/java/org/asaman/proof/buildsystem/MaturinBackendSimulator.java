@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -55,7 +56,13 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
             .or(() -> legacySettings.optionalString("python-source"))
             .map(toSdistPath)
             .orElse(usesSrcLayout ? "src" : "");
-    String moduleName = resolveModuleName(context, settings, legacySettings, cargoManifest);
+    String moduleName =
+        settings
+            .optionalString("module-name")
+            .or(() -> legacySettings.optionalString("name"))
+            .or(() -> cargoManifest.tableAt("lib").optionalString("name"))
+            .orElse(context.projectName())
+            .replace('-', '_');
     String topLevelPackage = ArchiveMemberPaths.topLevelName(moduleName);
     String packageDirectory = ArchiveMemberPaths.join(pythonSourceRoot, topLevelPackage);
     boolean hasPackage =
@@ -88,10 +95,9 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     }
     if (!layouts.equals(Set.of(MaturinExtensionLayout.TOP_LEVEL))) {
       predictedContents.nativeBinaries.extensionModules.add(extensionPath);
+      String directory = ArchiveMemberPaths.parentDirectory(extensionPath);
       predictedContents.addPackageDirectory(
-          ArchiveMemberPaths.parentDirectory(extensionPath),
-          ArchiveMemberPaths.join(
-              pythonSourceRoot, ArchiveMemberPaths.parentDirectory(extensionPath)));
+          directory, ArchiveMemberPaths.join(pythonSourceRoot, directory));
     }
     if (layouts.contains(MaturinExtensionLayout.WRAPPED)) {
       addGeneratedPackage(context, extensionPath, manifestPath, presence);
@@ -109,7 +115,12 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     String crateDirectory = ArchiveMemberPaths.parentDirectory(manifestPath);
     addExecutables(context, cargoManifest, crateDirectory);
     context.buildScripts().addEntryScript(crateDirectory + "build.rs");
-    allowGeneratedBindings(predictedContents, settings);
+    // These binding generators create files whose names are known only at build time, so allow
+    // additional files in the wheel.
+    if (settings.optionalString("bindings").orElse("").matches("cffi|uniffi")) {
+      predictedContents.markIncomplete();
+      predictedContents.nativeBinaries.mayHaveUnknownBinaries = true;
+    }
     return context.readProjectTable();
   }
 
@@ -146,19 +157,6 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     return isIncluded
         ? List.of(folder.listHint(context.pyproject(), "tool.maturin", "exclude", patterns))
         : List.of();
-  }
-
-  private static String resolveModuleName(
-      BuildSimulationContext context,
-      TomlTableReader settings,
-      TomlTableReader legacySettings,
-      TomlTableReader cargoManifest) {
-    return settings
-        .optionalString("module-name")
-        .or(() -> legacySettings.optionalString("name"))
-        .or(() -> cargoManifest.tableAt("lib").optionalString("name"))
-        .orElse(context.projectName())
-        .replace('-', '_');
   }
 
   private static void addPythonPackages(
@@ -221,26 +219,20 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
       String extensionPath,
       String manifestPath,
       ExpectedPresence presence) {
-    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
+    String directory = ArchiveMemberPaths.parentDirectory(extensionPath);
     String name = ArchiveMemberPaths.fileName(extensionPath);
     predictedContents.generatedTextByPath.put(
-        ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.py",
+        directory + "__init__.py",
         "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
             .replace("@", name));
     // Also look for the type stub next to `Cargo.toml`. In the sdist of a Cargo workspace,
     // `pyproject.toml` moves to the root but the stub stays in the crate.
-    Stream.of(
-            name + ".pyi",
-            ArchiveMemberPaths.normalize(
-                ArchiveMemberPaths.parentDirectory(manifestPath) + name + ".pyi"))
-        .filter(projectFiles::hasFile)
+    String stubInCrate = ArchiveMemberPaths.parentDirectory(manifestPath) + name + ".pyi";
+    Stream.of(name + ".pyi", ArchiveMemberPaths.normalize(stubInCrate))
+        .filter(context.projectFiles()::hasFile)
         .findFirst()
-        .ifPresent(stub ->
-            predictedContents.addFile(
-                ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.pyi",
-                stub,
-                presence));
+        .ifPresent(stub -> predictedContents.addFile(directory + "__init__.pyi", stub, presence));
   }
 
   /// Adds a top-level extension module to the predicted wheel, with the type stubs from `NAME.pyi`
@@ -276,19 +268,6 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     }
   }
 
-  /// Allows additional files in the wheel if the project uses cffi or uniffi. These binding
-  /// generators create files whose names are known only at build time.
-  private static void allowGeneratedBindings(
-      PredictedWheelContents predictedContents, TomlTableReader settings) {
-    if (settings
-        .optionalString("bindings")
-        .filter(bindings -> bindings.matches("cffi|uniffi"))
-        .isPresent()) {
-      predictedContents.markIncomplete();
-      predictedContents.nativeBinaries.mayHaveUnknownBinaries = true;
-    }
-  }
-
   private static boolean isIgnored(
       ProjectFileReader projectFiles,
       String path,
@@ -307,17 +286,13 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
 
   private static Stream<String> readPatternsForFormat(
       TomlTableReader settings, String key, String format) {
-    return settings
-        .mapStringsAndTables(
-            key,
-            path -> path,
-            entry ->
-                entry.has("from")
-                        || (entry.has("format")
-                            && !entry.stringOrStrings("format").contains(format))
-                    ? ""
-                    : entry.string("path"))
-        .stream()
+    Function<TomlTableReader, String> readTable =
+        entry ->
+            entry.has("from")
+                    || (entry.has("format") && !entry.stringOrStrings("format").contains(format))
+                ? ""
+                : entry.string("path");
+    return settings.mapStringsAndTables(key, path -> path, readTable).stream()
         .filter(path -> !path.isEmpty());
   }
 

@@ -138,16 +138,12 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     for (int i = 0; i + 2 < tokens.size(); i++) {
       PythonToken token = tokens.get(i);
       conditionDepth += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
-      if (token.kind() == PythonToken.Kind.NAME && tokens.get(i + 1).is("=")) {
-        listVariables.put(
-            token.text(),
-            resolveStrings(
-                projectFiles, readRestOfStatement(projectFiles, tokens, i + 2), listVariables));
-      } else if (tokens.get(i + 1).is("+=") && conditionDepth == initialDepth) {
-        listVariables.put(
-            token.text(),
-            resolveStrings(
-                projectFiles, readRestOfStatement(projectFiles, tokens, i), listVariables));
+      boolean isAssignment = token.kind() == PythonToken.Kind.NAME && tokens.get(i + 1).is("=");
+      if (isAssignment || (tokens.get(i + 1).is("+=") && conditionDepth == initialDepth)) {
+        // The value of `name += ...` includes the variable itself.
+        List<PythonToken> value =
+            readRestOfStatement(projectFiles, tokens, isAssignment ? i + 2 : i);
+        listVariables.put(token.text(), resolveStrings(projectFiles, value, listVariables));
       } else if (token.is("subdir") && tokens.get(i + 1).is("(")) {
         PythonToken directoryToken = tokens.get(i + 2);
         if (directoryToken.kind() == PythonToken.Kind.STRING) {

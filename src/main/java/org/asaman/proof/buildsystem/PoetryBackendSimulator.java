@@ -77,28 +77,21 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
     TomlTableReader settings = context.pyproject().tableAt("tool.poetry");
     // `include` wins over `exclude` and over git's ignore rules.
     List<Hint> hints = new ArrayList<>();
-    settings.mapStringsAndTables("include", path -> path, entry -> entry.string("path")).stream()
-        .filter(pattern -> findMatchingFiles(projectFiles, pattern).anyMatch(folder::contains))
-        .forEach(pattern ->
-            hints.add(
-                Hint.of(
-                    folder.purpose()
-                        + ", narrow '"
-                        + pattern
-                        + "' in `include` of `[tool.poetry]`")));
+    for (String pattern :
+        settings.mapStringsAndTables("include", path -> path, entry -> entry.string("path"))) {
+      if (findMatchingFiles(projectFiles, pattern).anyMatch(folder::contains)) {
+        hints.add(
+            Hint.of(
+                folder.purpose() + ", narrow '" + pattern + "' in `include` of `[tool.poetry]`"));
+      }
+    }
     Set<String> excluded = findExcludedFiles(projectFiles, settings);
     if (settings.tables("packages").stream()
-        .flatMap(entry ->
-            findMatchingFiles(
-                projectFiles,
-                entry.optionalString("from").orElse("") + "/" + entry.string("include")))
+        .map(entry -> entry.optionalString("from").orElse("") + "/" + entry.string("include"))
+        .flatMap(pattern -> findMatchingFiles(projectFiles, pattern))
         .anyMatch(path -> folder.filesInGit().contains(path) && !excluded.contains(path))) {
-      hints.add(
-          folder.listHint(
-              context.pyproject(),
-              "tool.poetry",
-              "exclude",
-              UnwantedFolder.append(readExcludePatterns(settings), folder.path())));
+      List<String> patterns = UnwantedFolder.append(readExcludePatterns(settings), folder.path());
+      hints.add(folder.listHint(context.pyproject(), "tool.poetry", "exclude", patterns));
     }
     return hints;
   }
@@ -160,11 +153,9 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
       findMatchingFiles(projectFiles, sourceRoot + "/" + entry.string("include"))
           .filter(path -> !excludedFiles.contains(path))
           .forEach(path -> {
+            String wheelDirectory = entry.optionalString("to").orElse("") + "/";
             predictedContents.addFile(
-                entry.optionalString("to").orElse("")
-                    + "/"
-                    + ProjectFileReader.relativize(sourceRoot, path),
-                path);
+                wheelDirectory + ProjectFileReader.relativize(sourceRoot, path), path);
             if (!appliesToFormat("sdist", entry)) {
               wheelOnlyFiles.add(path);
             }

@@ -82,13 +82,12 @@ public final class PredictedWheelContents {
   void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
     String path =
         InstalledLayout.withoutPurelibOrPlatlib(ArchiveMemberPaths.normalize(installedPath));
-    files.merge(
-        path,
-        new PredictedFile(sourcePath, presence),
-        (existingFile, newFile) ->
-            presence == ExpectedPresence.ALWAYS || presence.compareTo(existingFile.presence()) < 0
-                ? newFile
-                : existingFile);
+    PredictedFile existingFile = files.get(path);
+    if (existingFile == null
+        || presence == ExpectedPresence.ALWAYS
+        || presence.compareTo(existingFile.presence()) < 0) {
+      files.put(path, new PredictedFile(sourcePath, presence));
+    }
     String directory = ArchiveMemberPaths.parentDirectory(path);
     if (ArchiveMemberPaths.fileName(path).equals("__init__.py")) {
       sourceDirByInstalledDir.put(directory, ArchiveMemberPaths.parentDirectory(sourcePath));
@@ -201,17 +200,16 @@ public final class PredictedWheelContents {
   /// Maps a path in the wheel to the matching path in the project, such as `pkg/a.py` to
   /// `src/pkg/a.py`. Does not check that the file exists.
   public Optional<String> findSourcePath(String installedPath) {
-    return Optional.ofNullable(files.get(installedPath))
-        .map(PredictedFile::sourcePath)
-        .or(() ->
-            ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
-                .filter(directory ->
-                    sourceDirByInstalledDir.containsKey(directory)
-                        && (!directory.isEmpty() || !installedPath.contains("/")))
-                .findFirst()
-                .map(directory ->
-                    sourceDirByInstalledDir.get(directory)
-                        + installedPath.substring(directory.length())));
+    PredictedFile file = files.get(installedPath);
+    if (file != null) {
+      return Optional.of(file.sourcePath());
+    }
+    return ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
+        .filter(sourceDirByInstalledDir::containsKey)
+        .filter(directory -> !directory.isEmpty() || !installedPath.contains("/"))
+        .findFirst()
+        .map(directory ->
+            sourceDirByInstalledDir.get(directory) + installedPath.substring(directory.length()));
   }
 
   /// Returns true if the source path is inside one of the project's packages.

@@ -136,12 +136,8 @@ public final class ProjectBuildScripts {
         .flatMap(Function.identity())
         .filter(path -> !path.endsWith(".py"))
         .limit(MAX_NON_PYTHON_SCRIPTS)
-        .forEach(path ->
-            WORD_PATTERN
-                .matcher(
-                    stripComments(projectFiles.tree.readText(ArchiveMemberPaths.normalize(path))))
-                .results()
-                .forEach(word -> candidatePaths.add(word.group())));
+        .map(path -> projectFiles.tree.readText(ArchiveMemberPaths.normalize(path)))
+        .forEach(script -> collectWords(stripComments(script), candidatePaths));
     return candidatePaths.stream()
         .flatMap(text -> Stream.of(text.split("/")))
         .collect(Collectors.toSet());

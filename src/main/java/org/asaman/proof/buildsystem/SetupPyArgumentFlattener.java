@@ -62,16 +62,12 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
     PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
     projectFiles.consumeSteps(
         (long) union.certainItems().size() * alternatives.getFirst().certainItems().size());
-    return new PartiallyKnownList<>(
-        alternatives.getFirst().certainItems().stream()
-            .filter(item ->
-                alternatives.stream()
-                    .allMatch(alternative ->
-                        alternative.certainItems().stream()
-                            .anyMatch(other -> areEqual.test(item, other))))
-            .toList(),
-        union.possibleItems(),
-        union.mayHaveUnknownItems());
+    List<T> common = new ArrayList<>(alternatives.getFirst().certainItems());
+    for (PartiallyKnownList<T> alternative : alternatives) {
+      List<T> others = alternative.certainItems();
+      common.removeIf(item -> others.stream().noneMatch(other -> areEqual.test(item, other)));
+    }
+    return new PartiallyKnownList<>(common, union.possibleItems(), union.mayHaveUnknownItems());
   }
 
   PartiallyKnownList<String> flattenToStrings(SetupPyExpressionValue value) {

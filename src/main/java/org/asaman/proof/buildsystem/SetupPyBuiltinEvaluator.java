@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.DictValue;
@@ -21,6 +19,7 @@ import org.asaman.proof.buildsystem.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.Symbol;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.UnknownValue;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.jspecify.annotations.Nullable;
 
 /// Emulates common Python operators and library functions, such as `+` and `os.path.join`, so that
 /// `setup.py` can be analyzed without running it. File paths are relative to the project root.
@@ -151,22 +150,20 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     for (SetupPyExpressionValue alternative : alternatives) {
       if (alternative instanceof DictValue mapping) {
         evaluator.consumeSteps(mapping.entries().size() + mapping.unknownEntrySources().size());
-        new LinkedHashMap<>(mapping.entries())
-            .forEach((key, value) -> {
-              SetupPyExpressionValue previousValue =
-                  receiver instanceof DictValue receiverDict
-                      ? receiverDict.get(key)
-                      : SetupPyConstantValues.ABSENT;
-              assignSubscript(
-                  receiver,
-                  new StringValue(key),
-                  alternatives.size() == 1 && value.isAlwaysPresent()
-                      ? value
-                      : SetupPyExpressionValue.either(previousValue, value.withoutAbsent()));
-            });
-        List.copyOf(mapping.unknownEntrySources())
-            .forEach(unknownSource ->
-                assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, unknownSource));
+        for (var entry : new LinkedHashMap<>(mapping.entries()).entrySet()) {
+          SetupPyExpressionValue value = entry.getValue();
+          if (alternatives.size() != 1 || !value.isAlwaysPresent()) {
+            SetupPyExpressionValue previousValue =
+                receiver instanceof DictValue receiverDict
+                    ? receiverDict.get(entry.getKey())
+                    : SetupPyConstantValues.ABSENT;
+            value = SetupPyExpressionValue.either(previousValue, value.withoutAbsent());
+          }
+          assignSubscript(receiver, new StringValue(entry.getKey()), value);
+        }
+        for (SetupPyExpressionValue unknownSource : List.copyOf(mapping.unknownEntrySources())) {
+          assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, unknownSource);
+        }
       } else {
         assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, alternative);
       }
@@ -252,13 +249,11 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
         || values.stream().anyMatch(value -> value.asText().isEmpty())) {
       return Optional.empty();
     }
-    values.forEach(this::toStringValue);
-    return Optional.of(
-        createString(
-            IntStream.range(0, values.size())
-                    .mapToObj(i -> parts[i] + values.get(i).asText().orElseThrow())
-                    .collect(Collectors.joining())
-                + parts[values.size()]));
+    StringBuilder text = new StringBuilder(parts[0]);
+    for (int i = 0; i < values.size(); i++) {
+      text.append(toStringValue(values.get(i)).asText().orElseThrow()).append(parts[i + 1]);
+    }
+    return Optional.of(createString(text.toString()));
   }
 
   SetupPyExpressionValue callMethod(
@@ -268,40 +263,37 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       DictValue keywordArguments) {
     SetupPyExpressionValue firstArgument = argumentAt(arguments, 0);
     return receiver.mapAlternatives(alternative -> {
-      Optional<SetupPyExpressionValue> result =
+      SetupPyExpressionValue result =
           switch (alternative) {
             case StringValue(String text) -> callStringMethod(text, name, arguments);
-            case PathValue(String path) -> callPathMethod(path, name, arguments);
+            case PathValue(String path) -> callPathMethod(path, name, arguments).orElse(null);
             case ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
                 when name.matches("append|add|insert|extend|update") && !arguments.isEmpty() -> {
               List<SetupPyExpressionValue> newItems =
                   name.matches("extend|update")
                       ? iterate(firstArgument)
                       : List.of(arguments.getLast());
-              newItems.forEach(item ->
-                  items.add(
-                      isUnconditionalMutation(receiver, creationBranch) ? item : item.orAbsent()));
-              yield Optional.of(SetupPyConstantValues.NONE);
+              boolean isCertain = isUnconditionalMutation(receiver, creationBranch);
+              newItems.forEach(item -> items.add(isCertain ? item : item.orAbsent()));
+              yield SetupPyConstantValues.NONE;
             }
-            case ListValue(List<SetupPyExpressionValue> items, _)
-                when name.matches("copy|sort|index|count") ->
-                Optional.of(
-                    name.equals("copy") ? createList(items) : SetupPyConstantValues.UNKNOWN);
+            case ListValue list when name.equals("copy") -> createList(list.items());
+            case ListValue _ when name.matches("sort|index|count") -> SetupPyConstantValues.UNKNOWN;
             case DictValue mapping ->
                 callDictMethod(receiver, mapping, name, arguments, keywordArguments);
-            default -> Optional.empty();
+            default -> null;
           };
-      if (result.isEmpty()) {
-        markContentsUnknown(alternative, firstArgument);
+      if (result != null) {
+        return result;
       }
-      return result.orElseGet(() ->
-          alternative instanceof StringValue
-              ? new UnknownValue(List.of(alternative, firstArgument))
-              : evaluateUnknownCall(alternative, arguments, keywordArguments));
+      markContentsUnknown(alternative, firstArgument);
+      return alternative instanceof StringValue
+          ? new UnknownValue(List.of(alternative, firstArgument))
+          : evaluateUnknownCall(alternative, arguments, keywordArguments);
     });
   }
 
-  private Optional<SetupPyExpressionValue> callDictMethod(
+  private @Nullable SetupPyExpressionValue callDictMethod(
       SetupPyExpressionValue receiver,
       DictValue mapping,
       String name,
@@ -310,51 +302,41 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     SetupPyExpressionValue key = argumentAt(arguments, 0);
     SetupPyExpressionValue fallback =
         arguments.size() > 1 ? arguments.get(1) : SetupPyConstantValues.NONE;
-    switch (name) {
-      case "update" ->
-          Stream.concat(arguments.stream(), Stream.of(keywordArguments))
-              .forEach(newEntries -> updateDict(receiver, newEntries));
+    return switch (name) {
+      case "update" -> {
+        arguments.forEach(newEntries -> updateDict(receiver, newEntries));
+        updateDict(receiver, keywordArguments);
+        yield SetupPyConstantValues.NONE;
+      }
       case "get", "pop", "setdefault" -> {
         SetupPyExpressionValue storedValue =
             key.asText().map(mapping::get).orElseGet(() -> new UnknownValue(List.of(mapping)));
         SetupPyExpressionValue value =
-            storedValue.alternatives().stream()
-                .map(alternative -> alternative.isAlwaysPresent() ? alternative : fallback)
-                .reduce(SetupPyExpressionValue::either)
-                .orElseThrow();
+            SetupPyExpressionValue.anyOf(
+                storedValue.alternatives(), stored -> stored.isAlwaysPresent() ? stored : fallback);
         if (!name.equals("get")) {
           assignSubscript(receiver, key, name.equals("pop") ? SetupPyConstantValues.ABSENT : value);
         }
-        return Optional.of(value);
+        yield value;
       }
-      case "keys", "values", "items" -> {
-        return Optional.of(
-            createList(
-                mapDictEntries(
-                    mapping,
-                    (text, value) ->
-                        switch (name) {
-                          case "keys" -> new StringValue(text);
-                          case "values" -> value;
-                          default ->
-                              createList(List.of(new StringValue(text), value.withoutAbsent()));
-                        })));
-      }
-      case "copy" -> {
-        return Optional.of(callFunction("dict", List.of(mapping), keywordArguments));
-      }
-      default -> {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(SetupPyConstantValues.NONE);
+      case "keys" -> createList(mapDictEntries(mapping, (text, _) -> new StringValue(text)));
+      case "values" -> createList(mapDictEntries(mapping, (_, value) -> value));
+      case "items" ->
+          createList(
+              mapDictEntries(
+                  mapping,
+                  (text, value) ->
+                      createList(List.of(new StringValue(text), value.withoutAbsent()))));
+      case "copy" -> callFunction("dict", List.of(mapping), keywordArguments);
+      default -> null;
+    };
   }
 
-  private Optional<SetupPyExpressionValue> callStringMethod(
+  private @Nullable SetupPyExpressionValue callStringMethod(
       String text, String name, List<SetupPyExpressionValue> arguments) {
     evaluator.consumeSteps(text.length() / 100);
     if (name.equals("format")) {
-      return formatString(text, arguments);
+      return formatString(text, arguments).orElse(null);
     }
     List<String> stringArguments =
         arguments.stream()
@@ -363,38 +345,34 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
             .map(argument -> argument.asText().orElse("\0"))
             .toList();
     if (stringArguments.contains("\0")) {
-      return Optional.empty();
+      return null;
     }
-    return Optional.ofNullable(
-        switch (name
-            + (name.matches("(starts|ends)with|join|..code") ? "" : "/" + stringArguments.size())) {
-          case "strip/0" -> createString(text.strip());
-          case "rstrip/0" -> createString(text.stripTrailing());
-          case "lower/0" -> createString(text.toLowerCase(Locale.ROOT));
-          case "decode", "encode" -> createString(text);
-          case "splitlines/0" -> createStringList(text.lines().toList());
-          case "split/0" ->
-              createStringList(
-                  Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
-          case "split/1" ->
-              createStringList(List.of(text.split(Pattern.quote(stringArguments.getFirst()), -1)));
-          case "replace/2" -> {
-            evaluator.consumeSteps(
-                (long) text.length() * stringArguments.getLast().length() / 1000);
-            yield createString(text.replace(stringArguments.getFirst(), stringArguments.getLast()));
-          }
-          case "join" -> {
-            evaluator.consumeSteps(
-                stringArguments.stream().mapToLong(part -> part.length() + text.length()).sum()
-                    / 100);
-            yield createString(String.join(text, stringArguments));
-          }
-          case "startswith" ->
-              SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::startsWith));
-          case "endswith" ->
-              SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::endsWith));
-          default -> null;
-        });
+    boolean takesAnyArguments = name.matches("(starts|ends)with|join|..code");
+    return switch (takesAnyArguments ? name : name + "/" + stringArguments.size()) {
+      case "strip/0" -> createString(text.strip());
+      case "rstrip/0" -> createString(text.stripTrailing());
+      case "lower/0" -> createString(text.toLowerCase(Locale.ROOT));
+      case "decode", "encode" -> createString(text);
+      case "splitlines/0" -> createStringList(text.lines().toList());
+      case "split/0" ->
+          createStringList(Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
+      case "split/1" ->
+          createStringList(List.of(text.split(Pattern.quote(stringArguments.getFirst()), -1)));
+      case "replace/2" -> {
+        evaluator.consumeSteps((long) text.length() * stringArguments.getLast().length() / 1000);
+        yield createString(text.replace(stringArguments.getFirst(), stringArguments.getLast()));
+      }
+      case "join" -> {
+        evaluator.consumeSteps(
+            stringArguments.stream().mapToLong(part -> part.length() + text.length()).sum() / 100);
+        yield createString(String.join(text, stringArguments));
+      }
+      case "startswith" ->
+          SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::startsWith));
+      case "endswith" ->
+          SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::endsWith));
+      default -> null;
+    };
   }
 
   private Optional<SetupPyExpressionValue> callPathMethod(
@@ -427,13 +405,10 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
   }
 
   private Optional<String> joinPathParts(List<SetupPyExpressionValue> parts) {
-    parts.forEach(this::toStringValue);
-    return parts.stream().allMatch(part -> part.asText().isPresent())
-        ? Optional.of(
-            parts.stream()
-                .flatMap(part -> part.asText().stream())
-                .collect(Collectors.joining("/", "./", ""))
-                .replaceFirst("^\\./(?=[^/])", ""))
+    List<String> texts =
+        parts.stream().flatMap(part -> toStringValue(part).asText().stream()).toList();
+    return texts.size() == parts.size()
+        ? Optional.of(("./" + String.join("/", texts)).replaceFirst("^\\./(?=[^/])", ""))
         : Optional.empty();
   }
 
@@ -449,10 +424,10 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     Optional<SetupPyExpressionValue> result =
         switch (simpleName) {
           case "dict", "OrderedDict" -> {
-            SetupPyExpressionValue newDict =
+            DictValue newDict =
                 new DictValue(new LinkedHashMap<>(), new ArrayList<>(), evaluator.currentBranch);
-            Stream.concat(arguments.stream(), Stream.of(keywordArguments))
-                .forEach(newEntries -> updateDict(newDict, newEntries));
+            arguments.forEach(newEntries -> updateDict(newDict, newEntries));
+            updateDict(newDict, keywordArguments);
             yield Optional.of(newDict);
           }
           case "list", "tuple", "set", "frozenset", "sorted" ->
@@ -494,15 +469,15 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
               "zip",
               "chain" ->
               Optional.of(new UnknownValue(arguments));
-          default ->
-              Optional.<SetupPyExpressionValue>of(
+          case "Extension", "Pybind11Extension", "RustExtension" ->
+              name.startsWith("class.")
+                  ? Optional.empty()
+                  : Optional.of(
                       new SetupPyExpressionValue.NativeExtension(
                           simpleName,
                           resolveArgument(keywordArguments, "name", firstArgument),
-                          resolveArgument(keywordArguments, "sources", secondArgument)))
-                  .filter(_ ->
-                      simpleName.matches("(Pybind11|Rust)?Extension")
-                          && !name.startsWith("class."));
+                          resolveArgument(keywordArguments, "sources", secondArgument)));
+          default -> Optional.empty();
         };
     return result.orElseGet(
         () -> evaluateUnknownCall(new Symbol(name), arguments, keywordArguments));

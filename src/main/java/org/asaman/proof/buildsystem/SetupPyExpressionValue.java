@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,6 +96,12 @@ sealed interface SetupPyExpressionValue {
         : alternatives.size() > 32
             ? either(new UnknownValue(alternatives), SetupPyConstantValues.ABSENT)
             : new OneOf(alternatives);
+  }
+
+  /// Returns a value that may be the result of `mapper` for any of `items`, which is not empty.
+  static <T> SetupPyExpressionValue anyOf(
+      List<T> items, Function<T, SetupPyExpressionValue> mapper) {
+    return items.stream().map(mapper).reduce(SetupPyExpressionValue::either).orElseThrow();
   }
 
   default List<SetupPyExpressionValue> alternatives() {

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -75,9 +74,9 @@ final class SetupPyStaticEvaluator {
       evaluator.setupCalls.clear();
     }
     for (DictValue call : evaluator.setupCalls) {
-      call.entries()
-          .keySet()
-          .forEach(key -> mergedArguments.entries().computeIfAbsent(key, evaluator::mergeArgument));
+      for (String key : call.entries().keySet()) {
+        mergedArguments.entries().computeIfAbsent(key, evaluator::mergeArgument);
+      }
       mergedArguments.unknownEntrySources().addAll(call.unknownEntrySources());
     }
     if (evaluator.setupCalls.isEmpty()) {
@@ -88,10 +87,7 @@ final class SetupPyStaticEvaluator {
 
   /// Returns the values that the different `setup()` calls pass for one keyword argument.
   private SetupPyExpressionValue mergeArgument(String name) {
-    return setupCalls.stream()
-        .map(call -> call.get(name))
-        .reduce(SetupPyExpressionValue::either)
-        .orElseThrow();
+    return SetupPyExpressionValue.anyOf(setupCalls, call -> call.get(name));
   }
 
   void consumeSteps(long count) {
@@ -127,11 +123,7 @@ final class SetupPyStaticEvaluator {
       case FUNCTION -> scope.put(node.text(), new SetupPyExpressionValue.FunctionValue(node));
       case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
       case IF -> {
-        Optional<Boolean> conditionValue = evaluate(node.child(0)).evaluateAsBoolean();
-        return conditionValue.isPresent()
-            ? execute(node.child(conditionValue.get() ? 1 : 2))
-            : executeAllBranches(
-                List.of(() -> execute(node.child(1)), () -> execute(node.child(2))));
+        return executeIf(node.child(0), () -> execute(node.child(1)), () -> execute(node.child(2)));
       }
       case TRY -> {
         List<Supplier<StatementOutcome>> branches =
@@ -154,6 +146,14 @@ final class SetupPyStaticEvaluator {
       default -> evaluate(node);
     }
     return StatementOutcome.NEXT;
+  }
+
+  private StatementOutcome executeIf(
+      PythonAstNode condition, Supplier<StatementOutcome> body, Supplier<StatementOutcome> orElse) {
+    return evaluate(condition)
+        .evaluateAsBoolean()
+        .map(isTrue -> isTrue ? body.get() : orElse.get())
+        .orElseGet(() -> executeAllBranches(List.of(body, orElse)));
   }
 
   private void addReturnValue(SetupPyExpressionValue value) {
@@ -332,15 +332,11 @@ final class SetupPyStaticEvaluator {
     depth++;
     Supplier<StatementOutcome> remainingClauses =
         () -> evaluateComprehension(node, clauseIndex + 1, resultContainer);
+    PythonAstNode clause = node.child(clauseIndex);
     StatementOutcome outcome =
-        node.child(clauseIndex).kind() == Kind.FOR
-            ? executeLoop(node.child(clauseIndex), remainingClauses)
-            : evaluate(node.child(clauseIndex))
-                .evaluateAsBoolean()
-                .map(conditionValue ->
-                    conditionValue ? remainingClauses.get() : StatementOutcome.NEXT)
-                .orElseGet(() ->
-                    executeAllBranches(List.of(remainingClauses, () -> StatementOutcome.NEXT)));
+        clause.kind() == Kind.FOR
+            ? executeLoop(clause, remainingClauses)
+            : executeIf(clause, remainingClauses, () -> StatementOutcome.NEXT);
     depth--;
     return outcome;
   }
@@ -382,28 +378,26 @@ final class SetupPyStaticEvaluator {
     if (isMethodCall && receiver.alternatives().stream().noneMatch(Symbol.class::isInstance)) {
       return builtins.callMethod(receiver, callee.text(), arguments, keywordArguments);
     }
-    return (isMethodCall ? builtins.evaluateAttribute(receiver, callee.text()) : receiver)
-        .alternatives().stream()
-            .map(function ->
-                switch (function) {
-                  case SetupPyExpressionValue.FunctionValue(PythonAstNode definition)
-                      when !activeFunctions.contains(definition) ->
-                      callUserFunction(definition, arguments, keywordArguments);
-                  case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
-                    // A `setup` function from outside setuptools or distutils is a wrapper that may
-                    // add arbitrary arguments.
-                    if (!name.matches("(setuptools\\.|distutils\\.core\\.)?setup")) {
-                      keywordArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
-                    }
-                    setupCalls.add(keywordArguments);
-                    yield SetupPyConstantValues.UNKNOWN;
-                  }
-                  case Symbol(String name) ->
-                      builtins.callFunction(name, arguments, keywordArguments);
-                  default -> builtins.evaluateUnknownCall(function, arguments, keywordArguments);
-                })
-            .reduce(SetupPyExpressionValue::either)
-            .orElseThrow();
+    return SetupPyExpressionValue.anyOf(
+        (isMethodCall ? builtins.evaluateAttribute(receiver, callee.text()) : receiver)
+            .alternatives(),
+        function ->
+            switch (function) {
+              case SetupPyExpressionValue.FunctionValue(PythonAstNode definition)
+                  when !activeFunctions.contains(definition) ->
+                  callUserFunction(definition, arguments, keywordArguments);
+              case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
+                // A `setup` function from outside setuptools or distutils is a wrapper that may
+                // add arbitrary arguments.
+                if (!name.matches("(setuptools\\.|distutils\\.core\\.)?setup")) {
+                  keywordArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
+                }
+                setupCalls.add(keywordArguments);
+                yield SetupPyConstantValues.UNKNOWN;
+              }
+              case Symbol(String name) -> builtins.callFunction(name, arguments, keywordArguments);
+              default -> builtins.evaluateUnknownCall(function, arguments, keywordArguments);
+            });
   }
 
   private SetupPyExpressionValue callUserFunction(
@@ -456,17 +450,16 @@ final class SetupPyStaticEvaluator {
     returnValue = outerReturnValue;
     currentBranch = outerBranch;
     body.stream()
-        .filter(childNode -> childNode.kind() == Kind.OTHER && childNode.text().equals("global"))
+        .filter(childNode -> childNode.is(Kind.OTHER, "global"))
         .flatMap(childNode -> childNode.walk().stream())
-        .filter(name -> localScope.containsKey(name.text()))
+        .map(PythonAstNode::text)
+        .filter(localScope::containsKey)
         .forEach(name ->
             globals.merge(
-                name.text(),
-                localScope.getOrDefault(name.text(), SetupPyConstantValues.UNKNOWN),
+                name,
+                localScope.getOrDefault(name, SetupPyConstantValues.UNKNOWN),
                 SetupPyExpressionValue::either));
-    return body.stream()
-            .anyMatch(
-                childNode -> childNode.kind() == Kind.OTHER && childNode.text().equals("yield"))
+    return body.stream().anyMatch(childNode -> childNode.is(Kind.OTHER, "yield"))
         ? new UnknownValue(List.copyOf(localScope.values()))
         : result;
   }

@@ -36,9 +36,10 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     PartiallyKnownList<String> commands =
         flattener.flatMapEntries(
             options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
+    boolean mayReplaceAnyCommand =
+        options.mayHaveUnknownArguments() || options.hasOption("distclass");
     boolean hasCustomBuildCode =
-        options.mayHaveUnknownArguments()
-            || options.hasOption("distclass")
+        mayReplaceAnyCommand
             || !commands.possibleItems().stream()
                 .allMatch(NON_BUILD_COMMAND_PATTERN.asMatchPredicate());
     if (hasCustomBuildCode) {
@@ -60,25 +61,22 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .addSelectedFiles();
     new SetuptoolsNativeBinaryFinder(context, options)
         .addNativeBinaries(
-            options.mayHaveUnknownArguments()
-                || options.hasOption("distclass")
+            mayReplaceAnyCommand
                 || customBuildCommands.stream()
                     .anyMatch(name -> name.matches("build|build_ext|build_py|bdist_wheel|\\*")));
     addVersionFiles(context, options);
-    options
-        .setupPyAst
-        .filter(_ -> hasCustomBuildCode)
-        .ifPresent(script -> addPthFiles(context, script));
+    if (hasCustomBuildCode) {
+      options.setupPyAst.ifPresent(script -> addPthFiles(context, script));
+    }
     context
         .pyproject()
         .tableAt("tool.setuptools.dynamic.version")
         .optionalString("attr")
         .ifPresent(context.buildScripts()::addImportedModule);
-    options
-        .setupCfg
-        .option("metadata", "version")
-        .filter(text -> text.startsWith("attr:"))
-        .ifPresent(text -> context.buildScripts().addImportedModule(text.substring(5).strip()));
+    String version = options.setupCfg.option("metadata", "version").orElse("");
+    if (version.startsWith("attr:")) {
+      context.buildScripts().addImportedModule(version.substring(5).strip());
+    }
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), readMetadata(context.projectFiles(), options));
   }
@@ -87,15 +85,10 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
     SetuptoolsProjectOptions options =
         new SetuptoolsProjectOptions(context.projectFiles(), context.pyproject());
-    boolean isInSdist =
-        new SetuptoolsManifestEvaluator(context.projectFiles())
-                .applyTo(
-                    new SetuptoolsFileSelector(context, options, false).hasVcsPlugin()
-                        ? folder.exportedFiles(context)
-                        : List.of())
-                .stream()
-                .anyMatch(folder::contains);
-    if (isInSdist) {
+    boolean hasVcsPlugin = new SetuptoolsFileSelector(context, options, false).hasVcsPlugin();
+    List<String> defaultFiles = hasVcsPlugin ? folder.exportedFiles(context) : List.of();
+    SetuptoolsManifestEvaluator manifest = new SetuptoolsManifestEvaluator(context.projectFiles());
+    if (manifest.applyTo(defaultFiles).stream().anyMatch(folder::contains)) {
       return List.of(folder.lineHint("MANIFEST.in", "prune " + folder.path()));
     }
     // Only a pattern of `package_data` is left that can select these files.
@@ -250,11 +243,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
             .toList();
     boolean hasDynamicVersion =
         options.hasOption("use_scm_version")
-            || options
-                .setupCfg
-                .option("egg_info", "tag_build")
-                .filter(tag -> !tag.isEmpty())
-                .isPresent();
+            || !options.setupCfg.option("egg_info", "tag_build").orElse("").isEmpty();
     SetupPyExpressionValue installRequires = options.get("install_requires");
     if (options.hasOption("pbr")) {
       SetupPyExpressionValue file = new SetupPyExpressionValue.StringValue("requirements.txt");

@@ -104,19 +104,16 @@ final class SetuptoolsFileSelector {
   }
 
   private void addPackage(String name, ExpectedPresence presence) {
-    if (packageNameBySourceDir.put(
-                ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(name)), name)
-            == null
+    String directory = resolvePackageDirectory(name);
+    if (packageNameBySourceDir.put(ArchiveMemberPaths.toDirectoryPath(directory), name) == null
         && presence != ExpectedPresence.ALWAYS) {
       optionalPackages.add(name);
     }
     // `setup.py` is optional, because setuptools omits it from a package only when the script is
     // run directly.
-    projectFiles
-        .globFiles(resolvePackageDirectory(name) + "/*.py", false)
-        .forEach(path ->
-            addPackageFile(
-                name, path, path.equals("setup.py") ? ExpectedPresence.OPTIONAL : presence));
+    for (String path : projectFiles.globFiles(directory + "/*.py", false)) {
+      addPackageFile(name, path, path.equals("setup.py") ? ExpectedPresence.OPTIONAL : presence);
+    }
   }
 
   private void addModule(String name, ExpectedPresence presence) {
@@ -143,13 +140,12 @@ final class SetuptoolsFileSelector {
   }
 
   private void addLegacyNamespacePackages() {
-    readListOption("namespace_packages")
-        .possibleItems()
-        .forEach(predictedContents.legacyNamespacePackages::add);
+    Set<String> namespaces = predictedContents.legacyNamespacePackages;
+    namespaces.addAll(readListOption("namespace_packages").possibleItems());
     // setuptools replaces the `__init__.py` of a legacy namespace package with a `-nspkg.pth` file.
     predictedContents.removeIf((wheelPath, _) ->
         wheelPath.endsWith("/__init__.py")
-            && predictedContents.legacyNamespacePackages.contains(
+            && namespaces.contains(
                 ArchiveMemberPaths.toModulePath(wheelPath).orElseThrow().replace('/', '.')));
   }
 
@@ -184,13 +180,9 @@ final class SetuptoolsFileSelector {
 
   private String resolvePackageDirectory(String packageName) {
     String path = ArchiveMemberPaths.toDirectoryPath(packageName.replace('.', '/'));
-    for (String directory :
-        Stream.concat(Stream.of(path), ArchiveMemberPaths.ancestorDirectories(path).stream())
-            .toList()) {
-      String packageDir =
-          packageDirs.getOrDefault(
-              ArchiveMemberPaths.normalize(directory).replace('/', '.'),
-              packageDirs.get(ArchiveMemberPaths.normalize(directory)));
+    for (String directory : listSelfAndAncestors(path)) {
+      String key = ArchiveMemberPaths.normalize(directory);
+      String packageDir = packageDirs.getOrDefault(key.replace('/', '.'), packageDirs.get(key));
       if (packageDir != null) {
         return ArchiveMemberPaths.join(packageDir, path.substring(directory.length()));
       }
@@ -202,25 +194,19 @@ final class SetuptoolsFileSelector {
     String sourceDirectory =
         sourceDirByPackageName.computeIfAbsent(
             packageName, name -> ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(name)));
-    String commonAncestor =
-        Stream.concat(
-                Stream.of(sourceDirectory),
-                ArchiveMemberPaths.ancestorDirectories(sourceDirectory).stream())
-            .filter(path::startsWith)
-            .findFirst()
-            .orElseThrow();
-    String pathToAncestor =
-        "../"
-            .repeat(
-                ArchiveMemberPaths.ancestorDirectories(sourceDirectory).size()
-                    - ArchiveMemberPaths.ancestorDirectories(commonAncestor).size());
+    List<String> directories = listSelfAndAncestors(sourceDirectory);
+    String commonAncestor = directories.stream().filter(path::startsWith).findFirst().orElseThrow();
+    String relativePath =
+        "../".repeat(directories.indexOf(commonAncestor)) + path.substring(commonAncestor.length());
     predictedContents.addFile(
-        packageName.replace('.', '/')
-            + "/"
-            + pathToAncestor
-            + path.substring(commonAncestor.length()),
+        packageName.replace('.', '/') + "/" + relativePath,
         path,
         optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
+  }
+
+  /// Returns a directory and then the directories that contain it, nearest first.
+  private static List<String> listSelfAndAncestors(String directory) {
+    return ArchiveMemberPaths.ancestorDirectories(directory + "file");
   }
 
   /// Reads the file globs that a setuptools option such as `package_data` lists for each package.
@@ -246,9 +232,7 @@ final class SetuptoolsFileSelector {
         hasCustomCommands
             && options.setupPyAst.stream()
                 .flatMap(script -> script.walk().stream())
-                .anyMatch(node ->
-                    node.kind() == PythonAstNode.Kind.ATTRIBUTE
-                        && node.text().equals("package_data"));
+                .anyMatch(node -> node.is(PythonAstNode.Kind.ATTRIBUTE, "package_data"));
     packageNameBySourceDir.forEach((sourceDirectory, packageName) -> {
       // setuptools includes `*.pyi` and `py.typed` automatically only since version 69, so these
       // files are optional.
@@ -257,18 +241,15 @@ final class SetuptoolsFileSelector {
               Map.of("*.pyi", ExpectedPresence.OPTIONAL, "py.typed", ExpectedPresence.OPTIONAL));
       Stream.of("", packageName)
           .forEach(key -> packagePatterns.putAll(patterns.getOrDefault(key, Map.of())));
-      packagePatterns.forEach((pattern, presence) ->
-          projectFiles.globFiles(sourceDirectory + pattern, false).stream()
-              .filter(path -> !isExcluded(excludePatterns, sourceDirectory, packageName, path))
-              .forEach(path -> {
-                addPackageFile(
-                    packageName,
-                    path,
-                    mayOverridePackageData && presence == ExpectedPresence.ALWAYS
-                        ? ExpectedPresence.LISTED
-                        : presence);
-                addedFiles.add(path);
-              }));
+      packagePatterns.forEach((pattern, presence) -> {
+        boolean mayBeDropped = mayOverridePackageData && presence == ExpectedPresence.ALWAYS;
+        for (String path : projectFiles.globFiles(sourceDirectory + pattern, false)) {
+          if (!isExcluded(excludePatterns, sourceDirectory, packageName, path)) {
+            addPackageFile(packageName, path, mayBeDropped ? ExpectedPresence.LISTED : presence);
+            addedFiles.add(path);
+          }
+        }
+      });
     });
     return addedFiles;
   }
@@ -396,23 +377,18 @@ final class SetuptoolsFileSelector {
             converter.flatMapAlternatives(options.get("data_files"), this::readDataFilesOption));
     forEachPossibleItem(
         dataFiles,
-        (file, presence) ->
-            addFileToDirectory(
-                file.getKey().startsWith("/")
-                    ? file.getKey()
-                    : InstalledLayout.ENVIRONMENT_ROOT + file.getKey(),
-                file.getValue(),
-                presence));
+        (file, presence) -> {
+          String root = file.getKey().startsWith("/") ? "" : InstalledLayout.ENVIRONMENT_ROOT;
+          addFileToDirectory(root + file.getKey(), file.getValue(), presence);
+        });
     if (dataFiles.mayHaveUnknownItems()) {
-      projectFiles.tree.paths().stream()
-          .filter(path -> path.matches("(.*/)?man/(.*/)?[^/]+\\.\\d"))
-          .forEach(path ->
-              addFileToDirectory(
-                  InstalledLayout.ENVIRONMENT_ROOT
-                      + "share/man/man"
-                      + path.charAt(path.length() - 1),
-                  path,
-                  ExpectedPresence.OPTIONAL));
+      for (String path : projectFiles.tree.paths()) {
+        if (path.matches("(.*/)?man/(.*/)?[^/]+\\.\\d")) {
+          String directory = "share/man/man" + path.charAt(path.length() - 1);
+          addFileToDirectory(
+              InstalledLayout.ENVIRONMENT_ROOT + directory, path, ExpectedPresence.OPTIONAL);
+        }
+      }
     }
   }
 

@@ -35,12 +35,9 @@ record SetuptoolsNativeBinaryFinder(
     nativeBinaries.mayHaveUnknownBinaries |=
         options.hasOption("ext_modules") && flattener.flatten(extModules).mayHaveUnknownItems();
     for (SetupPyExpressionValue value : flattener.collectReachableValues(extModules)) {
-      if (value
-          instanceof
-          SetupPyExpressionValue.NativeExtension(
-              String calleeName,
-              SetupPyExpressionValue name,
-              SetupPyExpressionValue sources)) {
+      if (value instanceof SetupPyExpressionValue.NativeExtension extension) {
+        SetupPyExpressionValue name = extension.name();
+        SetupPyExpressionValue sources = extension.sources();
         PartiallyKnownList<String> names = flattener.flattenToStrings(name);
         for (String moduleName : names.possibleItems()) {
           nativeBinaries.extensionModules.add((packagePrefix + moduleName).replace('.', '/'));
@@ -49,9 +46,9 @@ record SetuptoolsNativeBinaryFinder(
             names.mayHaveUnknownItems()
                 || name.isNoneOrAbsent()
                 || names.possibleItems().stream().anyMatch(PathGlobMatcher::containsWildcard);
-        nativeBinaries.usesMypyc |= calleeName.equals("mypycify");
-        if (calleeName.equals("mypycify")
-            && flattener.flattenToStrings(sources).mayHaveUnknownItems()) {
+        boolean usesMypyc = extension.calleeName().equals("mypycify");
+        nativeBinaries.usesMypyc |= usesMypyc;
+        if (usesMypyc && flattener.flattenToStrings(sources).mayHaveUnknownItems()) {
           CythonAndMypycModuleFinder.markAllAsMypycCompiled(context);
         }
         markCompiledPythonModules(flattener.collectReachableStrings(sources));

@@ -101,15 +101,14 @@ final class SetuptoolsPackageDiscovery {
   /// adds `src` to `packageDirs`.
   static DiscoveryResult discoverAutomatically(
       ProjectFileReader projectFiles, Map<String, String> packageDirs) {
-    List<String> explicitPackages =
-        packageDirs.keySet().stream()
-            .filter(name -> !name.isEmpty())
-            .flatMap(name ->
-                Stream.concat(
-                    Stream.of(name),
-                    findAllPackages(projectFiles, packageDirs.getOrDefault(name, ""), true).stream()
-                        .map(subpackage -> name + "." + subpackage)))
-            .toList();
+    List<String> explicitPackages = new ArrayList<>();
+    packageDirs.forEach((name, directory) -> {
+      if (!name.isEmpty()) {
+        explicitPackages.add(name);
+        findAllPackages(projectFiles, directory, true)
+            .forEach(subpackage -> explicitPackages.add(name + "." + subpackage));
+      }
+    });
     if (!explicitPackages.isEmpty()) {
       return new DiscoveryResult(explicitPackages, List.of());
     }

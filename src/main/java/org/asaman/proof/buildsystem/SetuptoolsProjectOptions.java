@@ -59,13 +59,12 @@ final class SetuptoolsProjectOptions {
         setupCfgOptions.getOrDefault(name, SetupPyConstantValues.ABSENT);
     return pyprojectOptions.getOrDefault(
         name,
-        setupArguments.get(name).alternatives().stream()
-            .map(value ->
+        SetupPyExpressionValue.anyOf(
+            setupArguments.get(name).alternatives(),
+            value ->
                 !fallback.isNoneOrAbsent() && !value.evaluateAsBoolean().orElse(true)
                     ? fallback
-                    : value)
-            .reduce(SetupPyExpressionValue::either)
-            .orElseThrow());
+                    : value));
   }
 
   /// Returns true if `setup()` may receive keyword arguments that static analysis could not
@@ -136,22 +135,18 @@ final class SetuptoolsProjectOptions {
         setupCfgOptions.put(name, SetupPyExpressionValue.ofDict(entries));
       }
     }
-    setupCfg
-        .option("options", "packages")
-        .map(String::strip)
-        .filter(text -> text.matches("find(_namespace)?:"))
-        .ifPresent(findDirective -> {
-          Function<String, List<String>> readFindOption =
-              name ->
-                  splitListValue(setupCfg.option("options.packages.find", name).orElse(""), ",");
-          setupCfgOptions.put(
-              "packages",
-              findPackages(
-                  readFindOption.apply("where").stream().limit(1).toList(),
-                  findDirective.contains("namespace"),
-                  readFindOption.apply("include"),
-                  readFindOption.apply("exclude")));
-        });
+    String packages = setupCfg.option("options", "packages").orElse("").strip();
+    if (packages.matches("find(_namespace)?:")) {
+      Function<String, List<String>> readFindOption =
+          name -> splitListValue(setupCfg.option("options.packages.find", name).orElse(""), ",");
+      setupCfgOptions.put(
+          "packages",
+          findPackages(
+              readFindOption.apply("where").stream().limit(1).toList(),
+              packages.contains("namespace"),
+              readFindOption.apply("include"),
+              readFindOption.apply("exclude")));
+    }
   }
 
   /// Parses and stores one option from the `[options]` section of `setup.cfg`, if present.
@@ -199,18 +194,12 @@ final class SetuptoolsProjectOptions {
   }
 
   private void readPyprojectOptions(TomlTableReader settings) {
-    Map.of(
-            "py-modules",
-            "py_modules",
-            "script-files",
-            "scripts",
-            "namespace-packages",
-            "namespace_packages")
-        .forEach((key, name) -> {
-          if (settings.has(key)) {
-            pyprojectOptions.put(name, SetupPyExpressionValue.ofStrings(settings.strings(key)));
-          }
-        });
+    for (String key : List.of("py-modules", "script-files", "namespace-packages")) {
+      if (settings.has(key)) {
+        String name = key.equals("script-files") ? "scripts" : key.replace('-', '_');
+        pyprojectOptions.put(name, SetupPyExpressionValue.ofStrings(settings.strings(key)));
+      }
+    }
     for (String key :
         List.of("package-dir", "cmdclass", "package-data", "exclude-package-data", "data-files")) {
       String name = key.replace('-', '_');

@@ -3,6 +3,7 @@ package org.asaman.proof.buildsystem;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -73,6 +74,10 @@ public record StaticallyAnalyzedProject(
               Set.of(SetuptoolsBackendSimulator.BACKEND_NAME),
               new SetuptoolsBackendSimulator()));
 
+  private static final KnownBackend UNKNOWN_BACKEND =
+      new KnownBackend(
+          UnknownBuildBackendSimulator.BACKEND_NAME, Set.of(), new UnknownBuildBackendSimulator());
+
   /// Matches the `pyproject.toml` keys that configure a generated version file, such as
   /// `tool.setuptools_scm.write_to`.
   private static final Pattern VERSION_FILE_KEY_PATTERN =
@@ -128,9 +133,7 @@ public record StaticallyAnalyzedProject(
             predictedContents,
             buildScripts);
     Optional<KnownBackend> declaredBackend =
-        KNOWN_BACKENDS.stream()
-            .filter(candidate -> candidate.modules().contains(backendModule))
-            .findFirst();
+        findBackend(known -> known.modules().contains(backendModule));
     boolean isCustomBackend = declaredBackend.isEmpty() || !backendPaths.isEmpty();
     if (isCustomBackend) {
       predictedContents.markIncomplete();
@@ -145,15 +148,8 @@ public record StaticallyAnalyzedProject(
     // requirements.
     KnownBackend backend =
         declaredBackend
-            .or(() ->
-                KNOWN_BACKENDS.stream()
-                    .filter(candidate -> buildRequirementNames.contains(candidate.name()))
-                    .findFirst())
-            .orElse(
-                new KnownBackend(
-                    UnknownBuildBackendSimulator.BACKEND_NAME,
-                    Set.of(),
-                    new UnknownBuildBackendSimulator()));
+            .or(() -> findBackend(known -> buildRequirementNames.contains(known.name())))
+            .orElse(UNKNOWN_BACKEND);
     DeclaredProjectMetadata metadata = backend.simulator().simulate(context);
     if (isCustomBackend) {
       predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
@@ -190,6 +186,10 @@ public record StaticallyAnalyzedProject(
         gitAttributes);
   }
 
+  private static Optional<KnownBackend> findBackend(Predicate<KnownBackend> condition) {
+    return KNOWN_BACKENDS.stream().filter(condition).findFirst();
+  }
+
   private static void readSetuptoolsScmSettings(BuildSimulationContext context) {
     TomlTableReader toolTable = context.pyproject().tableAt("tool");
     TomlTableReader scmSettings =
@@ -219,11 +219,9 @@ public record StaticallyAnalyzedProject(
   /// Returns a warning if the backend would pack this folder into the project's sdist or wheel.
   public Optional<Message> checkLeavesOut(UnwantedFolder folder) {
     BuildSimulationContext context = simulatedContext();
-    List<Hint> hints =
-        KNOWN_BACKENDS.stream()
-            .filter(backend -> backend.name().equals(backendName))
-            .flatMap(backend -> backend.simulator().hintsToExclude(context, folder).stream())
-            .toList();
+    KnownBackend backend =
+        findBackend(known -> usesAnyBackend(known.name())).orElse(UNKNOWN_BACKEND);
+    List<Hint> hints = backend.simulator().hintsToExclude(context, folder);
     String archives = folder.isInWheel(context) ? "sdist and wheel" : "sdist";
     String summary =
         backendName + " would pack " + folder.path() + "/ into your project's own " + archives;

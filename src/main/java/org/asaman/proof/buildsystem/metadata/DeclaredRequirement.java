@@ -60,14 +60,11 @@ public record DeclaredRequirement(
           when variableNameOf(comparison).equals("platform_system")
               && comparison.operator().matches("==|!=")
               && literalValueOf(comparison)
-                  .matches("Windows|Darwin|Linux|AIX|Emscripten|Android") ->
-          Marker.parse(
-              "sys_platform %s '%s'"
-                  .formatted(
-                      comparison.operator(),
-                      literalValueOf(comparison)
-                          .replace("Windows", "win32")
-                          .toLowerCase(Locale.ROOT)));
+                  .matches("Windows|Darwin|Linux|AIX|Emscripten|Android") -> {
+        String platform =
+            literalValueOf(comparison).replace("Windows", "win32").toLowerCase(Locale.ROOT);
+        yield Marker.parse("sys_platform " + comparison.operator() + " '" + platform + "'");
+      }
       case Marker.Comparison comparison -> comparison;
     };
   }
@@ -129,24 +126,25 @@ public record DeclaredRequirement(
   }
 
   public DeclaredRequirement withMarker(String marker) {
+    if (marker.isBlank()) {
+      return this;
+    }
     try {
-      return marker.isBlank() ? this : withMarker(normalizeMarker(Marker.parse(marker)));
+      Marker parsedMarker = normalizeMarker(Marker.parse(marker));
+      return new DeclaredRequirement(
+          text + (markers.isEmpty() ? "; " : " and ") + parsedMarker,
+          requiredPackage,
+          versionAlternatives,
+          Stream.concat(markers.stream(), Stream.of(parsedMarker)).toList());
     } catch (IllegalArgumentException _) {
       return new DeclaredRequirement(text, requiredPackage, List.of(), markers);
     }
   }
 
-  DeclaredRequirement withMarker(Marker marker) {
-    return new DeclaredRequirement(
-        text + (markers.isEmpty() ? "; " : " and ") + marker,
-        requiredPackage,
-        versionAlternatives,
-        Stream.concat(markers.stream(), Stream.of(marker)).toList());
-  }
-
   /// Returns the extra names in this requirement's markers, such as `test` for `extra == 'test'`.
   public Stream<String> findExtraNames() {
-    return streamComparisons()
+    return markers.stream()
+        .flatMap(DeclaredRequirement::streamComparisons)
         .filter(comparison -> variableNameOf(comparison).equals("extra"))
         .map(DeclaredRequirement::literalValueOf);
   }
@@ -175,10 +173,6 @@ public record DeclaredRequirement(
 
   public boolean isOptional() {
     return findExtraNames().findAny().isPresent();
-  }
-
-  Stream<Marker.Comparison> streamComparisons() {
-    return markers.stream().flatMap(DeclaredRequirement::streamComparisons);
   }
 
   private static Stream<Marker.Comparison> streamComparisons(Marker marker) {

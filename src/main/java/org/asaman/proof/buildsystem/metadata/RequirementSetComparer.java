@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -177,10 +176,8 @@ public final class RequirementSetComparer {
                             candidate.versionAlternatives(), requirement.versionAlternatives())))
             .toList();
     if (candidates.stream()
-        .anyMatch(candidate ->
-            candidate.markers().isEmpty()
-                ? requirement.markers().isEmpty()
-                : candidate.markers().equals(requirement.markers()))) {
+        .map(DeclaredRequirement::markers)
+        .anyMatch(requirement.markers()::equals)) {
       return true;
     }
     EnvironmentMarkerSolver solver = new EnvironmentMarkerSolver(requiresPython);
@@ -218,28 +215,21 @@ public final class RequirementSetComparer {
   /// example, the samples for `>=1.2` include `1.1.999`, `1.2` and `1.3`.
   public static Stream<String> generateBoundaryVersions(String text) {
     Set<String> boundaryVersions = new TreeSet<>(Set.of("0.0.1", "99999999"));
-    VERSION_PATTERN
-        .matcher(text)
-        .results()
-        .map(MatchResult::group)
-        .forEach(version -> {
-          boundaryVersions.add(version);
-          Matcher releaseMatcher = RELEASE_SEGMENT_PATTERN.matcher(version);
-          String prefix = "";
-          for (String part :
-              releaseMatcher.lookingAt()
-                  ? (releaseMatcher.group() + ".0").split("\\.")
-                  : new String[0]) {
-            long number = Long.parseLong(part);
-            boundaryVersions.addAll(
-                List.of(
-                    prefix + number,
-                    prefix + (number + 1),
-                    prefix + number + ".0.0.1",
-                    prefix + Math.max(0, number - 1) + ".999"));
-            prefix += part + ".";
-          }
-        });
+    for (Matcher version = VERSION_PATTERN.matcher(text); version.find(); ) {
+      boundaryVersions.add(version.group());
+      Matcher release = RELEASE_SEGMENT_PATTERN.matcher(version.group());
+      if (release.lookingAt()) {
+        String prefix = "";
+        for (String part : (release.group() + ".0").split("\\.", -1)) {
+          long number = Long.parseLong(part);
+          boundaryVersions.add(prefix + number);
+          boundaryVersions.add(prefix + (number + 1));
+          boundaryVersions.add(prefix + number + ".0.0.1");
+          boundaryVersions.add(prefix + Math.max(0, number - 1) + ".999");
+          prefix += part + ".";
+        }
+      }
+    }
     return boundaryVersions.stream();
   }
 }
