@@ -39,16 +39,14 @@ final class AmbiguousModuleFinder {
   AmbiguousModuleFinder(StaticallyAnalyzedProject project, Map<String, WheelFileOrigin> origins) {
     this.project = project;
 
-    origins.forEach((path, origin) ->
-        origin
-            .source()
-            .filter(_ -> isModule(path))
-            .ifPresent(source -> {
-              sources.put(path, source);
-              if (origin.explainedBy().equals(Optional.of(WheelFileOrigin.COPIED_FILE_RULE))) {
-                relocatedSources.add(source);
-              }
-            }));
+    origins.forEach((path, origin) -> {
+      if (origin.source().isPresent() && isModule(path)) {
+        sources.put(path, origin.source().get());
+        if (origin.explainedBy().equals(Optional.of(WheelFileOrigin.COPIED_FILE_RULE))) {
+          relocatedSources.add(origin.source().get());
+        }
+      }
+    });
   }
 
   /// Returns the sdist path of the first ambiguous module, or empty if there is none.

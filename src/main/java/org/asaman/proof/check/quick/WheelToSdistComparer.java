@@ -29,7 +29,6 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelFileOrigin.Kind;
 
@@ -91,26 +90,23 @@ public final class WheelToSdistComparer {
     reportMissingFiles();
     ArchiveStructureFindingFactory.findInstallPathCollisions(wheel)
         .forEach(findingCollector::addIfAbsentOrInformational);
-    publishedFiles
-        .originalPaths()
-        .forEach((path, member) -> {
-          if (!findingCollector.hasFinding(member)
-              && ArchiveStructureFindingFactory.becameExecutable(fileTrees, path)) {
-            findingCollector.add(
-                ArchiveStructureFindingFactory.createExecutableBitFinding(member, true));
-          }
-        });
-    wheel.emptyDirectories().stream()
-        .filter(directory ->
-            !AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory))
-        .forEach(directory ->
-            findingCollector.add(
-                ArchiveStructureFindingFactory.createEmptyDirectoryFinding(
-                    directory, true, publishedFiles::hasDirectory)));
     Map<String, String> installPathsByMember = new HashMap<>();
-    publishedFiles
-        .originalPaths()
-        .forEach((path, member) -> installPathsByMember.put(member, path));
+    for (String path : publishedFiles.paths()) {
+      String member = publishedFiles.originalPath(path);
+      installPathsByMember.put(member, path);
+      if (!findingCollector.hasFinding(member)
+          && ArchiveStructureFindingFactory.becameExecutable(fileTrees, path)) {
+        findingCollector.add(
+            ArchiveStructureFindingFactory.createExecutableBitFinding(member, true));
+      }
+    }
+    for (String directory : wheel.emptyDirectories()) {
+      if (!AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory)) {
+        findingCollector.add(
+            ArchiveStructureFindingFactory.createEmptyDirectoryFinding(
+                directory, true, publishedFiles::hasDirectory));
+      }
+    }
     findingCollector.attachMissingFingerprints(finding -> {
       String member = finding.path();
       return fileTrees.attachFingerprint(
@@ -142,8 +138,7 @@ public final class WheelToSdistComparer {
   }
 
   private void traceToSource(String path, String member) {
-    if (expectedFiles.hasFile(path)
-        && publishedFiles.fingerprint(path).equals(expectedFiles.fingerprint(path))) {
+    if (publishedFiles.hasSameFile(expectedFiles, path)) {
       sourcesByMember.put(
           member,
           new WheelFileOrigin(member, Kind.COPIED, Optional.of(expectedFiles.originalPath(path))));
@@ -164,13 +159,11 @@ public final class WheelToSdistComparer {
   }
 
   private static Kind toSourceKind(FindingType findingType) {
-    return findingType == FindingType.BUILT_CODE
-        ? Kind.MACHINE_CODE
-        : findingType == FindingType.LINE_ENDS
-                || findingType == FindingType.COPY
-                || findingType == FindingType.SOURCE_DOCUMENT
-            ? Kind.COPIED
-            : Kind.GENERATED;
+    return switch (findingType) {
+      case BUILT_CODE -> Kind.MACHINE_CODE;
+      case LINE_ENDS, COPY, SOURCE_DOCUMENT -> Kind.COPIED;
+      default -> Kind.GENERATED;
+    };
   }
 
   /// Adds a finding for a file in the wheel that does not match the project's source.
@@ -213,10 +206,7 @@ public final class WheelToSdistComparer {
               : relatedSource.isPresent() ? FindingType.MISPLACED_FILE : FindingType.ADDED_FILE;
       findingCollector.add(
           VerificationFinding.of(findingType, zipEntryName)
-              .withMessageDetail(
-                  relatedSource
-                      .map(FindingCollector::sanitizeDetail)
-                      .map(VerificationFindingDetail.RelatedFilePath::new)));
+              .withMessageDetail(relatedSource.map(FindingCollector::relatedFile)));
       return generatorInput;
     }
     return Optional.empty();
@@ -233,9 +223,9 @@ public final class WheelToSdistComparer {
   private Map<String, String> indexSourcesByContent() {
     Map<String, String> paths = new HashMap<>();
     if (source.files() instanceof SdistFileTree sdist) {
-      sdist
-          .paths()
-          .forEach(path -> paths.putIfAbsent(sdist.fingerprint(path).normalizedSha256(), path));
+      for (String path : sdist.paths()) {
+        paths.putIfAbsent(sdist.fingerprint(path).normalizedSha256(), path);
+      }
     }
     return paths;
   }

@@ -42,14 +42,13 @@ final class AllowCompiledTranslationsRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     String moPath = trees.isMissing(path) ? path.replaceFirst("\\.po$", ".mo") : path;
-    return moPath.endsWith(".mo")
-        && trees.publishedContentMatches(
-            moPath,
-            moContent ->
-                findSourcePath(trees, moPath)
-                    .flatMap(trees.project().files()::readBytes)
-                    .filter(poContent -> isCompiledFrom(moContent, poContent))
-                    .isPresent());
+    byte[] moContent =
+        moPath.endsWith(".mo") ? trees.published.readBytes(moPath).orElse(null) : null;
+    return moContent != null
+        && findSourcePath(trees, moPath)
+            .flatMap(trees.project().files()::readBytes)
+            .filter(poContent -> isCompiledFrom(moContent, poContent))
+            .isPresent();
   }
 
   @Override

@@ -27,7 +27,7 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
 
   @Override
   public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
-    if (!trees.project().predictedContents().isIncomplete()
+    if (!trees.prediction().isIncomplete()
         || !trees.isAdded(path)
         || FileKind.runsAtPythonStartup(path)
         || path.startsWith(InstalledLayout.DIST_INFO)
@@ -77,12 +77,12 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
     // deliberate.
     return isProductionSourceFile(sourcePath)
         && (trees.isPredictedToBeInstalled(sourcePath)
-            || !trees.project().predictedContents().isSourcePathInPackage(sourcePath));
+            || !trees.prediction().isSourcePathInPackage(sourcePath));
   }
 
   private static boolean isAllowedDestination(
       PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
-    ProjectBuildScripts buildScripts = trees.project().buildScripts();
+    ProjectBuildScripts buildScripts = trees.buildScripts();
     if (path.startsWith(InstalledLayout.SCRIPTS)) {
       return sourcePath.matches("(bin|scripts)/[^/]+")
           || buildScripts.referencesPathSegment(ArchiveMemberPaths.fileName(sourcePath));

@@ -7,15 +7,13 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.ExpectedNativeBinaries;
-import org.asaman.proof.buildsystem.PredictedWheelContents;
 
 /// Accepts a native binary in a wheel if the project is configured to build it, for example through
 /// `ext_modules` in `setup.py`. Only a rebuild can verify the machine code inside the binary.
 public final class AllowDeclaredNativeBinaryRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
-    PredictedWheelContents predictedContents = trees.project().predictedContents();
-    ExpectedNativeBinaries compileTargets = predictedContents.nativeBinaries();
+    ExpectedNativeBinaries compileTargets = trees.prediction().nativeBinaries();
     if (!compileTargets.mayHaveBinaries()
         || FileKind.runsAtPythonStartup(path)
         || trees.wheelName.orElseThrow().hasAnyPlatformTag()) {
@@ -45,13 +43,13 @@ public final class AllowDeclaredNativeBinaryRule implements HarmlessDifferenceRu
     }
     String topLevelName = ArchiveMemberPaths.topLevelName(path);
     boolean isInProjectPackage =
-        predictedContents.isInstalledPathInPackage(path) || trees.isProjectName(topLevelName);
+        trees.prediction().isInstalledPathInPackage(path) || trees.isProjectName(topLevelName);
+    String programName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     if (path.startsWith(InstalledLayout.SCRIPTS)) {
-      String programName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
       return compileTargets.hasExecutable(programName)
           || (compileTargets.mayHaveUnknownBinaries()
               && (ProjectName.normalize(programName).startsWith(trees.release().name().value())
-                  || trees.project().buildScripts().mentionsInCode(programName)
+                  || trees.buildScripts().mentionsInCode(programName)
                   || trees.project().usesAnyBackend("meson-python", "scikit-build-core")));
     }
     return isInBundledLibraryDirectory(trees.release(), path)
@@ -59,12 +57,11 @@ public final class AllowDeclaredNativeBinaryRule implements HarmlessDifferenceRu
         || (isInProjectPackage && path.matches(".*/\\.(dy)?libs/[^/]+"))
         || (compileTargets.usesMypyc()
             && (isInProjectPackage || !path.contains("/"))
-            && ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))
-                .endsWith("__mypyc"))
+            && programName.endsWith("__mypyc"))
         || (compileTargets.mayHaveUnknownBinaries()
             && (isInProjectPackage
                 || (topLevelName.startsWith("_")
-                    && trees.project().buildScripts().mentionsInCode(topLevelName))));
+                    && trees.buildScripts().mentionsInCode(topLevelName))));
   }
 
   @Override

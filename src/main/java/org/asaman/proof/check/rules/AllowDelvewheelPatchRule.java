@@ -1,6 +1,7 @@
 package org.asaman.proof.check.rules;
 
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
@@ -50,28 +51,22 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     ProjectName projectName = trees.release().name();
     if (AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(trees.release(), path)) {
+      Predicate<String> isBundledDll =
+          line ->
+              line.matches("(?i)[\\w.+-]+\\.dll")
+                  && trees.published.hasFile(ArchiveMemberPaths.parentDirectory(path) + line);
       return ArchiveMemberPaths.fileName(path).matches("\\.load-order-.*\\d")
-          && trees.publishedContentMatches(
-              path,
-              content ->
-                  FileContentClassifier.decodeLatin1(content)
-                      .lines()
-                      .allMatch(line ->
-                          line.matches("(?i)[\\w.+-]+\\.dll")
-                              && trees.published.hasFile(
-                                  ArchiveMemberPaths.parentDirectory(path) + line)));
+          && trees.publishedTextMatches(path, text -> text.lines().allMatch(isBundledDll));
     }
     if (!trees.isAdded(path)) {
       return path.endsWith(".py")
           && trees.testPublishedAndExpected(
-              path,
-              (moduleContent, sourceContent) ->
-                  isSourceWithKnownPatch(moduleContent, sourceContent, projectName));
+              path, (module, source) -> isSourceWithKnownPatch(module, source, projectName));
     }
     // If a package has no `__init__.py`, delvewheel creates one that contains only the patch.
     return path.endsWith("/__init__.py")
         && trees.expected.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
-        && trees.project().predictedContents().isInstalledPathInPackage(path)
+        && trees.prediction().isInstalledPathInPackage(path)
         && !trees.shadowsModuleOrPackage(path)
         && trees.publishedContentMatches(
             path, moduleContent -> isSourceWithKnownPatch(moduleContent, new byte[0], projectName));

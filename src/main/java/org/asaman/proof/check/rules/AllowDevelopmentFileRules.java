@@ -26,11 +26,7 @@ final class AllowDevelopmentFileRules {
         && !directory.startsWith(".")
         && (trees.expected.hasDirectory(directory)
             || (trees.comparisonKind == FileTreeComparisonKind.CONTENTS
-                && trees
-                    .project()
-                    .predictedContents()
-                    .findGeneratedText(directory + "__init__.py")
-                    .isPresent()))
+                && trees.prediction().findGeneratedText(directory + "__init__.py").isPresent()))
         && trees.published.fingerprint(path).size() == 0;
   }
 

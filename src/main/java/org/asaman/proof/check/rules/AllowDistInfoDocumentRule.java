@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
@@ -28,16 +29,12 @@ final class AllowDistInfoDocumentRule implements HarmlessDifferenceRule {
       return Optional.empty();
     }
     FileTree sourceFiles = trees.project().files();
-    String normalizedTextHash = trees.published.fingerprint(path).normalizedSha256();
+    FileContentFingerprint content = trees.published.fingerprint(path);
     String fileName = ArchiveMemberPaths.fileName(path);
     Optional<String> sourceAtSamePath =
         Optional.of(path.replaceFirst("^\\.dist-info/licenses/", ""))
-            .filter(sourcePath ->
-                sourceFiles.hasFile(sourcePath)
-                    && sourceFiles
-                        .fingerprint(sourcePath)
-                        .normalizedSha256()
-                        .equals(normalizedTextHash));
+            .filter(sourceFiles::hasFile)
+            .filter(source -> sourceFiles.fingerprint(source).equalsIgnoringLineEndings(content));
     if (FileExecutionRisk.of(path) != FileExecutionRisk.DATA
         || FileContentClassifier.isProgram(trees.published.readFirstBytes(path, 4))) {
       return sourceAtSamePath.filter(sourcePath ->
@@ -48,8 +45,7 @@ final class AllowDistInfoDocumentRule implements HarmlessDifferenceRule {
         (fileName.equals("LICENSE.txt")
                 ? Stream.of(fileName, "LICENSE", "LICENCE", "LICENSE.md", "LICENSE.rst")
                 : Stream.of(fileName))
-            .flatMap(candidateName ->
-                trees.findSourcesByNameAndContent(candidateName, trees.published.fingerprint(path)))
+            .flatMap(candidateName -> trees.findSourcesByNameAndContent(candidateName, content))
             .findFirst());
   }
 }

@@ -25,20 +25,15 @@ final class AllowGeneratedBoilerplateRule implements HarmlessDifferenceRule {
                   .filter(otherPath -> otherPath.matches(NAMESPACE_PTH_FILE_REGEX))
                   .limit(1))
           .map(trees.published::readText)
-          .anyMatch(text ->
-              !text.isBlank()
-                  && text.lines()
-                      .allMatch(
-                          generateNamespacePthLines(
-                                  trees.project().predictedContents().legacyNamespacePackages())
-                              ::contains));
+          .filter(text -> !text.isBlank())
+          .anyMatch(text -> generateNamespacePthLines(trees).containsAll(text.lines().toList()));
     }
     if (!trees.published.hasFile(path)
         || !(FileKind.isPthOrStartFile(path) || path.endsWith("/__init__.py"))) {
       return false;
     }
     // Older maturin versions omit the final `if hasattr` block from `__init__.py`.
-    return trees.project().predictedContents().findGeneratedText(path).stream()
+    return trees.prediction().findGeneratedText(path).stream()
         .flatMap(text -> Stream.of(text, text.split("\nif hasattr", 2)[0]))
         .anyMatch(text ->
             text.strip().equals(trees.published.readText(path).strip())
@@ -54,12 +49,12 @@ final class AllowGeneratedBoilerplateRule implements HarmlessDifferenceRule {
     return Optional.empty();
   }
 
-  /// Returns the lines that setuptools may write to a `*-nspkg.pth` file for the given namespace
-  /// packages and their parents.
-  private static Set<String> generateNamespacePthLines(Set<String> namespaces) {
+  /// Returns the lines that setuptools may write to a `*-nspkg.pth` file for the project's
+  /// namespace packages and their parents.
+  private static Set<String> generateNamespacePthLines(PublishedAndExpectedFileTrees trees) {
     Set<String> pthLines = new HashSet<>();
     for (String namespace :
-        namespaces.stream()
+        trees.prediction().legacyNamespacePackages().stream()
             .limit(100)
             .filter(name -> name.matches("[\\w.]+"))
             .flatMap(name ->

@@ -2,8 +2,6 @@ package org.asaman.proof.check.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
@@ -37,7 +35,7 @@ final class AllowGeneratedMetadataRules {
     }
     return (path.equals("PKG-INFO") || EGG_INFO_FILE_PATTERN.matcher(path).matches())
             && !trees.isInstalled(path)
-            && !trees.project().predictedContents().isSourcePathInPackage(path)
+            && !trees.prediction().isSourcePathInPackage(path)
         ? ArchiveMemberPaths.fileName(path)
         : "";
   }
@@ -80,21 +78,16 @@ final class AllowGeneratedMetadataRules {
         trees.comparisonKind == FileTreeComparisonKind.REBUILD
             && trees.published instanceof FileTreeWithRenamedPaths(FileTree wheel, _)
             && wheel.paths().stream().map(WheelPath::of).anyMatch(WheelPath::isInPurelibOrPlatlib);
-    Function<byte[], List<String>> readRootIsPurelib =
-        content -> PackageMetadataHeaders.parse(content).values("Root-Is-Purelib");
-    return trees.publishedContentMatches(
-            path,
-            content ->
-                FileContentClassifier.decodeLatin1(content)
-                    .lines()
-                    .allMatch(WHEEL_FIELD_PATTERN.asMatchPredicate()))
+    return trees.publishedTextMatches(
+            path, text -> text.lines().allMatch(WHEEL_FIELD_PATTERN.asMatchPredicate()))
         && (!mustCompareRootIsPurelib
-            || trees.testPublishedAndExpected(
-                path,
-                (publishedContent, expectedContent) ->
-                    readRootIsPurelib
-                        .apply(publishedContent)
-                        .equals(readRootIsPurelib.apply(expectedContent))));
+            || trees.testPublishedAndExpected(path, AllowGeneratedMetadataRules::haveSameRoot));
+  }
+
+  private static boolean haveSameRoot(byte[] publishedContent, byte[] expectedContent) {
+    return PackageMetadataHeaders.parse(publishedContent)
+        .values("Root-Is-Purelib")
+        .equals(PackageMetadataHeaders.parse(expectedContent).values("Root-Is-Purelib"));
   }
 
   static boolean isSbom(PublishedAndExpectedFileTrees trees, String path) {
@@ -124,11 +117,7 @@ final class AllowGeneratedMetadataRules {
           text.lines()
               .allMatch(line ->
                   line.isBlank()
-                      || trees
-                          .project()
-                          .predictedContents()
-                          .legacyNamespacePackages()
-                          .contains(line)
+                      || trees.prediction().legacyNamespacePackages().contains(line)
                       || (!trees.isSdist()
                           && trees.expected.hasDirectory(line.replace('.', '/') + "/")));
       case "DESCRIPTION.rst" -> !trees.isSdist() && FileContentClassifier.isPlainText(content);
@@ -146,18 +135,18 @@ final class AllowGeneratedMetadataRules {
   /// Returns true if `path` is a generated file in an sdist's `.egg-info` directory and has the
   /// expected format.
   static boolean isHarmlessEggInfoFile(PublishedAndExpectedFileTrees trees, String path) {
+    if (!toMetadataFileName(trees, path).equals("SOURCES.txt")) {
+      return isHarmlessBuildMetadata(trees, path);
+    }
     // setuptools may install the files listed in `SOURCES.txt`, so reject disguised paths such as
     // `pkg/../other`.
-    return toMetadataFileName(trees, path).equals("SOURCES.txt")
-        ? trees.publishedContentMatches(
-            path,
-            content ->
-                new String(content, UTF_8)
-                    .lines()
-                    .map(line -> line.replaceFirst("^(\\.\\.?/)++", ""))
-                    .allMatch(line ->
-                        line.equals(ArchiveMemberPaths.normalize(line))
-                            && (trees.published.hasFile(line) || line.matches("[\\w./ +@-]*"))))
-        : isHarmlessBuildMetadata(trees, path);
+    byte[] content = trees.published.readBytes(path).orElse(null);
+    return content != null
+        && new String(content, UTF_8)
+            .lines()
+            .map(line -> line.replaceFirst("^(\\.\\.?/)++", ""))
+            .allMatch(line ->
+                line.equals(ArchiveMemberPaths.normalize(line))
+                    && (trees.published.hasFile(line) || line.matches("[\\w./ +@-]*")));
   }
 }

@@ -1,10 +1,10 @@
 package org.asaman.proof.check.rules;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,45 +25,36 @@ final class AllowGeneratedSetupCfgRule implements HarmlessDifferenceRule {
         || IniFile.isAmbiguous(trees.published.readText(path))) {
       return false;
     }
-    Optional<IniFile> publishedConfig = IniFile.parse(trees.published.readText(path));
-    String version =
-        publishedConfig.flatMap(config -> config.option("metadata", "version")).orElse("");
-    Optional<IniFile> expectedConfig = IniFile.parse(readExpectedConfigWithVersion(trees, version));
-    if (publishedConfig.isEmpty()
-        || expectedConfig.isEmpty()
+    IniFile published = IniFile.parse(trees.published.readText(path)).orElse(null);
+    String version = published == null ? "" : published.option("metadata", "version").orElse("");
+    IniFile expected = IniFile.parse(readExpectedConfigWithVersion(trees, version)).orElse(null);
+    if (published == null
+        || expected == null
         || !readCommentLines(trees.expected).containsAll(readCommentLines(trees.published))) {
       return false;
     }
-    Set<String> ignoredTagOptions =
-        VERSION_TAG_OPTIONS.stream()
-            .filter(tagOption ->
-                publishedConfig
-                    .get()
-                    .option("egg_info", tagOption)
-                    .map(value ->
-                        value.equals("0") || trees.release().version().toString().endsWith(value))
-                    .orElse(true))
-            .collect(Collectors.toSet());
-    return flattenOptions(publishedConfig.get(), ignoredTagOptions)
-        .equals(flattenOptions(expectedConfig.get(), ignoredTagOptions));
+    Set<String> ignoredTagOptions = new HashSet<>();
+    for (String tagOption : VERSION_TAG_OPTIONS) {
+      String value = published.option("egg_info", tagOption).orElse("0");
+      if (value.equals("0") || trees.release().version().toString().endsWith(value)) {
+        ignoredTagOptions.add(tagOption);
+      }
+    }
+    return flattenOptions(published, ignoredTagOptions)
+        .equals(flattenOptions(expected, ignoredTagOptions));
   }
 
   private static String readExpectedConfigWithVersion(
       PublishedAndExpectedFileTrees trees, String version) {
     String text = trees.expected.readText("setup.cfg");
-    return trees
-        .project()
-        .metadata()
-        .version()
-        .filter(committedVersion ->
-            AllowVersionFromGitTagRule.isReleaseVersion(trees, version)
-                && AllowVersionFromGitTagRule.mayTagOverrideVersion(
-                    trees.project(), committedVersion))
-        .map(committedVersion ->
-            text.replaceFirst(
-                "(?m)^version *= *" + Pattern.quote(committedVersion) + "$",
-                "version = " + version))
-        .orElse(text);
+    String committedVersion = trees.project().metadata().version().orElse(null);
+    if (committedVersion == null
+        || !AllowVersionFromGitTagRule.isReleaseVersion(trees, version)
+        || !AllowVersionFromGitTagRule.mayTagOverrideVersion(trees.project(), committedVersion)) {
+      return text;
+    }
+    return text.replaceFirst(
+        "(?m)^version *= *" + Pattern.quote(committedVersion) + "$", "version = " + version);
   }
 
   /// Returns the comment lines in `setup.cfg`. setuptools never adds comments, so a new comment
@@ -89,12 +80,9 @@ final class AllowGeneratedSetupCfgRule implements HarmlessDifferenceRule {
               if (!(section.equals("egg_info") && ignoredTagOptions.contains(name))) {
                 // Lowercase the names, as older setuptools versions do. Keep the case in
                 // `options.*` sections, whose keys can be package names.
+                String key = section.startsWith("options.") ? name : name.toLowerCase(Locale.ROOT);
                 valuesBySectionAndName.merge(
-                    List.of(
-                        section,
-                        section.startsWith("options.") ? name : name.toLowerCase(Locale.ROOT)),
-                    value,
-                    (firstValue, secondValue) -> firstValue + "\0" + secondValue);
+                    List.of(section, key), value, (first, second) -> first + "\0" + second);
               }
             }));
     return valuesBySectionAndName;

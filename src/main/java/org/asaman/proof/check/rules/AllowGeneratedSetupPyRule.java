@@ -33,7 +33,7 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
     if (!path.equals("setup.py")
         || !trees.isAdded(path)
         || trees.isInstalled(path)
-        || trees.project().predictedContents().isIncomplete()
+        || trees.prediction().isIncomplete()
         || !trees.project().usesAnyBackend("poetry-core", "flit-core")) {
       return false;
     }
@@ -85,13 +85,10 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
           && call.children().size() == 2
           && argument.child(0).kind() == Kind.NAME
           && resolveVariable.apply(argument.child(0)).kind() == Kind.DICT) {
-        resolveVariable
-            .apply(argument.child(0))
-            .children()
-            .forEach(pair ->
-                arguments.put(
-                    pair.child(0).kind() == Kind.STRING ? pair.child(0).text() : "",
-                    resolveVariable.apply(pair.child(1))));
+        for (PythonAstNode pair : resolveVariable.apply(argument.child(0)).children()) {
+          String keyword = pair.child(0).kind() == Kind.STRING ? pair.child(0).text() : "";
+          arguments.put(keyword, resolveVariable.apply(pair.child(1)));
+        }
       } else {
         return Optional.empty();
       }
@@ -120,34 +117,29 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
             .map(PythonAstNode::text);
     return switch (keyword) {
       case "install_requires", "extras_require" ->
-          stringLiterals
-              .map(line -> DeclaredRequirement.parse(line).requiredPackage())
-              .allMatch(
-                  declaredMetadata.requirements().possibleItems().stream()
-                          .map(DeclaredRequirement::requiredPackage)
-                          .collect(Collectors.toSet())
-                      ::contains);
+          areAllAmong(
+              stringLiterals.map(line -> DeclaredRequirement.parse(line).requiredPackage()),
+              declaredMetadata.requirements().possibleItems().stream()
+                  .map(DeclaredRequirement::requiredPackage));
       case "entry_points" ->
-          stringLiterals
-              .map(line -> line.replace(" ", ""))
-              .allMatch(
-                  declaredMetadata.entryPoints().possibleItems().stream()
-                          .map(line -> line.substring(line.indexOf(']') + 1).replace(" ", ""))
-                          .collect(Collectors.toSet())
-                      ::contains);
+          areAllAmong(
+              stringLiterals.map(line -> line.replace(" ", "")),
+              declaredMetadata.entryPoints().possibleItems().stream()
+                  .map(line -> line.substring(line.indexOf(']') + 1).replace(" ", "")));
       case "package_dir" ->
-          stringLiterals
-              .map(ArchiveMemberPaths::toDirectoryPath)
-              .allMatch(
-                  trees.project().predictedContents().files().values().stream()
-                          .flatMap(entry ->
-                              ArchiveMemberPaths.ancestorDirectories(entry.sourcePath()).stream())
-                          .collect(Collectors.toSet())
-                      ::contains);
+          areAllAmong(
+              stringLiterals.map(ArchiveMemberPaths::toDirectoryPath),
+              trees.prediction().files().values().stream()
+                  .flatMap(
+                      file -> ArchiveMemberPaths.ancestorDirectories(file.sourcePath()).stream()));
       case "version" ->
           stringLiterals.allMatch(
               version -> Version.tryParse(version).equals(Optional.of(trees.release().version())));
       default -> true;
     };
+  }
+
+  private static <T> boolean areAllAmong(Stream<T> values, Stream<T> allowedValues) {
+    return values.allMatch(allowedValues.collect(Collectors.toSet())::contains);
   }
 }

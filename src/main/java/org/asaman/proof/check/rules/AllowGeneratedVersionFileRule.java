@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,7 +15,6 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.FileKind;
-import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// Accepts the version files, such as `_version.py`, that setuptools-scm, hatch, PDM and versioneer
@@ -99,7 +99,7 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
     }
     if (!trees.expected.hasFile(path)) {
       return trees.isSdist()
-          || trees.project().predictedContents().isInstalledPathInPackage(path)
+          || trees.prediction().isInstalledPathInPackage(path)
           || path.matches("_\\w*version\\w*\\.py");
     }
     // A generated file that replaces a source file must keep all its version variables, or imports
@@ -162,14 +162,12 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
 
   /// Returns true if the project's build configuration names `path` as a version file.
   static boolean isConfiguredVersionFile(PublishedAndExpectedFileTrees trees, String path) {
-    PredictedWheelContents predictedContents = trees.project().predictedContents();
-    return Stream.of(
-            Optional.of(path),
-            trees.isSdist()
-                ? Optional.of(path.replaceFirst("^src/", ""))
-                : predictedContents.findSourcePath(path))
-        .flatMap(Optional::stream)
-        .anyMatch(predictedContents::isVersionFile);
+    Optional<String> otherPath =
+        trees.isSdist()
+            ? Optional.of(path.replaceFirst("^src/", ""))
+            : trees.prediction().findSourcePath(path);
+    return trees.prediction().isVersionFile(path)
+        || otherPath.filter(trees.prediction()::isVersionFile).isPresent();
   }
 
   /// Returns the names of the variables, such as `__version__`, to which the Python code assigns a
@@ -216,15 +214,14 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
         return Version.tryParse(text.strip());
       }
     }
-    return versions.stream()
-        .filter(version ->
-            versions.size() == 1
-                && tuples.stream()
-                    .allMatch(tuple ->
-                        version.replaceAll("\\W", "").startsWith(tuple.replaceAll("\\W", ""))
-                            || SetuptoolsScmTemplateMatcher.matchesVersionTuple(
-                                version, "(" + tuple + ")")))
-        .findFirst()
-        .flatMap(Version::tryParse);
+    if (versions.size() != 1) {
+      return Optional.empty();
+    }
+    String version = versions.iterator().next();
+    Predicate<String> matchesVersion =
+        tuple ->
+            version.replaceAll("\\W", "").startsWith(tuple.replaceAll("\\W", ""))
+                || SetuptoolsScmTemplateMatcher.matchesVersionTuple(version, "(" + tuple + ")");
+    return tuples.stream().allMatch(matchesVersion) ? Version.tryParse(version) : Optional.empty();
   }
 }

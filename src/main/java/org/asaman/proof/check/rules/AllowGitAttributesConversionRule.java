@@ -51,17 +51,15 @@ final class AllowGitAttributesConversionRule implements HarmlessDifferenceRule {
             (publishedContent, committedContent) -> {
               String publishedText = FileContentClassifier.decodeLatin1(publishedContent);
               String committedText = FileContentClassifier.decodeLatin1(committedContent);
-              String textWithExpandedId =
+              String text =
                   expandsIdKeyword
                       ? committedText.replace("$Id$", "$Id: " + commit.blobId(sourcePath) + " $")
                       : committedText;
-              return Stream.concat(
-                      Stream.of(textWithExpandedId),
-                      Stream.of(textWithExpandedId.replaceAll("\r?\n", "\r\n"))
-                          .filter(_ ->
-                              committedText.indexOf(0) < 0
-                                  && (usesCrlf
-                                      || AllowLineEndingChangeRule.isLineEndingInsensitive(path))))
+              boolean mayHaveCrlf =
+                  committedText.indexOf(0) < 0
+                      && (usesCrlf || AllowLineEndingChangeRule.isLineEndingInsensitive(path));
+              return Stream.of(text, mayHaveCrlf ? text.replaceAll("\r?\n", "\r\n") : text)
+                  .distinct()
                   .flatMap(candidateText ->
                       encoding
                           .map(encodingName -> encodeForWorkingTree(candidateText, encodingName))

@@ -25,12 +25,7 @@ final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
-    if (!trees.published.hasFile(path)
-        || !trees.expected.hasFile(path)
-        || !trees
-            .published
-            .fingerprint(path)
-            .equalsIgnoringLineEndings(trees.expected.fingerprint(path))) {
+    if (!trees.published.hasSameLines(trees.expected, path)) {
       return false;
     }
     String firstLine =
@@ -40,20 +35,17 @@ final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
             .orElse("");
     boolean isShellScript =
         SHELL_SCRIPT_PATTERN.matcher(path).matches() || firstLine.matches("#!.*sh\\b.*");
-    if (trees.published.fingerprint(path).equals(trees.expected.fingerprint(path))
+    if (trees.published.hasSameFile(trees.expected, path)
         || (!isShellScript && isLineEndingInsensitive(path))) {
       return true;
     }
     // Git on Windows converts every line of a file to CRLF. This is harmless even for a script, if
     // the script is neither installed nor run by the build.
     if (!trees.isInstalled(path)
-        && !trees.project().predictedContents().isIncomplete()
-        && !trees.project().predictedContents().nativeBinaries().mayHaveBinaries()
-        && !trees.project().buildScripts().mentionsInCodeOrDocs(ArchiveMemberPaths.fileName(path))
-        && trees.publishedContentMatches(
-            path,
-            content ->
-                !FileContentClassifier.decodeLatin1(content).replace("\r\n", "").contains("\n"))) {
+        && !trees.prediction().isIncomplete()
+        && !trees.prediction().nativeBinaries().mayHaveBinaries()
+        && !trees.buildScripts().mentionsInCodeOrDocs(ArchiveMemberPaths.fileName(path))
+        && trees.publishedTextMatches(path, text -> !text.replace("\r\n", "").contains("\n"))) {
       return true;
     }
     boolean isWindowsWheel =
@@ -64,15 +56,11 @@ final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
             .isPresent();
     // CRLF changes how a shell script runs: a backslash no longer continues a line, and `exit`
     // followed by CR is an unknown command.
-    return trees.publishedContentMatches(
+    boolean mustUseLf = isShellScript && trees.isInstalled(path) && !isWindowsWheel;
+    return trees.publishedTextMatches(
         path,
-        content -> {
-          String text = FileContentClassifier.decodeLatin1(content);
-          return !CONTINUATION_OR_HEREDOC_PATTERN.matcher(text).find()
-              && !(isShellScript
-                  && text.contains("\r")
-                  && trees.isInstalled(path)
-                  && !isWindowsWheel);
-        });
+        text ->
+            !CONTINUATION_OR_HEREDOC_PATTERN.matcher(text).find()
+                && !(mustUseLf && text.contains("\r")));
   }
 }

@@ -72,7 +72,7 @@ final class AllowOmittingUnusedFilesRules {
     String packageName = ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(directory));
     return packageName.matches("_+(setup|build)\\w*")
         && !trees.published.hasDirectory(directory)
-        && trees.project().buildScripts().referencesPathSegment(packageName)
+        && trees.buildScripts().referencesPathSegment(packageName)
         && !trees
             .expectedImports
             .get()

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +12,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts the known edits that build backends and release workflows make to an sdist's
@@ -28,34 +28,30 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
         && ArchiveMemberPaths.isDocumentName(ArchiveMemberPaths.fileName(path))
         && !trees.isInstalled(path)
         && trees.expected.hasFile(ArchiveMemberPaths.parentDirectory(path) + "Cargo.toml")) {
+      FileContentFingerprint content = trees.published.fingerprint(path);
       return trees
-          .findSourcesByNameAndContent(
-              ArchiveMemberPaths.fileName(path), trees.published.fingerprint(path))
+          .findSourcesByNameAndContent(ArchiveMemberPaths.fileName(path), content)
           .findAny()
           .isPresent();
     }
     // uv_build rewrites `pyproject.toml` and keeps the original as `pyproject.toml.orig`.
     String sourcePath = path.equals("pyproject.toml.orig") ? "pyproject.toml" : path;
-    Optional<byte[]> publishedContent = trees.published.readBytes(path);
+    byte[] published = trees.published.readBytes(path).orElse(null);
     if (!ArchiveMemberPaths.fileName(sourcePath).matches("(pyproject|Cargo)\\.toml")
         || trees.isInstalled(path)
-        || publishedContent.isEmpty()) {
+        || published == null) {
       return false;
     }
     try {
-      return trees
-          .expected
-          .readBytes(sourcePath)
-          .filter(committedContent ->
-              extractCommentWords(committedContent)
-                      .containsAll(extractCommentWords(publishedContent.get()))
-                  && new ManifestComparison(
-                          trees,
-                          sourcePath,
-                          parseFlattenedToml(sourcePath, publishedContent.get()),
-                          parseFlattenedToml(sourcePath, committedContent))
-                      .hasOnlyAllowedChanges())
-          .isPresent();
+      byte[] committed = trees.expected.readBytes(sourcePath).orElse(null);
+      return committed != null
+          && extractCommentWords(committed).containsAll(extractCommentWords(published))
+          && new ManifestComparison(
+                  trees,
+                  sourcePath,
+                  parseFlattenedToml(sourcePath, published),
+                  parseFlattenedToml(sourcePath, committed))
+              .hasOnlyAllowedChanges();
     } catch (AsamanException _) {
       return false;
     }
@@ -112,15 +108,16 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
             case "tool.poetry-dynamic-versioning.enable" -> Objects.equals(publishedValue, false);
             case "package.readme", "package.license-file" ->
                 ArchiveMemberPaths.isDocumentName(publishedText);
-            case "project.readme", "project.readme.file", "project.license.file" ->
+            case "project.readme",
+                "project.readme.file",
+                "project.license.file",
+                "tool.maturin.python-source" ->
                 isPathRebasedToSdistRoot(publishedText, committedValue);
             // Allow an empty table to be added or removed.
             case "tool.maturin", "tool.poetry" ->
                 Stream.of(publishedValue, committedValue)
                     .filter(Objects::nonNull)
                     .allMatch(value -> value.toString().matches("\\W*"));
-            case "tool.maturin.python-source" ->
-                isPathRebasedToSdistRoot(publishedText, committedValue);
             case "tool.maturin.manifest-path" ->
                 ArchiveMemberPaths.fileName(publishedText).equals("Cargo.toml")
                     && trees

@@ -13,6 +13,7 @@ import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
+import org.jspecify.annotations.Nullable;
 
 /// Accepts a file that the build generates from a template, such as `__config__.py` from
 /// `__config__.py.in`. Placeholders may be replaced only with simple values, so that they cannot
@@ -50,46 +51,47 @@ final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
   public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
     boolean isPythonFile = path.endsWith(".py");
     String templateFileName = ArchiveMemberPaths.fileName(path) + ".in";
-    List<String> templatePaths =
-        trees.sourcePathsByFileName.get().getOrDefault(templateFileName, List.of());
+    List<String> templatePaths = trees.findSourcesByName(templateFileName);
     if (templatePaths.isEmpty()
         || !trees.published.hasFile(path)
         || !(isPythonFile
             ? !FileKind.runsAtPythonStartup(path)
             : FileExecutionRisk.of(path) == FileExecutionRisk.DATA)
-        || !(trees.project().predictedContents().isIncomplete()
-            || trees.project().buildScripts().referencesPathSegment(templateFileName))
+        || !(trees.prediction().isIncomplete()
+            || trees.buildScripts().referencesPathSegment(templateFileName))
         || trees.findSourcePath(path).isPresent()
         || !trees.isInProjectPackage(path)
         || trees.shadowsModuleOrPackage(path)) {
       return Optional.empty();
     }
     // The template for a Python module must be in the module's directory, or outside every package.
-    return Stream.concat(
-            trees.findSourcePath(path + ".in").stream(),
-            templatePaths.stream()
-                .limit(MAX_TEMPLATE_CANDIDATES)
-                .filter(templatePath ->
-                    AllowCopiedSourceFileRule.isProductionSourceFile(templatePath)
-                        && !(isPythonFile
-                            && trees
-                                .project()
-                                .predictedContents()
-                                .isSourcePathInPackage(templatePath))))
-        .filter(templatePath ->
-            readText(trees.project().files(), templatePath)
-                .flatMap(templateText ->
-                    readText(trees.published, path)
-                        .filter(text ->
-                            isPythonFile
-                                ? matchesPythonTemplate(templateText, text)
-                                : matchesTemplate(templateText, text, SINGLE_WORD_PATTERN)))
-                .isPresent())
+    Stream<String> otherTemplates =
+        templatePaths.stream()
+            .limit(MAX_TEMPLATE_CANDIDATES)
+            .filter(AllowCopiedSourceFileRule::isProductionSourceFile)
+            .filter(
+                template -> !(isPythonFile && trees.prediction().isSourcePathInPackage(template)));
+    return Stream.concat(trees.findSourcePath(path + ".in").stream(), otherTemplates)
+        .filter(templatePath -> isGeneratedFrom(trees, path, templatePath))
         .findFirst();
   }
 
-  private static Optional<String> readText(FileTree tree, String path) {
-    return tree.readBytes(path, MAX_FILE_BYTES).map(FileContentClassifier::decodeLatin1WithLf);
+  private static boolean isGeneratedFrom(
+      PublishedAndExpectedFileTrees trees, String path, String templatePath) {
+    String template = readText(trees.project().files(), templatePath);
+    String text = template == null ? null : readText(trees.published, path);
+    if (template == null || text == null) {
+      return false;
+    }
+    return path.endsWith(".py")
+        ? matchesPythonTemplate(template, text)
+        : matchesTemplate(template, text, SINGLE_WORD_PATTERN);
+  }
+
+  private static @Nullable String readText(FileTree tree, String path) {
+    return tree.readBytes(path, MAX_FILE_BYTES)
+        .map(FileContentClassifier::decodeLatin1WithLf)
+        .orElse(null);
   }
 
   private static boolean matchesPythonTemplate(String template, String text) {

@@ -15,7 +15,6 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.FileKind;
-import org.asaman.proof.buildsystem.PredictedWheelContents;
 
 /// Accepts a version module that the project's build generates, if the module only defines
 /// constants such as `__version__ = "1.2"`.
@@ -58,7 +57,6 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
       PublishedAndExpectedFileTrees trees,
       String path,
       Map<String, PythonAstNode> publishedVariables) {
-    PredictedWheelContents predictedContents = trees.project().predictedContents();
     boolean isConfiguredVersionFile =
         AllowGeneratedVersionFileRule.isConfiguredVersionFile(trees, path);
     if (trees.isSdist()) {
@@ -68,7 +66,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
     }
     if (!trees.isInProjectPackage(path)
         || !(isConfiguredVersionFile
-            || (predictedContents.isIncomplete() && !path.endsWith("/__init__.py")))) {
+            || (trees.prediction().isIncomplete() && !path.endsWith("/__init__.py")))) {
       return false;
     }
     Set<String> importedNames = trees.expectedImports.get().findNamesImportedFrom(path);
@@ -82,10 +80,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
                     name.matches("\\*?") || BUILD_INFO_VARIABLE_PATTERN.matcher(name).matches());
     return (isConfiguredVersionFile
             || isImportedOnlyForBuildInfo
-            || trees
-                .project()
-                .buildScripts()
-                .referencesPathSegment(ArchiveMemberPaths.fileName(path)))
+            || trees.buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path)))
         && (!importedNames.contains("*") || hasOnlyBuildInfo(publishedVariables));
   }
 
@@ -100,7 +95,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
         trees.expected.readBytes(path).flatMap(AllowVersionConstantsModuleRule::parseModule);
     if (expectedModule.isEmpty()
         || !(AllowGeneratedVersionFileRule.isConfiguredVersionFile(trees, path)
-            || trees.project().predictedContents().isIncomplete())) {
+            || trees.prediction().isIncomplete())) {
       return false;
     }
     Optional<Map<String, PythonAstNode>> expectedVariables =
@@ -119,8 +114,8 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
     // with constants.
     return !trees.isSdist()
         && ArchiveMemberPaths.fileName(path).contains("version")
-        && trees.project().predictedContents().isIncomplete()
-        && trees.project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path))
+        && trees.prediction().isIncomplete()
+        && trees.buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path))
         && hasOnlyBuildInfo(publishedVariables)
         && expectedModule.get().children().stream()
             .noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
@@ -179,19 +174,11 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
       PythonAstNode module) {
     Map<String, PythonAstNode> variables = new HashMap<>();
     for (PythonAstNode statement : module.children()) {
-      if (statement.kind() == PythonAstNode.Kind.STRING) {
+      if (statement.kind() == PythonAstNode.Kind.STRING
+          || (isImportForAnnotations(statement) && !variables.containsKey(statement.text()))) {
         continue;
       }
-      if (statement.kind() == PythonAstNode.Kind.IMPORT
-          && statement
-              .child(0)
-              .text()
-              .matches("__future__\\.annotations|typing\\.(Final|Tuple|Optional|Union)")
-          && statement.child(0).text().endsWith("." + statement.text())
-          && !variables.containsKey(statement.text())) {
-        continue;
-      }
-      if (statement.kind() != PythonAstNode.Kind.ASSIGN || !statement.text().isEmpty()) {
+      if (!statement.is(PythonAstNode.Kind.ASSIGN, "")) {
         return Optional.empty();
       }
       PythonAstNode rightHandSide = statement.children().getLast();
@@ -219,6 +206,12 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
       }
     }
     return Optional.of(variables);
+  }
+
+  private static boolean isImportForAnnotations(PythonAstNode statement) {
+    String name = statement.kind() == PythonAstNode.Kind.IMPORT ? statement.child(0).text() : "";
+    return name.matches("__future__\\.annotations|typing\\.(Final|Tuple|Optional|Union)")
+        && name.endsWith("." + statement.text());
   }
 
   private static boolean isSafeAnnotationNode(PythonAstNode node) {

@@ -56,49 +56,38 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     // `pyproject.toml` and `Cargo.toml` are handled by AllowRewrittenTomlManifestRule.
     if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
-        || !trees.expected.hasFile(path)
-        || trees
-            .project()
-            .metadata()
-            .version()
-            .filter(declaredVersion -> isReleaseVersion(trees, declaredVersion))
-            .isPresent()
-        || !mayTagOverrideVersion(
-            trees.project(), trees.project().metadata().version().orElse(""))) {
+        || !trees.expected.hasFile(path)) {
       return false;
     }
-    return trees.testPublishedAndExpected(
-        path,
-        (publishedContent, committedContent) -> {
-          String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);
-          String committedText = FileContentClassifier.decodeLatin1WithLf(committedContent);
-          if (ArchiveMemberPaths.fileName(path).matches("(?i)_*+version(\\.txt)?")) {
-            return committedText.strip().matches("\\S{0,40}")
-                && isReleaseVersion(trees, publishedText.strip())
-                && isReplaceableVersion(trees, path, committedText.strip(), true);
-          }
-          List<String> publishedLines = List.of(publishedText.split("\n", -1));
-          List<String> committedLines = List.of(committedText.split("\n", -1));
-          return publishedLines.size() == committedLines.size()
-              && IntStream.range(0, publishedLines.size())
-                  .filter(lineIndex ->
-                      !publishedLines.get(lineIndex).equals(committedLines.get(lineIndex)))
-                  .allMatch(lineIndex ->
-                      publishedLines.get(lineIndex).length()
-                                  + committedLines.get(lineIndex).length()
-                              < 1000
-                          && !isDependencyVersionLine(committedLines, lineIndex)
-                          && (isVersionAssignmentUpdate(
-                                  trees,
-                                  path,
-                                  committedLines.get(lineIndex),
-                                  publishedLines.get(lineIndex))
-                              || isVersionTupleUpdate(
-                                  trees,
-                                  path,
-                                  committedLines.get(lineIndex),
-                                  publishedLines.get(lineIndex))));
-        });
+    String declaredVersion = trees.project().metadata().version().orElse("");
+    return !isReleaseVersion(trees, declaredVersion)
+        && mayTagOverrideVersion(trees.project(), declaredVersion)
+        && trees.testPublishedAndExpected(
+            path, (published, committed) -> changesOnlyVersion(trees, path, published, committed));
+  }
+
+  private static boolean changesOnlyVersion(
+      PublishedAndExpectedFileTrees trees, String path, byte[] published, byte[] committed) {
+    String publishedText = FileContentClassifier.decodeLatin1WithLf(published);
+    String committedText = FileContentClassifier.decodeLatin1WithLf(committed);
+    if (ArchiveMemberPaths.fileName(path).matches("(?i)_*+version(\\.txt)?")) {
+      return committedText.strip().matches("\\S{0,40}")
+          && isReleaseVersion(trees, publishedText.strip())
+          && isReplaceableVersion(trees, path, committedText.strip(), true);
+    }
+    List<String> publishedLines = List.of(publishedText.split("\n", -1));
+    List<String> committedLines = List.of(committedText.split("\n", -1));
+    return publishedLines.size() == committedLines.size()
+        && IntStream.range(0, publishedLines.size())
+            .allMatch(lineIndex -> {
+              String publishedLine = publishedLines.get(lineIndex);
+              String committedLine = committedLines.get(lineIndex);
+              return publishedLine.equals(committedLine)
+                  || (publishedLine.length() + committedLine.length() < 1000
+                      && !isDependencyVersionLine(committedLines, lineIndex)
+                      && (isVersionAssignmentUpdate(trees, path, committedLine, publishedLine)
+                          || isVersionTupleUpdate(trees, path, committedLine, publishedLine)));
+            });
   }
 
   /// Returns true if a line in `Cargo.lock` or `uv.lock` holds the version of an external
@@ -116,24 +105,22 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
       String committedLine,
       String publishedLine) {
     Matcher committedMatcher = VERSION_ASSIGNMENT_PATTERN.matcher(committedLine);
-    if (!committedMatcher.matches()
-        || !publishedLine.startsWith(committedMatcher.group("head"))
-        || !publishedLine.endsWith(committedMatcher.group("tail"))
-        || publishedLine.length()
-            < committedMatcher.group("head").length() + committedMatcher.group("tail").length()) {
+    if (!committedMatcher.matches()) {
       return false;
     }
+    String head = committedMatcher.group("head");
+    String tail = committedMatcher.group("tail");
+    int valueEnd = publishedLine.length() - tail.length();
     // Check the old value too, because a variable named `version` could hold something else, such
     // as a protocol version.
     String oldVersion = committedMatcher.group("value");
     boolean isPythonModule = path.endsWith(".py") && !path.equals("setup.py");
     boolean isDunderVersion = committedMatcher.group("name").startsWith("__");
-    return isReleaseVersion(
-            trees,
-            publishedLine.substring(
-                committedMatcher.group("head").length(),
-                publishedLine.length() - committedMatcher.group("tail").length()))
-        && (!path.endsWith(".py") || committedMatcher.group("head").matches(".*['\"]"))
+    return publishedLine.startsWith(head)
+        && publishedLine.endsWith(tail)
+        && valueEnd >= head.length()
+        && isReleaseVersion(trees, publishedLine.substring(head.length(), valueEnd))
+        && (!path.endsWith(".py") || head.matches(".*['\"]"))
         && (!isPythonModule
             || (committedMatcher.group("call") == null
                 && (isDunderVersion || committedMatcher.group("indent").isEmpty())))

@@ -13,7 +13,6 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Creates findings about the structure of a wheel or sdist: executable bits, empty directories and
 /// colliding paths.
@@ -29,14 +28,10 @@ public final class ArchiveStructureFindingFactory {
         isPublishedExecutable
             ? List.of("-executable", "+not executable")
             : List.of("-not executable", "+executable");
+    ArchiveDifference difference =
+        new ArchiveDifference(path, ArchiveDifference.Kind.MEMBER, "mode", "", "", diffLines);
     return new VerificationFinding(
-            FindingType.EXECUTABLE_BIT,
-            path,
-            true,
-            true,
-            List.of(
-                new ArchiveDifference(
-                    path, ArchiveDifference.Kind.MEMBER, "mode", "", "", diffLines)))
+            FindingType.EXECUTABLE_BIT, path, true, true, List.of(difference))
         .asMinor();
   }
 
@@ -75,9 +70,7 @@ public final class ArchiveStructureFindingFactory {
     // different finding, which the user has not accepted.
     VerificationFinding finding =
         VerificationFinding.of(FindingType.SHARED_DESTINATION, collision.laterMember())
-            .withMessageDetail(
-                new VerificationFindingDetail.RelatedFilePath(
-                    FindingCollector.sanitizeDetail(collision.earlierMember())));
+            .withMessageDetail(FindingCollector.relatedFile(collision.earlierMember()));
     boolean hasSameContent = earlierFingerprint.equals(wheel.fingerprint(collision.laterMember()));
     return FindingCollector.attachFingerprint(
         hasSameContent ? finding.asMinor() : finding,

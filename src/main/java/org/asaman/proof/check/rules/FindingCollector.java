@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -48,6 +47,11 @@ public final class FindingCollector {
         .withMessageDetail(new VerificationFindingDetail.Remark(sanitizeDetail(remark)));
   }
 
+  /// Creates the detail of a finding that names another file, whose path may be untrusted.
+  public static VerificationFindingDetail relatedFile(String path) {
+    return new VerificationFindingDetail.RelatedFilePath(sanitizeDetail(path));
+  }
+
   public void addUndeclaredInCommit(String path, CodedReason reason, String declaration) {
     add(
         VerificationFinding.of(FindingType.NOT_DECLARED_IN_COMMIT, path)
@@ -68,9 +72,7 @@ public final class FindingCollector {
   /// Adds a finding about a file, if that file has no finding yet or only an informational one.
   public void addIfAbsentOrInformational(VerificationFinding finding) {
     findingsByPath.merge(
-        finding.path(),
-        finding,
-        (existingFinding, newFinding) -> existingFinding.isMinor() ? newFinding : existingFinding);
+        finding.path(), finding, (earlier, _) -> earlier.isMinor() ? finding : earlier);
   }
 
   public void addMissingFile(FindingType findingType, String path) {
@@ -131,14 +133,13 @@ public final class FindingCollector {
     }
     String scope = publishedHash + finding.type();
     VerificationFindingDetail detail = finding.messageDetail().orElse(null);
-    return finding.withFingerprint(
-        detail instanceof VerificationFindingDetail.ChangedDeclaration declaration
-                && declaration.reason().isPresent()
-            ? FindingFingerprint.ofReason(path, scope, declaration.reason().get(), sourceHash)
-            : new FindingFingerprint(
-                path,
-                Digest.ofUtf8(scope + (detail == null ? "" : detail.text())).hash(),
-                sourceHash));
+    if (detail instanceof VerificationFindingDetail.ChangedDeclaration declaration
+        && declaration.reason().isPresent()) {
+      return finding.withFingerprint(
+          FindingFingerprint.ofReason(path, scope, declaration.reason().get(), sourceHash));
+    }
+    String detailHash = Digest.ofUtf8(scope + (detail == null ? "" : detail.text())).hash();
+    return finding.withFingerprint(new FindingFingerprint(path, detailHash, sourceHash));
   }
 
   /// Returns a copy of the finding with a fingerprint: the hashes of the affected file in
@@ -167,34 +168,29 @@ public final class FindingCollector {
       PublishedAndExpectedFileTrees trees,
       String pathInTrees,
       String pathInArchive) {
-    Optional<byte[]> publishedContent = trees.published.readBytes(pathInTrees);
-    Optional<byte[]> expectedContent =
-        publishedContent.flatMap(_ -> trees.expected.readBytes(pathInTrees));
+    byte[] published = trees.published.readBytes(pathInTrees).orElse(null);
+    byte[] expected = published == null ? null : trees.expected.readBytes(pathInTrees).orElse(null);
+    List<ArchiveDifference> differences = List.of();
+    Optional<VerificationFindingDetail> addedLine = Optional.empty();
+    if (published != null && expected != null) {
+      addedLine = describeFirstAddedLine(published, expected);
+      if (diffCount++ < MAX_FILES_WITH_DIFF) {
+        differences =
+            TextLineComparer.compareIgnoringLineEndings(pathInArchive, published, expected);
+      }
+    }
+    if (differences.isEmpty()) {
+      differences = List.of(describeBinaryDifference(trees, pathInTrees, pathInArchive));
+    }
     add(
-        new VerificationFinding(
-                findingType,
-                pathInArchive,
-                true,
-                true,
-                expectedContent
-                    .filter(_ -> diffCount++ < MAX_FILES_WITH_DIFF)
-                    .map(bytes ->
-                        TextLineComparer.compareIgnoringLineEndings(
-                            pathInArchive, publishedContent.orElseThrow(), bytes))
-                    .filter(diffLines -> !diffLines.isEmpty())
-                    .orElseGet(() ->
-                        List.of(
-                            describeBinaryDifference(
-                                pathInArchive,
-                                trees.published.fingerprint(pathInTrees),
-                                trees.expected.fingerprint(pathInTrees)))))
-            .withMessageDetail(
-                expectedContent.flatMap(
-                    bytes -> describeFirstAddedLine(publishedContent.orElseThrow(), bytes))));
+        new VerificationFinding(findingType, pathInArchive, true, true, differences)
+            .withMessageDetail(addedLine));
   }
 
   private static ArchiveDifference describeBinaryDifference(
-      String pathInArchive, FileContentFingerprint published, FileContentFingerprint expected) {
+      PublishedAndExpectedFileTrees trees, String pathInTrees, String pathInArchive) {
+    FileContentFingerprint published = trees.published.fingerprint(pathInTrees);
+    FileContentFingerprint expected = trees.expected.fingerprint(pathInTrees);
     Function<FileContentFingerprint, String> formatSizeOrHash =
         fingerprint ->
             published.size() == expected.size()
@@ -228,47 +224,39 @@ public final class FindingCollector {
     if (mismatch == null || mismatch.isEmpty()) {
       return false;
     }
-    List<String> changedEntries =
-        Stream.concat(
-                mismatch.unexpectedEntries().stream(),
-                mismatch.missingEntries().stream().map("without "::concat))
-            .map(FindingCollector::sanitizeDetail)
-            .toList();
-    String detail = ProblemFormatter.abbreviateList(changedEntries, 1);
-    List<String> diffLines =
-        Stream.concat(
-                mismatch.unexpectedEntries().stream().map("-"::concat),
-                mismatch.missingEntries().stream().map("+"::concat))
-            .map(FindingCollector::sanitizeDetail)
-            .toList();
+    String detail = ProblemFormatter.abbreviateList(formatEntries(mismatch, "", "without "), 1);
+    List<String> diffLines = formatEntries(mismatch, "-", "+");
     boolean isAgainstCommit = trees.project().files() instanceof CommitFileTree;
     boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
+    FindingType type =
+        needsBuildToConfirm
+            ? FindingType.NOT_CHECKED
+            : isAgainstCommit
+                ? FindingType.NOT_DECLARED_IN_COMMIT
+                : requirementMismatch.isPresent()
+                    ? FindingType.REQUIREMENTS
+                    : FindingType.ENTRY_POINTS;
+    String place = requirementMismatch.isPresent() ? "requirements" : "entry points";
+    ArchiveDifference difference =
+        new ArchiveDifference(
+            pathInArchive, ArchiveDifference.Kind.METADATA, place, "", "", diffLines);
+    boolean isPublished = trees.published.hasFile(pathInTrees);
     add(
-        new VerificationFinding(
-                needsBuildToConfirm
-                    ? FindingType.NOT_CHECKED
-                    : isAgainstCommit
-                        ? FindingType.NOT_DECLARED_IN_COMMIT
-                        : requirementMismatch.isPresent()
-                            ? FindingType.REQUIREMENTS
-                            : FindingType.ENTRY_POINTS,
-                pathInArchive,
-                trees.published.hasFile(pathInTrees),
-                !trees.published.hasFile(pathInTrees),
-                List.of(
-                    new ArchiveDifference(
-                        pathInArchive,
-                        ArchiveDifference.Kind.METADATA,
-                        requirementMismatch.isPresent() ? "requirements" : "entry points",
-                        "",
-                        "",
-                        diffLines)))
+        new VerificationFinding(type, pathInArchive, isPublished, !isPublished, List.of(difference))
             .withMessageDetail(
                 needsBuildToConfirm
                     ? new VerificationFindingDetail.Remark("only a build can confirm " + detail)
                     : new VerificationFindingDetail.ChangedDeclaration(
                         detail, Optional.of(mismatch.reason()).filter(_ -> isAgainstCommit))));
     return true;
+  }
+
+  private static List<String> formatEntries(
+      RequirementAndEntryPointComparer.MetadataMismatch mismatch, String extra, String missing) {
+    return mismatch
+        .entriesWithPrefix(extra, missing)
+        .map(FindingCollector::sanitizeDetail)
+        .toList();
   }
 
   public static Optional<VerificationFindingDetail> describeFirstAddedLine(

@@ -39,7 +39,7 @@ public final class NonRuntimeFileDetector {
       return path.matches("README\\.(md|rst)")
           && isNonExecutableText(trees, path)
           && !trees.isInstalled(path)
-          && !trees.project().buildScripts().mentionsInCodeOrDocs(path)
+          && !trees.buildScripts().mentionsInCodeOrDocs(path)
           && trees.project().pyproject().tableAt("project").isString("readme");
     }
     String metadataFileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);
@@ -96,7 +96,7 @@ public final class NonRuntimeFileDetector {
     if (trees.isSdist()) {
       // A build could compile a file that was added to the sdist. Type stubs matter only if the
       // build uses mypyc.
-      PredictedWheelContents predictedContents = trees.project().predictedContents();
+      PredictedWheelContents predictedContents = trees.prediction();
       return predictedContents.isSourcePathInPackage(path)
           && (path.endsWith(".pyi")
               ? !predictedContents.nativeBinaries().usesMypyc()

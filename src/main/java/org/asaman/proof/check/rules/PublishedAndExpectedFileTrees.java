@@ -19,7 +19,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.EggInfoMetadata;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.buildsystem.ProjectBuildScripts;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
@@ -27,7 +29,6 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 
 /// The two sides of a comparison: the files of a published wheel or sdist, and the files expected
 /// from its source. Corresponding files have the same path on both sides. A wheel's files are at
@@ -51,7 +52,7 @@ public final class PublishedAndExpectedFileTrees {
   private final Supplier<Set<String>> installedSourcePaths;
   private final Supplier<Map<String, Set<String>>> pathsByModule =
       new Lazy<>(this::indexPathsByModule);
-  final Supplier<Map<String, List<String>>> sourcePathsByFileName =
+  private final Supplier<Map<String, List<String>>> sourcePathsByFileName =
       new Lazy<>(() ->
           project().files().paths().stream()
               .collect(Collectors.groupingBy(ArchiveMemberPaths::fileName)));
@@ -138,6 +139,14 @@ public final class PublishedAndExpectedFileTrees {
     return project.get();
   }
 
+  PredictedWheelContents prediction() {
+    return project().predictedContents();
+  }
+
+  ProjectBuildScripts buildScripts() {
+    return project().buildScripts();
+  }
+
   /// Returns true if the published archive is an sdist, and false if it is a wheel.
   boolean isSdist() {
     return comparisonKind == FileTreeComparisonKind.SOURCE;
@@ -209,24 +218,20 @@ public final class PublishedAndExpectedFileTrees {
     if (sourcePathsByNameAndHash.isEmpty()) {
       // Other added files will need the same search, so prefetch the candidates for all of them in
       // one request.
-      project()
-          .files()
-          .prefetch(
-              published.paths().stream()
-                  .filter(this::isAdded)
-                  .map(ArchiveMemberPaths::fileName)
-                  .distinct()
-                  .flatMap(
-                      name -> sourcePathsByFileName.get().getOrDefault(name, List.of()).stream())
-                  .toList());
+      List<String> candidates =
+          published.paths().stream()
+              .filter(this::isAdded)
+              .map(ArchiveMemberPaths::fileName)
+              .distinct()
+              .flatMap(name -> findSourcesByName(name).stream())
+              .toList();
+      project().files().prefetch(candidates);
     }
-    return sourcePathsByNameAndHash
-        .computeIfAbsent(
-            fileName,
-            _ -> groupByContentHash(sourcePathsByFileName.get().getOrDefault(fileName, List.of())))
-        .getOrDefault(fingerprint.normalizedSha256(), List.of())
-        .stream()
-        .limit(MAX_SAME_CONTENT_MATCHES);
+    return findSourcesByContent(fileName, () -> findSourcesByName(fileName), fingerprint);
+  }
+
+  List<String> findSourcesByName(String fileName) {
+    return sourcePathsByFileName.get().getOrDefault(fileName, List.of());
   }
 
   /// Returns the source files that have the given content and are mentioned in a build script such
@@ -235,20 +240,23 @@ public final class PublishedAndExpectedFileTrees {
     FileTree sourceFiles = project().files();
     // For a Git commit, filter by name before hashing, to avoid downloading every file.
     Predicate<String> isNamedInBuildScript =
-        path -> project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path));
-    return sourcePathsByNameAndHash
-        .computeIfAbsent(
-            "",
-            _ ->
-                groupByContentHash(
-                    sourceFiles.paths().stream()
-                        .filter(path ->
-                            sourceFiles instanceof SdistFileTree || isNamedInBuildScript.test(path))
-                        .toList()))
-        .getOrDefault(fingerprint.normalizedSha256(), List.of())
-        .stream()
-        .limit(MAX_SAME_CONTENT_MATCHES)
-        .filter(isNamedInBuildScript);
+        path -> buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path));
+    Supplier<List<String>> candidates =
+        () ->
+            sourceFiles.paths().stream()
+                .filter(
+                    path -> sourceFiles instanceof SdistFileTree || isNamedInBuildScript.test(path))
+                .toList();
+    return findSourcesByContent("", candidates, fingerprint).filter(isNamedInBuildScript);
+  }
+
+  private Stream<String> findSourcesByContent(
+      String cacheKey, Supplier<List<String>> candidates, FileContentFingerprint fingerprint) {
+    Map<String, List<String>> pathsByHash =
+        sourcePathsByNameAndHash.computeIfAbsent(
+            cacheKey, _ -> groupByContentHash(candidates.get()));
+    return pathsByHash.getOrDefault(fingerprint.normalizedSha256(), List.of()).stream()
+        .limit(MAX_SAME_CONTENT_MATCHES);
   }
 
   private Map<String, List<String>> groupByContentHash(List<String> paths) {
@@ -261,7 +269,7 @@ public final class PublishedAndExpectedFileTrees {
   /// Returns the path of a published file in the source tree, such as `src/pkg/a.py` for
   /// `pkg/a.py`, or empty if the source tree lacks the file.
   public Optional<String> findSourcePath(String path) {
-    return (isSdist() ? Optional.of(path) : project().predictedContents().findSourcePath(path))
+    return (isSdist() ? Optional.of(path) : prediction().findSourcePath(path))
         .filter(project().files()::hasFile);
   }
 
@@ -279,17 +287,15 @@ public final class PublishedAndExpectedFileTrees {
                 .filter(expected::hasFile)
                 .or(() -> findShadowedModule(path))
                 .map(expected::fingerprint);
-    return RequirementAndEntryPointComparer.hashMismatch(this, path)
-        .map(
-            mismatchHash -> finding.withFingerprint(new FindingFingerprint(path, mismatchHash, "")))
-        .orElseGet(() ->
-            FindingCollector.attachFingerprint(
-                finding,
-                publishedArchive,
-                path,
-                rebuiltFingerprint
-                    .or(() -> findSourcePath(path).map(sourceFiles::fingerprint))
-                    .or(() -> findShadowedModule(path).map(expected::fingerprint))));
+    Optional<String> mismatchHash = RequirementAndEntryPointComparer.hashMismatch(this, path);
+    if (mismatchHash.isPresent()) {
+      return finding.withFingerprint(new FindingFingerprint(path, mismatchHash.get(), ""));
+    }
+    Optional<FileContentFingerprint> sourceFingerprint =
+        rebuiltFingerprint
+            .or(() -> findSourcePath(path).map(sourceFiles::fingerprint))
+            .or(() -> findShadowedModule(path).map(expected::fingerprint));
+    return FindingCollector.attachFingerprint(finding, publishedArchive, path, sourceFingerprint);
   }
 
   /// Returns the path of the project module that the file at `path` would shadow on import, as
@@ -311,17 +317,21 @@ public final class PublishedAndExpectedFileTrees {
     return published.readBytes(path).filter(predicate).isPresent();
   }
 
+  /// Like [#publishedContentMatches], but decodes each byte as one character.
+  boolean publishedTextMatches(String path, Predicate<String> predicate) {
+    return published
+        .readBytes(path)
+        .map(FileContentClassifier::decodeLatin1)
+        .filter(predicate)
+        .isPresent();
+  }
+
   /// Applies `predicate` to a file's published content and expected content, in that order. Returns
   /// false if either file is missing or too large to read.
   boolean testPublishedAndExpected(String path, BiPredicate<byte[], byte[]> predicate) {
-    return expected.hasFile(path)
-        && publishedContentMatches(
-            path,
-            publishedContent ->
-                expected
-                    .readBytes(path)
-                    .filter(expectedContent -> predicate.test(publishedContent, expectedContent))
-                    .isPresent());
+    byte[] content = expected.hasFile(path) ? published.readBytes(path).orElse(null) : null;
+    return content != null
+        && expected.readBytes(path).filter(other -> predicate.test(content, other)).isPresent();
   }
 
   /// Returns the other published or expected files that have the same Python module name as `path`,
@@ -373,17 +383,12 @@ public final class PublishedAndExpectedFileTrees {
     if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {
       return finding;
     }
-    return sourcePathsByFileName
-        .get()
-        .getOrDefault(ArchiveMemberPaths.fileName(path), List.of())
-        .stream()
+    return findSourcesByName(ArchiveMemberPaths.fileName(path)).stream()
         .limit(MAX_SAME_NAME_CANDIDATES)
         .filter(sdistPath -> ("/" + sdistPath).endsWith("/" + path))
         .findFirst()
-        .map(sdistPath ->
-            finding.withMessageDetail(
-                new VerificationFindingDetail.RelatedFilePath(
-                    FindingCollector.sanitizeDetail(sdistPath))))
+        .map(FindingCollector::relatedFile)
+        .map(finding::withMessageDetail)
         .orElse(finding);
   }
 }

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.asaman.formats.archive.ArchiveMemberPaths;
@@ -14,6 +13,7 @@ import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the imports in a tree of Python files. To save time, tokenizes only the files that contain
 /// a given search term.
@@ -60,11 +60,10 @@ final class PythonImportScanner {
   }
 
   private boolean mayImport(String moduleName, Search search, Predicate<String> isIgnoredPath) {
-    return findImporters(search)
-        .map(importers ->
-            importers.hasImportOf(moduleName, isIgnoredPath)
-                || importers.hasImportOf(UNKNOWN_IMPORT, isIgnoredPath))
-        .orElse(true);
+    Importers importers = findImporters(search);
+    return importers == null
+        || importers.hasImportOf(moduleName, isIgnoredPath)
+        || importers.hasImportOf(UNKNOWN_IMPORT, isIgnoredPath);
   }
 
   /// Returns true if a file that is not a test may import the given test module.
@@ -101,22 +100,21 @@ final class PythonImportScanner {
   }
 
   private List<String> findImportsOfOtherFiles(String searchTerm, String path) {
-    return findImporters(new Search(searchTerm, /* skipsTests= */ false))
-        .map(importers ->
-            importers.byName().entrySet().stream()
-                .filter(entry -> !entry.getValue().equals(Set.of(path)))
-                .map(Map.Entry::getKey)
-                .toList())
-        .orElse(List.of(UNKNOWN_IMPORT));
+    Importers importers = findImporters(new Search(searchTerm, /* skipsTests= */ false));
+    return importers == null
+        ? List.of(UNKNOWN_IMPORT)
+        : importers.byName().entrySet().stream()
+            .filter(entry -> !entry.getValue().equals(Set.of(path)))
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
-  /// Finds the files whose imports contain the search term. To limit the running time, returns
-  /// empty for any new search after the first [#MAX_SEARCHES].
-  private Optional<Importers> findImporters(Search search) {
-    if (!importersBySearch.containsKey(search) && importersBySearch.size() >= MAX_SEARCHES) {
-      return Optional.empty();
-    }
-    return Optional.of(importersBySearch.computeIfAbsent(search, this::scanImports));
+  /// Finds the files whose imports contain the search term. To limit the running time, returns null
+  /// for any new search after the first [#MAX_SEARCHES].
+  private @Nullable Importers findImporters(Search search) {
+    return importersBySearch.size() < MAX_SEARCHES
+        ? importersBySearch.computeIfAbsent(search, this::scanImports)
+        : importersBySearch.get(search);
   }
 
   private Importers scanImports(Search search) {

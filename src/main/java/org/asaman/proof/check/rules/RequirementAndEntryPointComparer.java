@@ -15,6 +15,7 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
@@ -44,6 +45,12 @@ public final class RequirementAndEntryPointComparer {
       List<String> unexpectedEntries, List<String> missingEntries, boolean mayBeDynamic) {
     boolean isEmpty() {
       return unexpectedEntries.isEmpty() && missingEntries.isEmpty();
+    }
+
+    Stream<String> entriesWithPrefix(String unexpectedPrefix, String missingPrefix) {
+      return Stream.concat(
+          unexpectedEntries.stream().map(unexpectedPrefix::concat),
+          missingEntries.stream().map(missingPrefix::concat));
     }
 
     CodedReason reason() {
@@ -86,14 +93,8 @@ public final class RequirementAndEntryPointComparer {
                         path.endsWith("/requires.txt")
                             || CoreMetadata.parse(bytes).interpretations().size() == 1))
         .filter(mismatch -> !mismatch.isEmpty())
-        .map(mismatch ->
-            Digest.ofUtf8(
-                    Stream.concat(
-                            mismatch.unexpectedEntries().stream().map("+"::concat),
-                            mismatch.missingEntries().stream().map("-"::concat))
-                        .sorted()
-                        .collect(Collectors.joining("\0")))
-                .hash());
+        .map(mismatch -> String.join("\0", mismatch.entriesWithPrefix("+", "-").sorted().toList()))
+        .map(entries -> Digest.ofUtf8(entries).hash());
   }
 
   private static DeclaredProjectMetadata resolveDeclaredMetadata(
@@ -173,27 +174,23 @@ public final class RequirementAndEntryPointComparer {
   private static MetadataMismatch compareWithDeclaredMetadata(
       PublishedAndExpectedFileTrees trees, CoreMetadata.Interpretation interpretation) {
     DeclaredProjectMetadata declaredMetadata = resolveDeclaredMetadata(trees);
+    List<DeclaredRequirement> requirements = parseRequirements(interpretation);
     MetadataMismatch mismatch =
-        compareRequirementLists(
-            trees, parseRequirements(interpretation), declaredMetadata.requirements());
+        compareRequirementLists(trees, requirements, declaredMetadata.requirements());
     if (trees.isSdist()) {
       return mismatch;
     }
     Set<String> usedExtras =
-        parseRequirements(interpretation).stream()
+        requirements.stream()
             .flatMap(DeclaredRequirement::findExtraNames)
             .collect(Collectors.toSet());
     // Report missing `Provides-Extra` fields, because pip ignores the requirements of an undeclared
     // extra.
+    TomlTableReader extras = trees.project().pyproject().tableAt("project.optional-dependencies");
     Stream<String> missingExtras =
         Stream.concat(
                 trees.eggInfoMetadata.get().pkgInfo().values("Provides-Extra").stream(),
-                trees
-                    .project()
-                    .pyproject()
-                    .tableAt("project.optional-dependencies")
-                    .keys()
-                    .stream())
+                extras.keys().stream())
             .map(ProjectName::normalize)
             .distinct()
             .filter(extra -> !interpretation.extras().contains(extra))
@@ -299,16 +296,16 @@ public final class RequirementAndEntryPointComparer {
             .collect(Collectors.toSet());
     return Optional.of(
         new MetadataMismatch(
-            publishedEntryPoints.get().stream()
-                .filter(
-                    line -> !allowedEntryPoints.contains(EntryPoints.maskPythonMinorVersion(line)))
-                .toList(),
-            declaredEntryPoints.certainItems().stream()
-                .filter(
-                    line -> !presentEntryPoints.contains(EntryPoints.maskPythonMinorVersion(line)))
+            findUnlisted(publishedEntryPoints.get(), allowedEntryPoints).toList(),
+            findUnlisted(declaredEntryPoints.certainItems(), presentEntryPoints)
                 .distinct()
                 .toList(),
             declaredEntryPoints.mayHaveUnknownItems()
                 && trees.project().files() instanceof CommitFileTree));
+  }
+
+  private static Stream<String> findUnlisted(List<String> entryPoints, Set<String> maskedLines) {
+    return entryPoints.stream()
+        .filter(line -> !maskedLines.contains(EntryPoints.maskPythonMinorVersion(line)));
   }
 }

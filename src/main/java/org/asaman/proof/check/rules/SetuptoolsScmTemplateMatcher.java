@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,7 +27,7 @@ final class SetuptoolsScmTemplateMatcher {
   /// Returns true if the published file at `path`, such as `_version.py`, equals the project's
   /// setuptools-scm template with the version filled in.
   static boolean matchesRenderedTemplate(PublishedAndExpectedFileTrees trees, String path) {
-    PredictedWheelContents predictedContents = trees.project().predictedContents();
+    PredictedWheelContents predictedContents = trees.prediction();
     Optional<String> template =
         (trees.isSdist()
                 ? Optional.of(path)
@@ -77,34 +78,19 @@ final class SetuptoolsScmTemplateMatcher {
   /// such as the Git commit.
   private static Optional<String> renderTemplate(
       String template, String version, List<String> versionTuple) {
-    Map<String, String> valuesByPlaceholder =
-        new HashMap<>(
-            Map.of(
-                "{{",
-                "{",
-                "}}",
-                "}",
-                "{version}",
-                version,
-                "{version!r}",
-                "'" + version + "'",
-                "{version_tuple}",
-                toPythonLiteral(versionTuple),
-                "{version_tuple!r}",
-                toPythonLiteral(versionTuple)));
+    Map<String, String> valuesByPlaceholder = new HashMap<>(Map.of("{{", "{", "}}", "}"));
+    valuesByPlaceholder.put("{version}", version);
+    valuesByPlaceholder.put("{version!r}", "'" + version + "'");
+    valuesByPlaceholder.put("{version_tuple}", toPythonLiteral(versionTuple));
+    valuesByPlaceholder.put("{version_tuple!r}", toPythonLiteral(versionTuple));
     for (int i = 0; i < versionTuple.size(); i++) {
       valuesByPlaceholder.put("{version_tuple[" + i + "]}", versionTuple.get(i));
       valuesByPlaceholder.put("{version_tuple[" + i + "]!r}", toPythonLiteral(versionTuple.get(i)));
     }
-    return FORMAT_FIELD_PATTERN
-            .matcher(template)
-            .results()
-            .map(MatchResult::group)
-            .allMatch(valuesByPlaceholder::containsKey)
+    Matcher fields = FORMAT_FIELD_PATTERN.matcher(template);
+    return fields.results().map(MatchResult::group).allMatch(valuesByPlaceholder::containsKey)
         ? Optional.of(
-            FORMAT_FIELD_PATTERN
-                .matcher(template)
-                .replaceAll(field -> valuesByPlaceholder.getOrDefault(field.group(), "")))
+            fields.replaceAll(field -> valuesByPlaceholder.getOrDefault(field.group(), "")))
         : Optional.empty();
   }
 

@@ -240,8 +240,8 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
       for (String path :
           hasFile(target) ? List.of(target) : List.copyOf(pathsUnder(target + "/"))) {
         if (++linkedFileCount > MAX_LINKED_FILES) {
-          throw createArchiveError(
-              link.getKey(), "links to more than " + MAX_LINKED_FILES + " files");
+          throw AsamanException.badArchive(
+              fileName, link.getKey(), "links to more than " + MAX_LINKED_FILES + " files");
         }
         String linkedPath = link.getKey() + path.substring(target.length());
         fingerprintsByPath.put(linkedPath, fingerprint(path));
@@ -250,10 +250,6 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
         }
       }
     }
-  }
-
-  private AsamanException createArchiveError(String path, String message) {
-    return AsamanException.badArchive(fileName, path, message);
   }
 
   /// A callback that receives the path and content of each regular file in an sdist.
@@ -289,11 +285,11 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
 
           @Override
           public void symlink(String path, String target) {
-            symbolicLinks.add(stripRootDirectory(path));
+            String link = stripRootDirectory(path);
+            symbolicLinks.add(link);
             targetsByLinkPath.put(
-                stripRootDirectory(path),
-                ArchiveMemberPaths.normalize(
-                    ArchiveMemberPaths.parentDirectory(stripRootDirectory(path)) + target));
+                link,
+                ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(link) + target));
           }
 
           @Override
@@ -306,7 +302,8 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
               rootDirectory = ArchiveMemberPaths.topLevelDirectory(path);
             }
             if (rootDirectory.isEmpty() || !path.startsWith(rootDirectory)) {
-              throw createArchiveError(path, "is outside the top folder of the source");
+              throw AsamanException.badArchive(
+                  fileName, path, "is outside the top folder of the source");
             }
             return path.substring(rootDirectory.length());
           }
