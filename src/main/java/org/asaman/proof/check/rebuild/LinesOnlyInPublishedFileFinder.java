@@ -47,26 +47,19 @@ record LinesOnlyInPublishedFileFinder(PublishedAndRebuiltWheels wheels, String p
   private static Optional<String> findAddedOrMovedLine(
       List<String> publishedLines, List<String> rebuiltLines) {
     Set<String> rebuiltLineSet = new HashSet<>(rebuiltLines);
-    Optional<String> addedLine =
-        publishedLines.stream()
-            .filter(line -> !line.isBlank() && !rebuiltLineSet.contains(line))
-            .findFirst();
-    return addedLine.isPresent() ? addedLine : findOutOfOrderLine(publishedLines, rebuiltLines);
-  }
-
-  private static Optional<String> findOutOfOrderLine(
-      List<String> publishedLines, List<String> rebuiltLines) {
-    int rebuiltIndex = 0;
-    for (String line : publishedLines) {
-      if (line.isBlank()) {
-        continue;
-      }
-      while (rebuiltIndex < rebuiltLines.size() && !rebuiltLines.get(rebuiltIndex).equals(line)) {
-        rebuiltIndex++;
-      }
-      if (rebuiltIndex++ == rebuiltLines.size()) {
+    List<String> lines = publishedLines.stream().filter(line -> !line.isBlank()).toList();
+    for (String line : lines) {
+      if (!rebuiltLineSet.contains(line)) {
         return Optional.of(line);
       }
+    }
+    int searchStart = 0;
+    for (String line : lines) {
+      int offset = rebuiltLines.subList(searchStart, rebuiltLines.size()).indexOf(line);
+      if (offset < 0) {
+        return Optional.of(line); // The line is out of order.
+      }
+      searchStart += offset + 1;
     }
     return Optional.empty();
   }

@@ -19,7 +19,6 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
@@ -52,8 +51,8 @@ record MachineCodeReproducer(
   ///   wheel
   CompilerAttempt search(RebuildRecipe initialRecipe, RebuildComparisonResult initialComparison)
       throws InterruptedException {
-    boolean hasElfBinaries = !compilerGuesser.get().binaries().isEmpty();
-    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || !hasElfBinaries) {
+    PublisherCompilerGuesser guesser = compilerGuesser.get();
+    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || guesser.binaries().isEmpty()) {
       return markUnproven(
           initialRecipe,
           initialComparison,
@@ -66,16 +65,14 @@ record MachineCodeReproducer(
         initialRecipe.root().isPresent() && initialRecipe.compilation().isEmpty();
 
     List<CompilerAttempt> attempts = new ArrayList<>();
-    Optional<Problem> failure = Optional.empty();
+    String failure = "unknown compiler: its machine code does not name GCC, Clang or rustc";
+    boolean isTransient = false;
     try {
       if (usesImageCompiler) {
-        tryCandidates(
-            compilerGuesser.get().guessSettingsForContainerImage(), initialRecipe, attempts);
+        tryCandidates(guesser.guessSettingsForContainerImage(), initialRecipe, attempts);
       } else {
         for (ToolchainSpec spec :
-            compilerGuesser
-                .get()
-                .guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
+            guesser.guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
           if (attempts.stream().noneMatch(MachineCodeReproducer::cannotBeImproved)) {
             tryCandidates(
                 prepareCandidateSettings(spec, initialRecipe, initialComparison),
@@ -85,19 +82,13 @@ record MachineCodeReproducer(
         }
       }
     } catch (AsamanException e) {
-      failure = Optional.of(e.problem());
+      failure =
+          "failed to rebuild with the publisher's compiler: "
+              + ProblemFormatter.oneLine(e.problem());
+      isTransient = e.problem().isTransient();
     }
-    boolean isTransient = failure.filter(Problem::isTransient).isPresent();
     if (attempts.isEmpty()) {
-      return markUnproven(
-          initialRecipe,
-          initialComparison,
-          failure
-              .map(problem ->
-                  "failed to rebuild with the publisher's compiler: "
-                      + ProblemFormatter.oneLine(problem))
-              .orElse("unknown compiler: its machine code does not name GCC, Clang or rustc"),
-          isTransient);
+      return markUnproven(initialRecipe, initialComparison, failure, isTransient);
     }
     CompilerAttempt closestAttempt =
         cannotBeImproved(attempts.getLast())
@@ -122,16 +113,14 @@ record MachineCodeReproducer(
     var _ = wheelRebuilder.toolchainProvider().install(toolchain);
     // A project that bundles a library needs this machine's copy of that library to compile.
     List<RebuildCompilerSettings> candidateSettings =
-        compilerGuesser
-            .get()
-            .guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion())
-            .stream()
-            .map(settings ->
-                mayBundleLibrary(baseline)
-                    ? settings.withAdjustment(
-                        RebuildCompilerSettings.CompilerAdjustment.SYSTEM_LIBRARIES)
-                    : settings)
-            .toList();
+        new ArrayList<>(
+            compilerGuesser
+                .get()
+                .guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion()));
+    if (mayBundleLibrary(baseline)) {
+      candidateSettings.replaceAll(settings ->
+          settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.SYSTEM_LIBRARIES));
+    }
     // Try an explicit Cargo target first only for maturin: its GitHub Action passes one, and
     // setuptools-rust does not.
     return recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"))
@@ -246,19 +235,17 @@ record MachineCodeReproducer(
     reportPhase("prove");
     RebuildComparisonResult comparison = comparer.compareIncludingMachineCode(rebuiltWheel);
     List<MachineCodeEquivalenceReport> reports = machineCodeReports(comparison).toList();
-    return new CompilerAttempt(
-        recipe,
-        comparison,
-        "with "
-            + recipe
-                .compilation()
-                .filter(settings -> settings.parseToolchain().isPresent())
-                .map(RebuildCompilerSettings::toolchain)
-                .orElse("the compiler of the image")
-            + ", "
-            + (reports.isEmpty()
-                ? "no functions were compared"
-                : MachineCodeEquivalenceReport.merge(reports).describe()));
+    String compiler =
+        recipe
+            .compilation()
+            .filter(settings -> settings.parseToolchain().isPresent())
+            .map(RebuildCompilerSettings::toolchain)
+            .orElse("the compiler of the image");
+    String outcome =
+        reports.isEmpty()
+            ? "no functions were compared"
+            : MachineCodeEquivalenceReport.merge(reports).describe();
+    return new CompilerAttempt(recipe, comparison, "with " + compiler + ", " + outcome);
   }
 
   private static CompilerAttempt selectFinalResult(
@@ -287,37 +274,30 @@ record MachineCodeReproducer(
         closestFindings.stream()
             .filter(finding -> finding.machineCodeReport().isPresent())
             .collect(Collectors.toMap(VerificationFinding::path, finding -> finding));
-    List<VerificationFinding> findings =
-        baseline.findings().stream()
-            .map(finding ->
-                Optional.ofNullable(codeFindingsByMember.get(finding.path()))
-                    .map(detailedFinding ->
-                        finding.withMachineCodeReport(
-                            detailedFinding.machineCodeReport().orElseThrow(),
-                            detailedFinding.disassemblyDiffs()))
-                    .orElse(finding))
-            .toList();
+    List<VerificationFinding> findings = new ArrayList<>(baseline.findings());
+    findings.replaceAll(finding -> {
+      VerificationFinding detailed = codeFindingsByMember.get(finding.path());
+      return detailed == null
+          ? finding
+          : finding.withMachineCodeReport(
+              detailed.machineCodeReport().orElseThrow(), detailed.disassemblyDiffs());
+    });
     String remarkSuffix =
         closestFindings.getFirst().machineCodeReport().isPresent()
             ? ""
             : "; " + VerificationMessageFormatter.describeWithPath(closestFindings.getFirst());
     return markUnproven(
         recipe,
-        baseline.withFindings(findings, List.of()),
+        baseline.withFindings(List.copyOf(findings), List.of()),
         closestAttempt.remark() + remarkSuffix,
         isTransient);
   }
 
   private static CompilerAttempt markUnproven(
       RebuildRecipe recipe, RebuildComparisonResult baseline, String reason, boolean isTransient) {
+    RebuildComparisonResult result = baseline.withCause(VerificationResultCause.NOT_PROVEN);
     return new CompilerAttempt(
-        recipe,
-        baseline.withFindings(
-            baseline.findings(),
-            isTransient
-                ? List.of(VerificationResultCause.NOT_PROVEN, VerificationResultCause.NO_ANSWER)
-                : List.of(VerificationResultCause.NOT_PROVEN)),
-        reason);
+        recipe, isTransient ? result.withCause(VerificationResultCause.NO_ANSWER) : result, reason);
   }
 
   private static boolean differsOnlyInData(CompilerAttempt attempt) {

@@ -143,14 +143,13 @@ final class PublishedAndRebuiltWheels {
         published.readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES).orElseThrow();
     byte[] rebuiltBytes =
         rebuilt.readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES).orElseThrow();
+    List<String> installedPaths =
+        published.paths().stream()
+            .map(member -> installPathsByMember.getOrDefault(member, member))
+            .toList();
     AuditwheelBundledLibraries bundle =
         path.equals(installPathsByMember.get(path))
-            ? AuditwheelBundledLibraries.of(
-                path,
-                bundledLibraries,
-                published.paths().stream()
-                    .map(member -> installPathsByMember.getOrDefault(member, member))
-                    .toList())
+            ? AuditwheelBundledLibraries.of(path, bundledLibraries, installedPaths)
             : AuditwheelBundledLibraries.NONE;
     ElfEquivalenceResult comparison =
         ElfEquivalenceProver.compare(publishedBytes, rebuiltBytes, bundle);

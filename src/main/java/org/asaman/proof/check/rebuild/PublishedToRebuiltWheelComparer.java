@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
@@ -50,24 +51,19 @@ record PublishedToRebuiltWheelComparer(
 
   private RebuildComparisonResult compare(
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, boolean checksMachineCode) {
-    Path tempDirectory = cache.createTempFolder("reproduce");
-    try {
+    ScratchFolder tempDirectory = cache.createScratchFolder("reproduce");
+    try (tempDirectory) {
       Path rebuiltFile = tempDirectory.resolve("made.whl");
       cache.materialize(rebuiltWheel.digest(), rebuiltFile);
-      try (WheelFileTree published =
-              new WheelFileTree(publishedWheel.name().fileName(), publishedWheel.file());
+      try (WheelFileTree published = publishedWheel.open();
           WheelFileTree rebuilt = new WheelFileTree(rebuiltWheel.fileName(), rebuiltFile)) {
-        return compare(
-            rebuiltWheel,
-            rebuiltFile,
-            new PublishedAndRebuiltWheels(publishedWheel.name(), published, rebuilt, sdist, source),
-            checksMachineCode);
+        PublishedAndRebuiltWheels wheels =
+            new PublishedAndRebuiltWheels(publishedWheel.name(), published, rebuilt, sdist, source);
+        return compare(rebuiltWheel, rebuiltFile, wheels, checksMachineCode);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
-          tempDirectory, "failed to write the wheels to compare", e, BuildHints.CHECK_CACHE);
-    } finally {
-      cache.deleteTempFolder(tempDirectory);
+          tempDirectory.path(), "failed to write the wheels to compare", e, BuildHints.CHECK_CACHE);
     }
   }
 
@@ -77,17 +73,16 @@ record PublishedToRebuiltWheelComparer(
       PublishedAndRebuiltWheels wheels,
       boolean checksMachineCode)
       throws IOException {
+    String publishedName = publishedWheel.name().fileName();
+    boolean isIdentical = buildOutput.digest().equals(publishedWheel.digest());
     // Hermetic releases are published under the normalized file name, which may differ from the
     // name that the backend chose.
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
         WheelName.tryParse(buildOutput.fileName())
             .map(name -> name.normalized().fileName())
-            .filter(name ->
-                name.equals(publishedWheel.name().fileName())
-                    && buildOutput.digest().equals(publishedWheel.digest()))
+            .filter(name -> isIdentical && name.equals(publishedName))
             .map(buildOutput::withFileName)
             .orElse(buildOutput);
-    boolean isIdentical = rebuiltWheel.digest().equals(publishedWheel.digest());
     boolean isSameExceptTimestamps =
         isIdentical
             || WheelEquivalenceCheck.isIdenticalExceptForTimestamps(
@@ -118,7 +113,6 @@ record PublishedToRebuiltWheelComparer(
               .sorted(VerificationFinding.WORST_FIRST)
               .toList();
     }
-    String publishedName = publishedWheel.name().fileName();
     boolean hasSameName = rebuiltWheel.fileName().equals(publishedName);
     List<VerificationFinding> rankingFindings =
         RebuildComparisonResult.selectFindingsForRanking(findings);

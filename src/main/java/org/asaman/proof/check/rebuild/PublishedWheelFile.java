@@ -12,6 +12,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// A published wheel on disk, ready to be compared with rebuilt wheels.
 ///
@@ -39,6 +40,10 @@ record PublishedWheelFile(
     } catch (AsamanException e) {
       throw new AsamanException(withWheelName(e.problem(), name), e);
     }
+  }
+
+  WheelFileTree open() {
+    return new WheelFileTree(name.fileName(), file);
   }
 
   private static Optional<Problem> findValidationProblem(Path file, WheelName name) {

@@ -23,6 +23,7 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.recipe.GccOptionAllowlist;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings.CompilerAdjustment;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Guesses the compilers and options that a wheel's publisher used, from the traces left in the
@@ -46,13 +47,15 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
               .filter(path ->
                   (MachineCode.hasLibraryName(path) || WheelPath.mayBeScript(path))
                       && !path.contains(".libs/"))
-              .flatMap(path ->
-                  files
-                      .readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES)
-                      .flatMap(ElfCompilerInfo::of)
-                      .stream())
+              .flatMap(path -> readCompilerInfo(files, path).stream())
               .toList());
     }
+  }
+
+  static Optional<ElfCompilerInfo> readCompilerInfo(WheelFileTree files, String path) {
+    return files
+        .readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES)
+        .flatMap(ElfCompilerInfo::of);
   }
 
   /// Returns the installable compiler toolchains that are most like the one that built the wheel,
@@ -132,11 +135,18 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
   /// Returns the compiler settings to try with `toolchain`, most likely first.
   List<RebuildCompilerSettings> guessSettingsForToolchain(
       PinnedToolchain toolchain, String pythonVersion) {
-    // Try Rust with and without Cargo's `--target`, because a binary does not reveal which was
-    // used.
-    return Stream.of(toolchain.spec().hasRust(), false)
-        .distinct()
-        .map(hasCargoTarget ->
+    List<CompilerAdjustment> commonAdjustments = new ArrayList<>();
+    if (anyBinaryHas(ElfCompilerInfo.BuildMarker.ALIGNED_START_UP)) {
+      commonAdjustments.add(CompilerAdjustment.PADDED_START_UP);
+    }
+    if (anyBinaryHas(ElfCompilerInfo.BuildMarker.LONG_START_UP)) {
+      commonAdjustments.add(CompilerAdjustment.LONG_START_UP);
+    }
+    if (anyBinaryHas(ElfCompilerInfo.BuildMarker.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()) {
+      commonAdjustments.add(CompilerAdjustment.PLAIN_HELPERS);
+    }
+    return listCargoTargetChoices(toolchain.spec().hasRust())
+        .map(choice ->
             new RebuildCompilerSettings(
                 toolchain.spec().toString(),
                 toolchain.packageLines(),
@@ -148,39 +158,29 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
                 List.of(),
                 findFirstValue(ElfCompilerInfo::pythonVersion),
                 List.of(),
-                hasCargoTarget
-                    ? List.of(RebuildCompilerSettings.CompilerAdjustment.CARGO_TARGET)
-                    : List.of()))
-        .map(settings ->
-            anyBinaryHas(ElfCompilerInfo.BuildMarker.ALIGNED_START_UP)
-                ? settings.withAdjustment(
-                    RebuildCompilerSettings.CompilerAdjustment.PADDED_START_UP)
-                : settings)
-        .map(settings ->
-            anyBinaryHas(ElfCompilerInfo.BuildMarker.LONG_START_UP)
-                ? settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.LONG_START_UP)
-                : settings)
-        .map(settings ->
-            anyBinaryHas(ElfCompilerInfo.BuildMarker.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()
-                ? settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.PLAIN_HELPERS)
-                : settings)
+                Stream.concat(choice.stream(), commonAdjustments.stream()).toList()))
         .toList();
+  }
+
+  private static Stream<List<CompilerAdjustment>> listCargoTargetChoices(boolean usesRust) {
+    // Try Rust with and without Cargo's `--target`, because a binary does not reveal which was
+    // used.
+    return usesRust
+        ? Stream.of(List.of(CompilerAdjustment.CARGO_TARGET), List.of())
+        : Stream.of(List.of());
   }
 
   /// Returns the compiler settings to try when rebuilding inside a container image, such as
   /// manylinux, that has its own compilers.
   List<RebuildCompilerSettings> guessSettingsForContainerImage() {
-    List<List<RebuildCompilerSettings.CompilerAdjustment>> adjustmentChoices =
-        findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
-            ? List.of(List.of(RebuildCompilerSettings.CompilerAdjustment.CARGO_TARGET), List.of())
-            : List.of(List.of());
+    boolean usesRust = findFirstValue(ElfCompilerInfo::rustVersion).isPresent();
     // Only debug information contains the source directory. Without it, try the common ones.
     return findBuildDirectory(ElfCompilerInfo::compilationDirectory)
         .map(List::of)
         .orElse(PublisherBuildSettings.COMMON_SOURCE_DIRECTORIES)
         .stream()
         .flatMap(sourceDirectory ->
-            adjustmentChoices.stream()
+            listCargoTargetChoices(usesRust)
                 .map(adjustments ->
                     new RebuildCompilerSettings(
                         RebuildCompilerSettings.IMAGE_TOOLCHAIN,
@@ -316,22 +316,15 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
   /// version that built the published wheel. Returns empty if there is nothing to change.
   Optional<List<String>> pinPublisherCython(
       List<RebuildRecipe.BuildDependencyWheel> buildDependencies) {
-    return findFirstValue(ElfCompilerInfo::cythonVersion)
-        .filter(cythonVersion ->
-            buildDependencies.stream()
-                .anyMatch(dependency ->
-                    isCython(dependency) && !dependency.version().equals(cythonVersion)))
-        .map(cythonVersion ->
-            buildDependencies.stream()
-                .map(dependency ->
-                    dependency.name()
-                        + "=="
-                        + (isCython(dependency) ? cythonVersion : dependency.version()))
-                .toList());
-  }
-
-  private static boolean isCython(RebuildRecipe.BuildDependencyWheel dependency) {
-    return dependency.name().equals("cython");
+    String cythonVersion = findFirstValue(ElfCompilerInfo::cythonVersion).orElse(null);
+    List<String> requirements = new ArrayList<>();
+    boolean isChanged = false;
+    for (RebuildRecipe.BuildDependencyWheel dependency : buildDependencies) {
+      boolean isCython = cythonVersion != null && dependency.name().equals("cython");
+      isChanged |= isCython && !dependency.version().equals(cythonVersion);
+      requirements.add(isCython ? "cython==" + cythonVersion : dependency.toRequirementString());
+    }
+    return isChanged ? Optional.of(List.copyOf(requirements)) : Optional.empty();
   }
 
   private boolean anyBinaryHas(ElfCompilerInfo.BuildMarker marker) {

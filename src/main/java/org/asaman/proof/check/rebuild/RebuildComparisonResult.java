@@ -140,6 +140,10 @@ record RebuildComparisonResult(
                     : finding));
   }
 
+  RebuildComparisonResult withCause(VerificationResultCause cause) {
+    return withFindings(findings, List.of(cause));
+  }
+
   RebuildComparisonResult withSortedFindings(Stream<VerificationFinding> newFindings) {
     return withFindings(newFindings.sorted(VerificationFinding.WORST_FIRST).toList(), List.of());
   }

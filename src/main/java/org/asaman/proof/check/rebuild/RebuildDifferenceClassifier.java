@@ -2,6 +2,7 @@ package org.asaman.proof.check.rebuild;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelMember;
-import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
@@ -65,15 +65,10 @@ record RebuildDifferenceClassifier(
               reportedName, pathsByEscapedName.getOrDefault(outerMember, outerMember));
       differencesByMember.computeIfAbsent(path, _ -> new ArrayList<>()).add(difference);
     }
-    Set<String> sourceRoots =
-        rebuiltProperties.files().values().stream()
-            .flatMap(file ->
-                wheels
-                    .sdist
-                    .findSourceRoots(
-                        file.digest().hash(), WheelPath.of(file.path()).installedPath())
-                    .stream())
-            .collect(Collectors.toSet());
+    Set<String> sourceRoots = new HashSet<>();
+    for (WheelMember file : rebuiltProperties.files().values()) {
+      sourceRoots.addAll(wheels.sdist.findSourceRoots(file.digest().hash(), file.path()));
+    }
     RebuildDifferenceClassifier classifier =
         new RebuildDifferenceClassifier(wheels, publishedProperties, sourceRoots, mismatches);
     List<VerificationFinding> findings = new ArrayList<>();
@@ -201,9 +196,8 @@ record RebuildDifferenceClassifier(
           ? FindingType.BUNDLED_LIBRARY
           : FindingType.ADDED_FILE;
     }
-    if (Optional.ofNullable(publishedProperties.files().get(path))
-            .filter(WheelMember::isElfOrLibrary)
-            .isPresent()
+    WheelMember member = publishedProperties.files().get(path);
+    if ((member != null && member.isElfOrLibrary())
         || differences.stream()
             .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.ELF)) {
       return FindingType.MACHINE_CODE;
@@ -220,10 +214,7 @@ record RebuildDifferenceClassifier(
   private boolean isInSdist(String path) {
     // The same content at another path does not count, because it could be test data that was never
     // meant to be installed.
-    return wheels
-        .sdist
-        .findSourceRoots(publishedProperties.sha256(path), WheelPath.of(path).installedPath())
-        .stream()
+    return wheels.sdist.findSourceRoots(publishedProperties.sha256(path), path).stream()
         .anyMatch(sourceRoots::contains);
   }
 }

@@ -109,16 +109,13 @@ public final class RebuildInterpreterSelector {
     for (PublishedWheelRebuilder rebuilder : rebuildersByVersion.values()) {
       String minorVersion = rebuilder.interpreter().minorVersion();
       Version version = Version.parse(rebuilder.interpreter().version());
-      if (requiresPython
-          .map(specifiers -> SdistFinder.allowsPython(specifiers, version))
-          .orElse(true)) {
-        if (PythonReleaseDates.releaseDate(minorVersion)
-            .filter(releaseDate -> releaseDate.isAfter(buildTime))
-            .isEmpty()) {
-          candidates.addFirst(minorVersion);
-        } else {
-          newerVersions.add(minorVersion);
-        }
+      if (requiresPython.isPresent() && !SdistFinder.allowsPython(requiresPython.get(), version)) {
+        continue;
+      }
+      if (PythonReleaseDates.releaseDate(minorVersion).filter(buildTime::isBefore).isEmpty()) {
+        candidates.addFirst(minorVersion);
+      } else {
+        newerVersions.add(minorVersion);
       }
     }
     if (candidates.remove(preferredVersion)) {

@@ -1,11 +1,11 @@
 package org.asaman.proof.check.rebuild;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
@@ -37,31 +37,28 @@ final class RebuildMatchesDefaultPipBuildCheck {
     // These settings were inferred from the published wheel, so an attacker who uploads the wheel
     // can choose them.
     PublisherBuildSettings publisherSettings = recipe.imitation();
-    if (publisherSettings.equals(publisherSettings.withInstallerDefaults())) {
+    PublisherBuildSettings defaults = publisherSettings.withInstallerDefaults();
+    if (publisherSettings.equals(defaults)) {
       return List.of();
     }
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel = rebuild.comparison().rebuiltWheel();
     DiskCacheStore cache = rebuilder.store();
     try {
 
+      boolean keepsRepair =
+          publisherSettings.switches().isEmpty() && publisherSettings.mypyc().isEmpty();
       PublishedWheelRebuilder.RebuiltWheel defaultWheel =
-          (publisherSettings.switches().isEmpty() && publisherSettings.mypyc().isEmpty()
-                  ? publisherSettings.withInstallerDefaults()
-                  : publisherSettings.withInstallerDefaults().withoutRepair())
-              .build(
-                  rebuilder,
-                  context.source(),
-                  context.sdistListing(),
-                  recipe.pinBuildDependenciesByVersion(Instant.now()),
-                  context.crateVersionLimiter().uploadTime(),
-                  recipe.compilation());
+          context.build(
+              rebuilder,
+              keepsRepair ? defaults : defaults.withoutRepair(),
+              recipe.pinBuildDependenciesByVersion(Instant.now()),
+              recipe.compilation());
       Set<String> optionalExtensions = new HashSet<>();
       if (publisherSettings.customizesExtensionModules()) {
-        Stream.of(rebuiltWheel, defaultWheel)
-            .forEach(wheel ->
-                optionalExtensions.addAll(
-                    WheelArchiveProperties.read(cache.verifiedPath(wheel.digest()))
-                        .machineCodePaths()));
+        for (PublishedWheelRebuilder.RebuiltWheel wheel : List.of(rebuiltWheel, defaultWheel)) {
+          Path file = cache.verifiedPath(wheel.digest());
+          optionalExtensions.addAll(WheelArchiveProperties.read(file).machineCodePaths());
+        }
       }
       return CachedWheelComparer.compare(
               WheelName.parse(rebuiltWheel.fileName()),
@@ -94,11 +91,9 @@ final class RebuildMatchesDefaultPipBuildCheck {
           .toList();
     } catch (AsamanException e) {
       e.rethrowIfTransient();
+      String error = ProblemFormatter.oneLine(e.problem());
       return List.of(
-          FindingCollector.createRemark(
-                  FindingType.OTHER_RECIPE,
-                  rebuiltWheel.fileName(),
-                  ProblemFormatter.oneLine(e.problem()))
+          FindingCollector.createRemark(FindingType.OTHER_RECIPE, rebuiltWheel.fileName(), error)
               .asMinor());
     }
   }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.FindingCollector;
@@ -72,18 +72,14 @@ record RebuildVerificationResultFactory(
       remarks.addFirst(
           resultCollector.unstableRustRemark.map(reason -> reason + "; ").orElse("")
               + compilerAttempt.remark());
-      recipe
-          .compilation()
-          .map(RebuildCompilerSettings::crateVersions)
-          .filter(crates -> !crates.isEmpty())
-          .ifPresent(crates ->
-              remarks.add(
-                  "the source has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
+      List<String> crates =
+          recipe.compilation().map(RebuildCompilerSettings::crateVersions).orElse(List.of());
+      if (!crates.isEmpty()) {
+        remarks.add("the source has no Cargo.lock, so Cargo chose " + String.join(", ", crates));
+      }
     }
     if (context.source().kind() == SourcePackage.Kind.COMMIT) {
-      comparison =
-          comparison.withFindings(
-              comparison.findings(), List.of(VerificationResultCause.FROM_COMMIT));
+      comparison = comparison.withCause(VerificationResultCause.FROM_COMMIT);
     }
     recipe.hermetic().map(HermeticRebuildSettings::describeToolchain).ifPresent(remarks::add);
     if (!recipe.imitation().mypyc().isEmpty() || recipe.hermetic().isPresent()) {
@@ -157,9 +153,7 @@ record RebuildVerificationResultFactory(
             .findFirst();
     Optional<MultiTargetBuildLock> lock =
         machineCodeFinding
-            .flatMap(_ ->
-                new NativeDependencyScanner(context.source(), context.comparer().cache())
-                    .readProjectLock())
+            .flatMap(_ -> context.scanSource().readProjectLock())
             .filter(projectLock -> projectLock.first().hermeticToolchain().isPresent());
     if (lock.isEmpty()) {
       return comparison;
@@ -171,19 +165,17 @@ record RebuildVerificationResultFactory(
     // Use the rebuilt wheel's tags, because an uploader could retag the published wheel to evade
     // this check.
     WheelName rebuiltName = WheelName.parse(comparison.rebuiltWheel().fileName());
-    return lock.get().locks().stream()
-            .allMatch(targetLock ->
-                HermeticBuildDetector.findCandidateSettings(
-                        targetLock, rebuiltName, true, Optional.empty())
-                    .isEmpty())
-        ? comparison.withMinorFindings(
-            List.of(
-                FindingCollector.createRemark(
-                        FindingType.NOT_CHECKED,
-                        machineCodeFinding.orElseThrow().path(),
-                        "this hermetic release has no pins for its Python")
-                    .asMinor()))
-        : comparison.withStrictMachineCodeCheck();
+    for (BuildLock targetLock : lock.get().locks()) {
+      if (!HermeticBuildDetector.findCandidateSettings(
+              targetLock, rebuiltName, true, Optional.empty())
+          .isEmpty()) {
+        return comparison.withStrictMachineCodeCheck();
+      }
+    }
+    String path = machineCodeFinding.orElseThrow().path();
+    String reason = "this hermetic release has no pins for its Python";
+    return comparison.withMinorFindings(
+        List.of(FindingCollector.createRemark(FindingType.NOT_CHECKED, path, reason).asMinor()));
   }
 
   private MachineCodeReproducer.CompilerAttempt verifyMachineCode(

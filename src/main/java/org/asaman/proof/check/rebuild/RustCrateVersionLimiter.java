@@ -8,9 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.sdist.CargoFilePaths;
-import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.check.rules.FindingCollector;
-import org.asaman.proof.compare.diff.ElfCompilerInfo;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -68,7 +66,7 @@ record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uplo
     if (mismatchedCrates.isEmpty()) {
       return comparison;
     }
-    try (WheelFileTree files = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
+    try (WheelFileTree files = wheel.open()) {
       return comparison.withSortedFindings(
           comparison.findings().stream()
               .map(finding ->
@@ -81,10 +79,7 @@ record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uplo
   private static VerificationFinding reportMismatchedCrates(
       VerificationFinding finding, List<String> mismatchedCrates, WheelFileTree files) {
     String crateList =
-        files
-            .readBytes(finding.path(), AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES)
-            .flatMap(ElfCompilerInfo::of)
-            .stream()
+        PublisherCompilerGuesser.readCompilerInfo(files, finding.path()).stream()
             .flatMap(compilerInfo -> compilerInfo.crateVersions().stream())
             .filter(mismatchedCrates::contains)
             .limit(MAX_REPORTED_CRATES)

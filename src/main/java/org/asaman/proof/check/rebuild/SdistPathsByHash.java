@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.wheel.WheelPath;
 
 /// The paths of an sdist's files, indexed by the SHA-256 of their content.
 record SdistPathsByHash(Map<String, Set<String>> pathsBySha256) {
@@ -23,9 +24,10 @@ record SdistPathsByHash(Map<String, Set<String>> pathsBySha256) {
     return pathsBySha256.containsKey(sha256);
   }
 
-  /// Returns the sdist directories under which `path` exists with the given hash. For example,
-  /// returns `src/` for `tool/core.py` if `src/tool/core.py` matches.
-  Set<String> findSourceRoots(String sha256, String path) {
+  /// Returns the sdist directories under which a wheel's `member` exists with the given hash. For
+  /// example, returns `src/` for `tool/core.py` if `src/tool/core.py` matches.
+  Set<String> findSourceRoots(String sha256, String member) {
+    String path = WheelPath.of(member).installedPath();
     return pathsBySha256.getOrDefault(sha256, Set.of()).stream()
         .filter(file -> ("/" + file).endsWith("/" + path))
         .map(file -> file.substring(0, file.length() - path.length()))

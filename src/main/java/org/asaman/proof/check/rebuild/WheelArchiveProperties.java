@@ -63,10 +63,6 @@ record WheelArchiveProperties(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  Optional<Long> latestTimestamp() {
-    return timestamps().stream().max(Long::compare);
-  }
-
   /// Returns the operating system stored in the ZIP headers: 3 for Unix, 0 for DOS or Windows.
   int zipSystem() {
     return files.values().stream().allMatch(file -> file.entry().createSystem() == 0) ? 0 : 3;

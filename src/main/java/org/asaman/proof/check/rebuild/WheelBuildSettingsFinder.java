@@ -61,12 +61,22 @@ record WheelBuildSettingsFinder(
     RebuildRecipe recipe = request.recipe();
     resultBuilder.attemptCount = 1;
     listener.onEvent(new ProgressEvent.Phase(request.release().displayName(), "recipe"));
-    if (recipe.hermetic().isPresent()) {
-      return new WheelRebuildAttempt(
-          recipe,
-          context.comparer().compare(context.build(interpreters.preferredRebuilder(), request)),
-          List.of());
-    }
+    PublishedWheelRebuilder rebuilder =
+        recipe.hermetic().isPresent()
+            ? interpreters.preferredRebuilder()
+            : requireRebuilder(request);
+    new RebuildSettingsFileValidator(
+            context.source(), context.sdistListing(), publishedWheel(), request)
+        .validate(rebuilder);
+    ToolSelection tools = recipe.pinBuildDependenciesByHash(request.file());
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+        recipe.build(rebuilder, context.source(), context.sdistListing(), tools);
+    return new WheelRebuildAttempt(recipe, context.comparer().compare(rebuiltWheel), List.of());
+  }
+
+  /// Returns the rebuilder that has the Python and the root file system of the recipe.
+  private PublishedWheelRebuilder requireRebuilder(WheelToVerify.ByRecipe request) {
+    RebuildRecipe recipe = request.recipe();
     PublishedWheelRebuilder rebuilder =
         interpreters
             .findRebuilder(recipe.pythonMinorVersion())
@@ -79,19 +89,14 @@ record WheelBuildSettingsFinder(
     if (!recipe.root().equals(rootfsDigest)) {
       throw AsamanException.badFile(
           request.file(),
-          recipe
-              .root()
-              .map(digest ->
-                  Message.of("this rebuild requires a specific root file system")
-                      .withDetail("expected: " + digest)
-                      .withHints(Hint.of("pass the image of the recorded build with `--root`")))
-              .orElse(
-                  Message.of(
-                      "the recorded build used no root file system image",
-                      Hint.of("remove `--root`"))));
+          recipe.root().isPresent()
+              ? Message.of("this rebuild requires a specific root file system")
+                  .withDetail("expected: " + recipe.root().get())
+                  .withHints(Hint.of("pass the image of the recorded build with `--root`"))
+              : Message.of(
+                  "the recorded build used no root file system image", Hint.of("remove `--root`")));
     }
-    return new WheelRebuildAttempt(
-        recipe, context.comparer().compare(context.build(rebuilder, request)), List.of());
+    return rebuilder;
   }
 
   WheelRebuildAttempt findClosestRebuild() throws InterruptedException {
@@ -100,8 +105,7 @@ record WheelBuildSettingsFinder(
     Optional<Long> canonicalTime =
         CanonicalWheel.findCanonicalTimestamp(
             wheel.file(), wheel.file().resolveSibling("canonical"));
-    NativeDependencyScanner sourceScanner =
-        new NativeDependencyScanner(context.source(), context.comparer().cache());
+    NativeDependencyScanner sourceScanner = context.scanSource();
     // Use only the lock's cutoff date and version constraints for Python packages, so that a lock
     // inside the sdist cannot add a build dependency.
     Optional<BuildLock> lock =
@@ -223,13 +227,10 @@ record WheelBuildSettingsFinder(
               .findFirst()
               .orElseThrow(() -> e);
       resultBuilder.attemptCount = 0;
-      return searchGuesses(
-          guesser,
-          Optional.of(
-              compilerGuesser
-                  .guessSettingsForToolchain(
-                      toolchainProvider.resolve(spec), guesser.pythonVersions().getFirst())
-                  .getFirst()));
+      List<RebuildCompilerSettings> settings =
+          compilerGuesser.guessSettingsForToolchain(
+              toolchainProvider.resolve(spec), guesser.pythonVersions().getFirst());
+      return searchGuesses(guesser, Optional.of(settings.getFirst()));
     }
   }
 
@@ -242,9 +243,7 @@ record WheelBuildSettingsFinder(
       throws InterruptedException {
     List<WheelRebuildAttempt> attempts = new ArrayList<>();
     for (HermeticRebuildSettings settings : settingsToTry) {
-      listener.onEvent(
-          new ProgressEvent.Phase(
-              context.source().subject(), "recipe " + ++resultBuilder.attemptCount));
+      startAttempt();
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel;
       try {
         rebuiltWheel =
@@ -296,8 +295,7 @@ record WheelBuildSettingsFinder(
             recipe.imitation());
     try {
       resultBuilder.attemptCount++;
-      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-          context.build(interpreters.rebuilder(guess.pythonVersion()), guess, recipe.compilation());
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel = build(guess, recipe.compilation());
       return new WheelRebuildAttempt(
           createRecipe(guess, rebuiltWheel, recipe.compilation()),
           context.comparer().compare(rebuiltWheel),
@@ -329,6 +327,18 @@ record WheelBuildSettingsFinder(
         .findFirst();
   }
 
+  private PublishedWheelRebuilder.RebuiltWheel build(
+      BuildSettingsGuess guess, Optional<RebuildCompilerSettings> compiler)
+      throws InterruptedException {
+    PublishedWheelRebuilder rebuilder = interpreters.rebuilder(guess.pythonVersion());
+    return context.build(rebuilder, guess.publisherSettings(), guess.buildDependencies(), compiler);
+  }
+
+  private void startAttempt() {
+    String phase = "recipe " + ++resultBuilder.attemptCount;
+    listener.onEvent(new ProgressEvent.Phase(context.source().subject(), phase));
+  }
+
   private PublishedWheelFile publishedWheel() {
     return context.comparer().publishedWheel();
   }
@@ -349,8 +359,7 @@ record WheelBuildSettingsFinder(
   private WheelRebuildAttempt searchGuesses(
       WheelBuildSettingsGuesser guesser, Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
-    SourcePackage source = context.source();
-    Optional<WheelRebuildAttempt> bestRebuild = Optional.empty();
+    WheelRebuildAttempt bestRebuild = null;
     int bestAttemptNumber = 0;
     Optional<AsamanException> failure = Optional.empty();
     Deque<BuildSettingsGuess> pendingGuesses =
@@ -366,25 +375,19 @@ record WheelBuildSettingsFinder(
       if (!triedGuesses.add(guess)) {
         continue;
       }
-      resultBuilder.attemptCount++;
+      startAttempt();
       boolean isMetadataStyleGuess = metadataStyleGuess.equals(Optional.of(guess));
-      listener.onEvent(
-          new ProgressEvent.Phase(source.subject(), "recipe " + resultBuilder.attemptCount));
-      PublishedWheelRebuilder rebuilder = interpreters.rebuilder(guess.pythonVersion());
       try {
         RebuildComparisonResult comparison =
-            context.comparer().compare(context.build(rebuilder, guess, compilerSettings));
-        if (bestRebuild.isEmpty()
-            || RebuildComparisonResult.CLOSEST_FIRST.compare(
-                    comparison, bestRebuild.get().comparison())
+            context.comparer().compare(build(guess, compilerSettings));
+        if (bestRebuild == null
+            || RebuildComparisonResult.CLOSEST_FIRST.compare(comparison, bestRebuild.comparison())
                 < 0) {
           // This rebuild is the closest so far, so derive new guesses from its remaining
           // differences.
           RebuildRecipe recipe = createRecipe(guess, comparison.rebuiltWheel(), compilerSettings);
           bestRebuild =
-              Optional.of(
-                  new WheelRebuildAttempt(
-                      recipe, comparison, guesser.findOmittedRequirements(guess)));
+              new WheelRebuildAttempt(recipe, comparison, guesser.findOmittedRequirements(guess));
           bestAttemptNumber = resultBuilder.attemptCount;
           pendingGuesses.clear();
           if (!comparison.isRetryPointless(pathsNotFromSdist)) {
@@ -396,7 +399,7 @@ record WheelBuildSettingsFinder(
         }
       } catch (AsamanException e) {
         e.rethrowIfTransient(); // A transient error must not rule out a guess that may be correct.
-        if (bestRebuild.isEmpty() && failure.isEmpty() && !isMetadataStyleGuess) {
+        if (bestRebuild == null && failure.isEmpty() && !isMetadataStyleGuess) {
           failure = Optional.of(e);
           resultBuilder.suggestedOlderPython =
               interpreters
@@ -406,7 +409,7 @@ record WheelBuildSettingsFinder(
         }
       }
     }
-    return bestRebuild.orElseThrow(failure::get);
+    return Optional.ofNullable(bestRebuild).orElseThrow(failure::get);
   }
 
   private RebuildRecipe createRecipe(

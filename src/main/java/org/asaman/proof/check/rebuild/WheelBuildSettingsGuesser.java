@@ -104,8 +104,8 @@ record WheelBuildSettingsGuesser(
                     options.contains(PublisherBuildSettings.STABLE_ABI_OPTION)
                         && source.cargo().isEmpty())
                 .orElse(List.of()),
-            wheel
-                .latestTimestamp()
+            wheel.timestamps().stream()
+                .findFirst()
                 .filter(time ->
                     wheel.timestamps().size() == 1 && !BACKEND_DEFAULT_TIMESTAMPS.contains(time))
                 // ZIP rounds timestamps down to even seconds, so restore asaman's default
@@ -187,13 +187,11 @@ record WheelBuildSettingsGuesser(
       nextGuesses.add(guess.withSettings(guess.publisherSettings().withoutRepair()));
     }
     // Build dependencies released before this Python version may not run on it, so try newer ones.
-    PythonReleaseDates.releaseDate(guess.pythonVersion())
-        .filter(guess.buildDependencies().cutoff()::isBefore)
-        .map(guess::withDependencyCutoff)
-        .ifPresent(newerDependenciesGuess -> {
-          nextGuesses.add(newerDependenciesGuess);
-          nextGuesses.add(newerDependenciesGuess.withBuildRequirements(List.of()));
-        });
+    Optional<Instant> pythonDate = PythonReleaseDates.releaseDate(guess.pythonVersion());
+    if (pythonDate.isPresent() && guess.buildDependencies().cutoff().isBefore(pythonDate.get())) {
+      nextGuesses.add(guess.withDependencyCutoff(pythonDate.get()));
+      nextGuesses.add(nextGuesses.getLast().withBuildRequirements(List.of()));
+    }
     if (problem instanceof Problem.UnresolvedBuildRequirements) {
 
       nextGuesses.add(guess.withDependencyCutoff(buildDate.instant().plus(Duration.ofDays(30))));
@@ -248,19 +246,17 @@ record WheelBuildSettingsGuesser(
   List<BuildSettingsGuess> guessAfterComparison(
       BuildSettingsGuess guess, RebuildComparisonResult comparison) {
     List<BuildSettingsGuess> nextGuesses = new ArrayList<>();
-    if (comparison.differsOnlyInMachineCode() && guess.publisherSettings().platform().isPresent()) {
+    PublisherBuildSettings publisherSettings = guess.publisherSettings();
+    if (comparison.differsOnlyInMachineCode() && publisherSettings.platform().isPresent()) {
       PublisherBuildSettings.COMMON_SOURCE_DIRECTORIES.stream()
           .skip(1)
-          .forEach(buildDirectory ->
-              nextGuesses.add(
-                  guess.withSettings(
-                      guess.publisherSettings().withSourceDirectory(buildDirectory))));
+          .map(publisherSettings::withSourceDirectory)
+          .forEach(settings -> nextGuesses.add(guess.withSettings(settings)));
     }
     if (comparison.similarity() == RebuildSimilarityLevel.IDENTICAL
         || comparison.differsOnlyInMachineCode()) {
       return nextGuesses; // Further attempts would recompile everything for no gain.
     }
-    PublisherBuildSettings publisherSettings = guess.publisherSettings();
     if (comparison.similarity() == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
       // A timestamp shared by all files may be the backend's default, so try without
       // SOURCE_DATE_EPOCH. setuptools has no such default.
@@ -277,19 +273,15 @@ record WheelBuildSettingsGuesser(
     if (comparison.rebuiltHasMachineCode() && !wheel.hasMachineCode()) {
       nextGuesses.add(guess.withSettings(publisherSettings.withExtensions(false, List.of())));
     }
-    if (!comparison.rebuiltHasMachineCode()
-        && wheel.hasMachineCode()
-        && !extensionEnvVars.isEmpty()) {
+    boolean lacksMachineCode = !comparison.rebuiltHasMachineCode() && wheel.hasMachineCode();
+    if (lacksMachineCode && !extensionEnvVars.isEmpty()) {
       nextGuesses.addFirst(withExtensionEnvVars(guess, extensionEnvVars));
       if (extensionEnvVars.size() > 1) {
         extensionEnvVars.forEach(
             envVar -> nextGuesses.add(withExtensionEnvVars(guess, List.of(envVar))));
       }
-    }
-    if (!comparison.rebuiltHasMachineCode()
-        && extensionEnvVars.isEmpty()
-        && wheel.hasMachineCode()) {
-      withMypyc(guess).ifPresent(nextGuesses::addFirst);
+    } else if (lacksMachineCode && !mypycSources.get().isEmpty()) {
+      nextGuesses.addFirst(withMypyc(guess));
     }
     if (comparison.causes().contains(VerificationResultCause.MODES)) {
       umaskGuesser
@@ -325,13 +317,12 @@ record WheelBuildSettingsGuesser(
     boolean isSetuptoolsVersionUnknown =
         requirements.isEmpty() || requirements.getFirst().startsWith("wheel==");
     if (isSetuptoolsVersionUnknown || !installedFileFindings.isEmpty()) {
-      buildDate
-          .lookbackDays()
-          .forEach(days ->
-              nextGuesses.add(
-                  isSetuptoolsVersionUnknown
-                      ? withOlderSetuptools(guess, days)
-                      : withOlderDependencies(guess, days)));
+      for (int days : buildDate.lookbackDays()) {
+        nextGuesses.add(
+            isSetuptoolsVersionUnknown
+                ? withOlderSetuptools(guess, days)
+                : withOlderDependencies(guess, days));
+      }
     }
     if (publisherSettings.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {
       nextGuesses.add(guess.withSettings(publisherSettings.withBdistWheel(List.of())));
@@ -359,19 +350,15 @@ record WheelBuildSettingsGuesser(
                 : extensionSettings);
   }
 
-  /// Returns a copy of `guess` that compiles with mypyc, or empty if the published wheel has no
-  /// mypyc modules.
-  private Optional<BuildSettingsGuess> withMypyc(BuildSettingsGuess guess) {
+  /// Returns a copy of `guess` that compiles the published wheel's mypyc modules.
+  private BuildSettingsGuess withMypyc(BuildSettingsGuess guess) {
     // Some projects enable mypyc only in their release workflow, so the sdist does not declare
     // these requirements.
     List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.addAll(List.of("setuptools", "mypy"));
-    return Optional.of(mypycSources.get())
-        .filter(modules -> !modules.isEmpty())
-        .map(modules ->
-            guess
-                .withBuildRequirements(requirements)
-                .withSettings(guess.publisherSettings().withMypyc(modules)));
+    return guess
+        .withBuildRequirements(requirements)
+        .withSettings(guess.publisherSettings().withMypyc(mypycSources.get()));
   }
 
   private boolean usesSetuptools() {

@@ -1,6 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +116,14 @@ public record WheelRebuildVerifier(
     Path tempDirectory = cache.createTempFolder("hosted");
     try {
       Optional<PublishedWheelFile> publishedWheel =
-          fetchPublishedWheel(wheelToVerify, files, tempDirectory);
+          files
+              .wheel()
+              .map(wheel ->
+                  PublishedWheelFile.copyFromCache(
+                      fetcher.download(wheelToVerify.release().name(), wheel),
+                      WheelName.parse(wheel.filename()),
+                      tempDirectory.resolve("hosted"),
+                      cache));
       resultBuilder.inspectedWheel =
           wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _, _)
               ? Optional.of(
@@ -135,17 +143,14 @@ public record WheelRebuildVerifier(
                     : openSdists.getLast(),
                 wheelToVerify.release());
           });
+      Optional<Instant> crateCutoff =
+          interpreters.preferredRebuilder().requestedCutoff().or(resultBuilder::publicationTime);
       WheelRebuildInputs context =
           new WheelRebuildInputs(
               files,
               source,
               sdistListing,
-              new RustCrateVersionLimiter(
-                  source.cargo(),
-                  interpreters
-                      .preferredRebuilder()
-                      .requestedCutoff()
-                      .or(resultBuilder::publicationTime)),
+              new RustCrateVersionLimiter(source.cargo(), crateCutoff),
               new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
       // The search for build settings stops early if only the files in `pathsNotInSdist` still
       // differ.
@@ -177,30 +182,14 @@ public record WheelRebuildVerifier(
   private SourcePackage fetchSdist(
       WheelToVerify wheelToVerify, PublishedDistributionFetcher.WheelAndSdist files) {
     ProjectName project = wheelToVerify.release().name();
+    Release release =
+        new Release(
+            project, files.sdist().version(project).orElse(wheelToVerify.release().version()));
     return interpreters
         .preferredRebuilder()
         .fetchSdist(
             new SdistFetchRequest.BuildTool(
-                new Release(
-                    project,
-                    files.sdist().version(project).orElse(wheelToVerify.release().version())),
-                List.of(),
-                ProjectConfig.NONE,
-                Optional.of(files.sdist())));
-  }
-
-  private Optional<PublishedWheelFile> fetchPublishedWheel(
-      WheelToVerify wheelToVerify,
-      PublishedDistributionFetcher.WheelAndSdist files,
-      Path tempDirectory) {
-    return files
-        .wheel()
-        .map(wheel ->
-            PublishedWheelFile.copyFromCache(
-                fetcher.download(wheelToVerify.release().name(), wheel),
-                WheelName.parse(wheel.filename()),
-                tempDirectory.resolve("hosted"),
-                cache));
+                release, List.of(), ProjectConfig.NONE, Optional.of(files.sdist())));
   }
 
   private SdistFileTree openSdist(SourcePackage source) {

@@ -1,7 +1,5 @@
 package org.asaman.proof.result.recipe;
 
-import java.time.Instant;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -17,15 +15,11 @@ public final class BuildDependencyConstraints {
       SourcePackage source, PublishedWheelRebuilder.ToolSelection buildDependencies) {
     // Pass the versions as constraints, so that they cannot override the source's build
     // requirements.
-    return buildDependencies
-            instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolvedDependencies
-        ? source.with(
-            source
-                .installer()
-                .plus(
-                    InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
-                    resolvedDependencies.pins()))
-        : source;
+    if (!(buildDependencies instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolved)) {
+      return source;
+    }
+    InstallerBuildSettings.Kind kind = InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES;
+    return source.with(source.installer().plus(kind, resolved.pins()));
   }
 
   /// Returns the packages to install for a rebuild in addition to the source's
@@ -38,20 +32,15 @@ public final class BuildDependencyConstraints {
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection originalDependencies,
       Set<String> allowedExtraNames) {
-    return originalDependencies
-            instanceof
-            PublishedWheelRebuilder.ToolSelection.Resolved(
-                List<String> lockedRequirements,
-                Instant cutoffTime)
-        ? new PublishedWheelRebuilder.ToolSelection.Resolved(
-            Stream.concat(
-                    source.config().extraBuildRequires().stream(),
-                    lockedRequirements.stream()
-                        .filter(requirement ->
-                            allowedExtraNames.contains(
-                                Requirement.parse(requirement).name().value())))
-                .toList(),
-            cutoffTime)
-        : originalDependencies;
+    if (!(originalDependencies
+        instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolved)) {
+      return originalDependencies;
+    }
+    Stream<String> allowedPins =
+        resolved.pins().stream()
+            .filter(pin -> allowedExtraNames.contains(Requirement.parse(pin).name().value()));
+    return new PublishedWheelRebuilder.ToolSelection.Resolved(
+        Stream.concat(source.config().extraBuildRequires().stream(), allowedPins).toList(),
+        resolved.cutoff());
   }
 }

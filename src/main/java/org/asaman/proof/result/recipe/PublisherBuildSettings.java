@@ -236,15 +236,12 @@ public record PublisherBuildSettings(
       variant = variant.withRunnerOption("with_mypyc", mypyc);
     }
     if (platform.isPresent()) {
+      String publisherFolder = folder.orElse(COMMON_SOURCE_DIRECTORIES.getFirst());
+      String prefixMap = PublishedWheelRebuilder.sourceFolder(source) + "=" + publisherFolder;
       variant =
           variant
               .withRunnerOption("platform", platform.get())
-              .withVariable(
-                  "CPPFLAGS",
-                  "-ffile-prefix-map="
-                      + PublishedWheelRebuilder.sourceFolder(source)
-                      + "="
-                      + folder.orElse(COMMON_SOURCE_DIRECTORIES.getFirst()));
+              .withVariable("CPPFLAGS", "-ffile-prefix-map=" + prefixMap);
     }
     return variant;
   }
@@ -254,16 +251,14 @@ public record PublisherBuildSettings(
   private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
     // `PLAIN` ignores the sdist's file attributes, so the map then stays empty.
     SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
-    if (sourceFiles != SourceFileAttributes.PLAIN) {
-      sdistListing
-          .files()
-          .forEach((path, member) ->
-              member
-                  .mode()
-                  .ifPresent(mode ->
-                      attributesByPath.put(
-                          path, List.of((long) toExtractedMode(mode), member.time().orElse(0L)))));
-    }
+    sdistListing
+        .files()
+        .forEach((path, member) -> {
+          if (sourceFiles != SourceFileAttributes.PLAIN && member.mode().isPresent()) {
+            long mode = toExtractedMode(member.mode().get());
+            attributesByPath.put(path, List.of(mode, member.time().orElse(0L)));
+          }
+        });
     return attributesByPath;
   }
 
