@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.asaman.proof.compare.machinecode.function.X86EquivalenceNotProvenException;
@@ -18,22 +19,22 @@ import org.asaman.proof.compare.machinecode.function.X86Function;
 
 /// A disassembled function of an x86-64 ELF file. Includes the function's rarely run code, which
 /// GCC stores separately under a name such as `foo.cold`.
-final class DisassembledX86Function implements X86Function {
-  private final Map<Long, Instruction> instructions = new HashMap<>();
-  private final Map<Long, Reference> references = new HashMap<>();
-  private final NavigableMap<Long, DwarfCallFrameRules> unwindRulesByStart = new TreeMap<>();
-  private final long entryAddress;
-  private final Map<Long, List<Long>> jumpTables;
-  private final java.util.function.Function<Reference, ExternalTarget> targetResolver;
-
-  DisassembledX86Function(
+record DisassembledX86Function(
+    long entryAddress,
+    Map<Long, Instruction> instructions,
+    Map<Long, List<Long>> jumpTables,
+    Map<Long, Reference> references,
+    NavigableMap<Long, DwarfCallFrameRules> unwindRulesByStart,
+    Function<Reference, ExternalTarget> targetResolver)
+    implements X86Function {
+  static DisassembledX86Function decode(
       ElfMemoryImage image,
       Map<UnwindEntry, String> namesByUnwindEntry,
       Map<Long, List<Long>> jumpTables,
-      java.util.function.Function<Reference, ExternalTarget> targetResolver) {
-    this.entryAddress = namesByUnwindEntry.keySet().iterator().next().start();
-    this.jumpTables = jumpTables;
-    this.targetResolver = targetResolver;
+      Function<Reference, ExternalTarget> targetResolver) {
+    Map<Long, Instruction> instructions = new HashMap<>();
+    Map<Long, Reference> references = new HashMap<>();
+    NavigableMap<Long, DwarfCallFrameRules> unwindRulesByStart = new TreeMap<>();
     namesByUnwindEntry.forEach((unwindEntry, name) -> {
       unwindRulesByStart.put(
           unwindEntry.start(), new DwarfCallFrameRules(image, unwindEntry, name));
@@ -60,26 +61,14 @@ final class DisassembledX86Function implements X86Function {
             .ifPresent(reference -> references.put(instruction.getIP(), reference));
       }
     });
-  }
-
-  @Override
-  public long entryAddress() {
-    return entryAddress;
-  }
-
-  @Override
-  public Map<Long, Instruction> instructions() {
-    return instructions;
+    long entryAddress = namesByUnwindEntry.keySet().iterator().next().start();
+    return new DisassembledX86Function(
+        entryAddress, instructions, jumpTables, references, unwindRulesByStart, targetResolver);
   }
 
   @Override
   public ExternalTarget resolveTarget(long instructionAddress) {
     return targetResolver.apply(Objects.requireNonNull(references.get(instructionAddress)));
-  }
-
-  @Override
-  public Map<Long, List<Long>> jumpTables() {
-    return jumpTables;
   }
 
   @Override

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -53,14 +52,10 @@ final class DwarfCallFrameRules {
     // The standard CIE has a format name such as `zR`, the alignment factors and return address
     // register (`017810`), and the initial unwind rules (`0c07089001`).
     Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(unwindEntry.commonInfo().rules());
-    if (!cieMatcher.matches()) {
-      throw createUnsupportedRulesError();
-    }
+    requireSupported(cieMatcher.matches());
     try {
       readRules(cieMatcher.group(1), Map.of(CFA_REGISTER_KEY, DWARF_RSP, CFA_OFFSET_KEY, 8L));
-      if (rulesByAddress.size() > 1) {
-        throw createUnsupportedRulesError();
-      }
+      requireSupported(rulesByAddress.size() <= 1);
       readRules(
           unwindEntry.rules(), Objects.requireNonNull(rulesByAddress.get(unwindEntry.start())));
       if (unwindEntry.exceptionTableAddress() != 0) {
@@ -94,9 +89,7 @@ final class DwarfCallFrameRules {
         case 0xc0 -> {
           // Reject DW_CFA_restore for a register that has an initial rule, because unwinders
           // disagree on whether that rule is restored.
-          if (initialRules.containsKey(inlineOperand)) {
-            throw createUnsupportedRulesError();
-          }
+          requireSupported(!initialRules.containsKey(inlineOperand));
           rules.remove(requireCalleeSaved(inlineOperand));
         }
         case 0x0a -> savedRules.push(new TreeMap<>(rules));
@@ -119,9 +112,7 @@ final class DwarfCallFrameRules {
   }
 
   private static long requireCalleeSaved(long register) {
-    if (!CALLEE_SAVED_BY_DWARF_NUMBER.containsKey(register)) {
-      throw createUnsupportedRulesError();
-    }
+    requireSupported(CALLEE_SAVED_BY_DWARF_NUMBER.containsKey(register));
     return register;
   }
 
@@ -130,17 +121,14 @@ final class DwarfCallFrameRules {
   private void readCallSites(ByteBuffer exceptionTable) {
     // Only the call sites are parsed. ElfDataSectionComparer compares the rest of the table as
     // ordinary data.
-    if (exceptionTable.get() != -1
-        || (exceptionTable.get() != -1 && readUleb128(exceptionTable) == 0)
-        || exceptionTable.get() != 1) {
-      throw createUnsupportedRulesError();
-    }
+    requireSupported(exceptionTable.get() == -1);
+    requireSupported(exceptionTable.get() == -1 || readUleb128(exceptionTable) != 0);
+    requireSupported(exceptionTable.get() == 1);
     for (long end = readUleb128(exceptionTable) + exceptionTable.position();
         exceptionTable.position() < end; ) {
       long start = unwindEntry.start() + readUleb128(exceptionTable);
-      if (!callSitesByStart.isEmpty() && start < callSitesByStart.lastEntry().getValue().end) {
-        throw createUnsupportedRulesError();
-      }
+      requireSupported(
+          callSitesByStart.isEmpty() || start >= callSitesByStart.lastEntry().getValue().end);
       callSitesByStart.put(
           start,
           new CallSite(
@@ -160,6 +148,12 @@ final class DwarfCallFrameRules {
       }
     }
     throw createUnsupportedRulesError();
+  }
+
+  private static void requireSupported(boolean condition) {
+    if (!condition) {
+      throw createUnsupportedRulesError();
+    }
   }
 
   private static X86EquivalenceNotProvenException createUnsupportedRulesError() {
@@ -184,23 +178,18 @@ final class DwarfCallFrameRules {
     if (!isCall || unwindEntry.exceptionTableAddress() == 0) {
       return new X86Function.UnwindInfo(rules.toString(), requiredRegisterMask, 0);
     }
-    Optional<CallSite> site =
-        Optional.ofNullable(callSitesByStart.floorEntry(address))
-            .map(Map.Entry::getValue)
-            .filter(callSite -> address < callSite.end);
+    var siteEntry = callSitesByStart.floorEntry(address);
+    if (siteEntry == null || address >= siteEntry.getValue().end) {
+      return new X86Function.UnwindInfo(rules + " terminate", requiredRegisterMask, 0);
+    }
+    CallSite site = siteEntry.getValue();
     // A call site's action is an offset into the function's exception table, so include the
     // function's name to identify the table. Tables of functions with the same name count as the
     // same table.
+    String action = site.action + (site.action == 0 ? "" : " of " + functionName);
     return new X86Function.UnwindInfo(
-        rules
-            + site.map(callSite ->
-                    (callSite.handlerOffset == 0 ? " action " : " handler and action ")
-                        + callSite.action
-                        + (callSite.action == 0 ? "" : " of " + functionName))
-                .orElse(" terminate"),
+        rules + (site.handlerOffset == 0 ? " action " : " handler and action ") + action,
         requiredRegisterMask,
-        site.filter(callSite -> callSite.handlerOffset != 0)
-            .map(callSite -> unwindEntry.start() + callSite.handlerOffset)
-            .orElse(0L));
+        site.handlerOffset == 0 ? 0 : unwindEntry.start() + site.handlerOffset);
   }
 }

@@ -79,12 +79,8 @@ final class ElfDataSectionComparer {
     long tableStart = -1;
     long previousEntryAddress = -1;
     List<Long> earlierTableStarts = new ArrayList<>();
-    for (var entry :
-        addressMap
-            .rebuiltBlocks
-            .linkTimeRelocations
-            .subMap(section.start(), section.end())
-            .entrySet()) {
+    var relocations = addressMap.rebuiltBlocks.linkTimeRelocations;
+    for (var entry : relocations.subMap(section.start(), section.end()).entrySet()) {
       if (!entry.getValue().isRelative()) {
         continue;
       }

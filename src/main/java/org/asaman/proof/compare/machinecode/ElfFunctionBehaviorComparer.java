@@ -1,6 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
 import com.github.icedland.iced.x86.Mnemonic;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,20 +59,14 @@ final class ElfFunctionBehaviorComparer {
             .collect(Collectors.toMap(RebuiltX86FunctionLayout::block, layout -> layout));
     for (RebuiltX86FunctionLayout layout : addressMap.functions) {
       if (!layout.block().isCold()) {
-        List<RebuiltX86FunctionLayout> parts =
-            Stream.concat(
-                    Stream.of(layout),
-                    Stream.concat(
-                            layout.references().stream()
-                                .filter(Reference::isBranch)
-                                .map(Reference::target),
-                            addressMap.jumpTablesOf(layout.block()).values().stream()
-                                .flatMap(List::stream))
-                        .map(addressMap.rebuiltBlocks::blockAt)
-                        .filter(block -> block != null && block.isCold())
-                        .distinct()
-                        .map(layoutsByBlock::get))
-                .toList();
+        List<RebuiltX86FunctionLayout> parts = new ArrayList<>(List.of(layout));
+        Stream.concat(
+                layout.references().stream().filter(Reference::isBranch).map(Reference::target),
+                addressMap.jumpTablesOf(layout.block()).values().stream().flatMap(List::stream))
+            .map(addressMap.rebuiltBlocks::blockAt)
+            .filter(block -> block != null && block.isCold())
+            .distinct()
+            .forEach(block -> parts.add(layoutsByBlock.get(block)));
         parts.forEach(part -> functionPartsByBlock.merge(part.block(), parts, (_, _) -> List.of()));
       }
     }
@@ -168,13 +163,13 @@ final class ElfFunctionBehaviorComparer {
     Map<Long, X86Function.ExternalTarget> targetsByPublishedAddress = new HashMap<>();
     Block entryBlock = parts.getFirst().block();
     X86FunctionEquivalenceProver.prove(
-        new DisassembledX86Function(
+        DisassembledX86Function.decode(
             addressMap.rebuiltImage,
             namesByRebuiltEntry,
             jumpTables,
             reference ->
                 requireValidTarget(targets.get((long) reference.operandAddress()), entryBlock)),
-        new DisassembledX86Function(
+        DisassembledX86Function.decode(
             addressMap.publishedImage,
             namesByPublishedEntry,
             readPublishedJumpTables(jumpTables),

@@ -95,25 +95,19 @@ final class FunctionPointerArithmeticDetector {
       }
       if (instruction.getMnemonic() == Mnemonic.LEA) {
         if (isCode(operandAddress)) {
-          pointersToTrace.add(
-              new TrackedPointer(instruction.getNextIP(), operandLocation(instruction, 0)));
+          track(instruction.getNextIP(), operandLocation(instruction, 0));
         }
         for (long offset = 0;
             operandAddress != 0 && offset < ARRAY_SCAN_BYTES;
             offset += Long.BYTES) {
           if (pointsToCode(operandAddress + offset)) {
-            pointersToTrace.add(
-                new TrackedPointer(
-                    instruction.getNextIP(),
-                    new ValueLocation(instruction.getOp0Register(), offset)));
+            track(instruction.getNextIP(), new ValueLocation(instruction.getOp0Register(), offset));
           }
         }
       } else if (isCode(operandAddress) || manipulatesReturnAddress(instruction, function)) {
         return true;
       } else if (pointsToCode(operandAddress)) {
-        pointersToTrace.add(
-            new TrackedPointer(
-                instruction.getIP(), new ValueLocation(Register.RIP, operandAddress)));
+        track(instruction.getIP(), new ValueLocation(Register.RIP, operandAddress));
       }
     }
     return branchesToComputedAddress(instructions, !addressMap.jumpTablesOf(function).isEmpty());
@@ -151,6 +145,10 @@ final class FunctionPointerArithmeticDetector {
       }
     }
     return false;
+  }
+
+  private void track(long instructionAddress, ValueLocation location) {
+    pointersToTrace.add(new TrackedPointer(instructionAddress, location));
   }
 
   private boolean isCode(long address) {
@@ -205,8 +203,7 @@ final class FunctionPointerArithmeticDetector {
     }
     for (Instruction referrer : referrersByAddress.getOrDefault(function.start(), List.of())) {
       if (referrer.isCallNear()) {
-        pointersToTrace.add(
-            new TrackedPointer(referrer.getNextIP(), new ValueLocation(Register.RAX, null)));
+        track(referrer.getNextIP(), new ValueLocation(Register.RAX, null));
       } else if (referrer.getOp0Kind() == OpKind.NEAR_BRANCH64) {
         propagateToCallers(
             Objects.requireNonNull(addressMap.rebuiltBlocks.blockAt(referrer.getIP())),
@@ -238,12 +235,11 @@ final class FunctionPointerArithmeticDetector {
   private void propagatePointer(Instruction instruction, ValueLocation location) {
     if (isMove(instruction) && location.equals(operandLocation(instruction, 1))) {
       ValueLocation destination = operandLocation(instruction, 0);
-      pointersToTrace.add(new TrackedPointer(instruction.getNextIP(), destination));
+      track(instruction.getNextIP(), destination);
       if (destination.register == Register.RIP) {
         referrersByAddress
             .getOrDefault(destination.offset, List.of())
-            .forEach(
-                referrer -> pointersToTrace.add(new TrackedPointer(referrer.getIP(), destination)));
+            .forEach(referrer -> track(referrer.getIP(), destination));
       }
     }
     RebuiltX86FunctionLayout.ControlFlow controlFlow =
@@ -260,11 +256,11 @@ final class FunctionPointerArithmeticDetector {
     }
     if (instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
         && (controlFlow != RebuiltX86FunctionLayout.ControlFlow.CALLS || !isCalleeSaved)) {
-      pointersToTrace.add(new TrackedPointer(instruction.getNearBranchTarget(), location));
+      track(instruction.getNearBranchTarget(), location);
     }
     if (controlFlow == RebuiltX86FunctionLayout.ControlFlow.RUNS_ON
         || (controlFlow == RebuiltX86FunctionLayout.ControlFlow.CALLS && isCalleeSaved)) {
-      pointersToTrace.add(new TrackedPointer(instruction.getNextIP(), location));
+      track(instruction.getNextIP(), location);
     }
   }
 

@@ -130,60 +130,46 @@ final class X86RegisterUsageAnalyzer {
             | (X86RegisterBitmasks.CALLER_SAVED
                 & ~clobbersCache.computeIfAbsent(function, this::computeClobbers).minClobberMask())
             | analyzeUsage(findReturnAddresses(function), false).readMask;
-    return new X86CallingConventions() {
-      @Override
-      public CalleeEffects calleeEffectsAt(long address) {
-        return X86RegisterUsageAnalyzer.this.analyzeCallee(address);
-      }
-
-      @Override
-      public long returnRegisterMask() {
-        return returnRegisterMask;
-      }
-    };
+    return new X86CallingConventions(
+        address -> calleeEffectsCache.computeIfAbsent(address, this::analyzeCallee),
+        returnRegisterMask);
   }
 
   private X86CallingConventions.CalleeEffects analyzeCallee(long address) {
-    return calleeEffectsCache.computeIfAbsent(
-        address,
-        _ -> {
-          Block function = findFunctionAt(address);
-          if (function != null) {
-            RegisterUsage usage = analyzeUsage(List.of(address), true);
-            Clobbers clobbers = clobbersCache.computeIfAbsent(function, this::computeClobbers);
-            // A callee that calls into another library may still return an argument unchanged, in a
-            // register that serves for both, such as xmm0.
-            long preservableMask =
-                clobbers.callsExternalCode
-                    ? X86RegisterBitmasks.ARGUMENT_REGISTERS & X86RegisterBitmasks.RETURN_REGISTERS
-                    : X86RegisterBitmasks.CALLER_SAVED;
-            return new X86CallingConventions.CalleeEffects(
-                usage.readMask,
-                clobbers.maxClobberMask(),
-                usage.unchangedMask & preservableMask,
-                false,
-                true);
-          }
-          String symbol = addressMap.rebuiltLibrary.plt().findCachedStubSymbol(address);
-          // If this file defines the symbol itself, analyze its code, because the function may not
-          // do what its name suggests.
-          Long exportAddress = findLocalDefinition(address);
-          RegisterUsage usage =
-              exportAddress == null
-                  ? new RegisterUsage(0, 0)
-                  : analyzeUsage(List.of(exportAddress), true);
-          return new X86CallingConventions.CalleeEffects(
-              X86RegisterBitmasks.ARGUMENT_REGISTERS
-                  | (usage.readMask & X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS),
-              X86RegisterBitmasks.CALLER_SAVED,
-              exportAddress == null ? 0 : computePreservedMask(exportAddress, usage),
-              symbol == null
-                  || (usage.readMask & RAX_MASK) != 0
-                  || !NON_VARIADIC_IMPORTS.matcher(symbol).matches(),
-              symbol == null
-                  || exportAddress != null
-                  || !NO_RETURN_IMPORTS.matcher(symbol).matches());
-        });
+    Block function = findFunctionAt(address);
+    if (function != null) {
+      RegisterUsage usage = analyzeUsage(List.of(address), true);
+      Clobbers clobbers = clobbersCache.computeIfAbsent(function, this::computeClobbers);
+      // A callee that calls into another library may still return an argument unchanged, in a
+      // register that serves for both, such as xmm0.
+      long preservableMask =
+          clobbers.callsExternalCode
+              ? X86RegisterBitmasks.ARGUMENT_REGISTERS & X86RegisterBitmasks.RETURN_REGISTERS
+              : X86RegisterBitmasks.CALLER_SAVED;
+      return new X86CallingConventions.CalleeEffects(
+          usage.readMask,
+          clobbers.maxClobberMask(),
+          usage.unchangedMask & preservableMask,
+          false,
+          true);
+    }
+    String symbol = addressMap.rebuiltLibrary.plt().findCachedStubSymbol(address);
+    // If this file defines the symbol itself, analyze its code, because the function may not
+    // do what its name suggests.
+    Long exportAddress = findLocalDefinition(address);
+    RegisterUsage usage =
+        exportAddress == null
+            ? new RegisterUsage(0, 0)
+            : analyzeUsage(List.of(exportAddress), true);
+    return new X86CallingConventions.CalleeEffects(
+        X86RegisterBitmasks.ARGUMENT_REGISTERS
+            | (usage.readMask & X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS),
+        X86RegisterBitmasks.CALLER_SAVED,
+        exportAddress == null ? 0 : computePreservedMask(exportAddress, usage),
+        symbol == null
+            || (usage.readMask & RAX_MASK) != 0
+            || !NON_VARIADIC_IMPORTS.matcher(symbol).matches(),
+        symbol == null || exportAddress != null || !NO_RETURN_IMPORTS.matcher(symbol).matches());
   }
 
   /// Returns the address of the function that a PLT stub calls, if the rebuilt ELF file defines
@@ -294,14 +280,11 @@ final class X86RegisterUsageAnalyzer {
     long unchangedMask = 0;
     Map<Long, Long> visitedMasks = new HashMap<>();
     Deque<long[]> worklist = new ArrayDeque<>();
-    startAddresses.forEach(start ->
-        worklist.push(
-            new long[] {
-              start,
-              startsAtEntry
-                  ? -1
-                  : X86RegisterBitmasks.CALLER_SAVED & ~X86RegisterBitmasks.RETURN_REGISTERS
-            }));
+    long initialMask =
+        startsAtEntry
+            ? -1
+            : X86RegisterBitmasks.CALLER_SAVED & ~X86RegisterBitmasks.RETURN_REGISTERS;
+    startAddresses.forEach(start -> worklist.push(new long[] {start, initialMask}));
     for (int steps = 0; !worklist.isEmpty(); steps++) {
       long[] workItem = worklist.pop();
       long address = workItem[0];
@@ -333,17 +316,16 @@ final class X86RegisterUsageAnalyzer {
               ? findFunctionAt(instruction.getNearBranchTarget()) == null
               : flow == FlowControl.INDIRECT_CALL || flow == FlowControl.INDIRECT_BRANCH;
       boolean isCall = flow == FlowControl.CALL || flow == FlowControl.INDIRECT_CALL;
-      readMask |=
-          mayLeaveFile && startsAtEntry
-              ? stillUnwrittenMask
-                  & (isDirect
-                      ? X86RegisterBitmasks.ARGUMENT_REGISTERS
-                      : X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS)
-              : 0;
-      unchangedMask |=
-          flow == FlowControl.RETURN || flow == FlowControl.INDIRECT_BRANCH
-              ? stillUnwrittenMask
-              : 0;
+      if (mayLeaveFile && startsAtEntry) {
+        long argumentMask =
+            isDirect
+                ? X86RegisterBitmasks.ARGUMENT_REGISTERS
+                : X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS;
+        readMask |= stillUnwrittenMask & argumentMask;
+      }
+      if (flow == FlowControl.RETURN || flow == FlowControl.INDIRECT_BRANCH) {
+        unchangedMask |= stillUnwrittenMask;
+      }
       List<Long> successors = new ArrayList<>();
       if (isDirect) {
         successors.add(instruction.getNearBranchTarget());
@@ -363,15 +345,12 @@ final class X86RegisterUsageAnalyzer {
       successors.forEach(successor -> worklist.push(new long[] {successor, stillUnwrittenMask}));
       if (RebuiltX86FunctionLayout.ControlFlow.of(instruction)
           != RebuiltX86FunctionLayout.ControlFlow.STOPS) {
-        worklist.push(
-            new long[] {
-              instruction.getNextIP(),
-              mayLeaveFile
-                      && isCall
-                      && findLocalDefinition(instruction.getNearBranchTarget()) == null
-                  ? stillUnwrittenMask & X86RegisterBitmasks.CALLEE_SAVED
-                  : stillUnwrittenMask
-            });
+        boolean callsOtherLibrary =
+            mayLeaveFile
+                && isCall
+                && findLocalDefinition(instruction.getNearBranchTarget()) == null;
+        long survivingMask = callsOtherLibrary ? X86RegisterBitmasks.CALLEE_SAVED : -1;
+        worklist.push(new long[] {instruction.getNextIP(), stillUnwrittenMask & survivingMask});
       }
     }
     return new RegisterUsage(readMask, unchangedMask);

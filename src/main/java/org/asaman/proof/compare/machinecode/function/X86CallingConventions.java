@@ -1,8 +1,15 @@
 package org.asaman.proof.compare.machinecode.function;
 
+import java.util.function.LongFunction;
+
 /// Describes which registers carry arguments and return values for the functions of the rebuilt
 /// binary. Register sets are bit masks, as defined in [X86RegisterBitmasks].
-public interface X86CallingConventions {
+///
+/// @param calleeEffectsByAddress analyzes the function at an address
+/// @param returnRegisterMask the registers through which the analyzed function may pass values back
+///   to its callers
+public record X86CallingConventions(
+    LongFunction<CalleeEffects> calleeEffectsByAddress, long returnRegisterMask) {
   /// Describes how a called function uses the registers.
   ///
   /// @param readMask the registers that the function may read
@@ -11,7 +18,7 @@ public interface X86CallingConventions {
   ///   unchanged
   /// @param mayBeVariadic true if the function may take a variable number of arguments, like
   ///   `printf`
-  record CalleeEffects(
+  public record CalleeEffects(
       long readMask,
       long writeMask,
       long maybePreservedMask,
@@ -26,9 +33,7 @@ public interface X86CallingConventions {
             true);
   }
 
-  CalleeEffects calleeEffectsAt(long address);
-
-  /// Returns a bit mask of the registers through which the analyzed function may pass values back
-  /// to its callers.
-  long returnRegisterMask();
+  CalleeEffects calleeEffectsAt(long address) {
+    return calleeEffectsByAddress.apply(address);
+  }
 }

@@ -173,12 +173,14 @@ final class X86InstructionInterpreter {
     boolean hasSideEffects = X86InstructionClassifier.hasSideEffects(instruction);
     for (int operand = 0; operand < instruction.getOpCount(); operand++) {
       int kind = instruction.getOpKind(operand);
+      // A partial write to a vector register is not write-only, because the iced-x86 decoder
+      // reports it as both a read and a write.
+      boolean isWriteOnly =
+          (kind == OpKind.MEMORY || kind == OpKind.REGISTER)
+              && info.getOpAccess(operand) == OpAccess.WRITE;
       if (hasSideEffects && kind == OpKind.MEMORY) {
         inputs.add(computeLinearAddress(instruction));
-      } else if (!instruction.isStringInstruction()
-          && (kind == OpKind.MEMORY
-              ? info.getOpAccess(operand) != OpAccess.WRITE
-              : kind != OpKind.REGISTER || !isWriteOnlyRegister(instruction, info, operand))) {
+      } else if (!instruction.isStringInstruction() && !isWriteOnly) {
         inputs.add(readOperand(instruction, operand, Long.BYTES));
       }
       // The old 64-bit register value is an input too: `bsf` of zero and a failed `cmpxchg` leave
@@ -247,15 +249,6 @@ final class X86InstructionInterpreter {
             || access == OpAccess.READ_COND_WRITE
             || instruction.getMnemonic() == Mnemonic.TZCNT
             || instruction.getMnemonic() == Mnemonic.LZCNT);
-  }
-
-  /// Returns true if the operand is a register that the instruction overwrites without reading it.
-  private static boolean isWriteOnlyRegister(
-      Instruction instruction, InstructionInfo info, int operand) {
-    // A partial write to a vector register does not qualify, because the iced-x86 decoder reports
-    // it as both a read and a write.
-    return info.getOpAccess(operand) == OpAccess.WRITE
-        && instruction.getOpKind(operand) == OpKind.REGISTER;
   }
 
   /// Returns the registers that an instruction uses implicitly, with written registers negated. For

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.asaman.proof.compare.machinecode.function.X86CallingConventions.CalleeEffects;
 
 /// An x86-64 test function, located at the address where `emulator.py` runs it. The functions and
 /// data that it refers to are at fixed offsets from that address.
@@ -27,19 +28,12 @@ final class X86FunctionFixture implements X86Function {
   /// The register usage of called functions. The symbol `helper` models a function in the same
   /// library that reads rdi and writes rax, rcx and the flags. Every other callee is unknown.
   private static final X86CallingConventions CONVENTIONS =
-      new X86CallingConventions() {
-        @Override
-        public CalleeEffects calleeEffectsAt(long address) {
-          return address == CODE_ADDRESS + SYMBOL_OFFSETS.get("helper")
-              ? new CalleeEffects(1 << 7, 3 | X86RegisterBitmasks.FLAGS_MASK, 2, false, true)
-              : CalleeEffects.UNKNOWN;
-        }
-
-        @Override
-        public long returnRegisterMask() {
-          return X86RegisterBitmasks.RETURN_REGISTERS;
-        }
-      };
+      new X86CallingConventions(
+          address ->
+              address == CODE_ADDRESS + SYMBOL_OFFSETS.get("helper")
+                  ? new CalleeEffects(1 << 7, 3 | X86RegisterBitmasks.FLAGS_MASK, 2, false, true)
+                  : CalleeEffects.UNKNOWN,
+          X86RegisterBitmasks.RETURN_REGISTERS);
 
   private final byte[] code;
   private final Map<Long, Instruction> instructions = new LinkedHashMap<>();
