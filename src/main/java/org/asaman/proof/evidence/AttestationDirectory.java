@@ -51,11 +51,9 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   public void addBuildProvenance(BuildRecord record, Path file) {
     WheelName wheel = WheelName.parse(record.wheel().filename());
     String text = author.serialize(SlsaProvenance.createBuildStatement(record, author));
-    write(authorStatementPath(wheel, SlsaProvenance.BuildType.BUILD.label), text);
-    copyFile(
-        attestationPath(
-            wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), WHEEL_SUFFIX),
-        file);
+    String kind = SlsaProvenance.BuildType.BUILD.label;
+    write(authorStatementPath(wheel, kind), text);
+    copyFile(attestationPath(wheel, kind, author.shortId(), WHEEL_SUFFIX), file);
     writeIndexPages(wheel);
   }
 

@@ -163,12 +163,10 @@ public final class AuditEvidenceArchiveWriter {
         }
       }
       addTextFile("SHA256SUMS", checksums.toString());
-      author
-          .signingKey()
-          .ifPresent(key -> {
-            byte[] signature = key.sign(checksums.toString().getBytes(UTF_8));
-            members.put("SHA256SUMS.sig", CanonicalZipWriter.Content.of(signature));
-          });
+      if (author.signingKey().isPresent()) {
+        byte[] signature = author.signingKey().get().sign(checksums.toString().getBytes(UTF_8));
+        members.put("SHA256SUMS.sig", CanonicalZipWriter.Content.of(signature));
+      }
       List<CanonicalZipWriter.Item> items = new ArrayList<>();
       members.forEach((name, content) -> items.add(new CanonicalZipWriter.Item(name, content)));
       Path temporaryArchive = store.createTempFolder("archive").resolve("evidence.zip");

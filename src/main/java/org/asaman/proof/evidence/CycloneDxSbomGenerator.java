@@ -143,13 +143,10 @@ public final class CycloneDxSbomGenerator {
 
   /// Returns the advisories that the patches of the shipped wheels fix.
   public OpenVexDocument vex() {
-    return new OpenVexDocument(
-        application.name(),
-        findersByWheel.entrySet().stream()
-            .map(entry ->
-                new OpenVexDocument.Product(
-                    entry.getKey().wheel(), entry.getValue().patchableComponents()))
-            .toList());
+    OpenVexDocument document = new OpenVexDocument(application.name());
+    findersByWheel.forEach(
+        (wheel, finder) -> document.addWheel(wheel.wheel(), finder.patchableComponents()));
+    return document;
   }
 
   /// Renders the SBOM as JSON. The same wheels and arguments always produce the same output.
@@ -184,13 +181,9 @@ public final class CycloneDxSbomGenerator {
                 dependencies.addObject().put("ref", dependent).putArray("dependsOn")::add));
 
     if (!findWheelsWithMachineCode().isEmpty()) {
-      ArrayNode possiblyIncompleteRefs =
-          document
-              .putArray("compositions")
-              .addObject()
-              .put("aggregate", "unknown")
-              .putArray("dependencies");
-      findWheelsWithMachineCode().forEach(wheel -> possiblyIncompleteRefs.add(wheel.bomRef()));
+      ObjectNode composition = document.putArray("compositions").addObject();
+      ArrayNode incompleteRefs = composition.put("aggregate", "unknown").putArray("dependencies");
+      findWheelsWithMachineCode().forEach(wheel -> incompleteRefs.add(wheel.bomRef()));
     }
     // List build dependencies only under `formulation`, so that scanners do not report them as part
     // of the application.
@@ -364,16 +357,11 @@ public final class CycloneDxSbomGenerator {
     for (AppliedPatch patch : patches) {
       // The other types state where a patch comes from, which the settings do not say.
       ObjectNode node = pedigree.withArray("patches").addObject().put("type", "unofficial");
-      node.putObject("diff")
-          .put(
-              "url",
-              URLEncoder.encode(patch.name(), StandardCharsets.UTF_8)
-                  .replace("+", "%20")
-                  .replace("%2F", "/"));
-      patch
-          .fixes()
-          .forEach(advisory ->
-              node.withArray("resolves").addObject().put("type", "security").put("id", advisory));
+      String url = URLEncoder.encode(patch.name(), StandardCharsets.UTF_8);
+      node.putObject("diff").put("url", url.replace("+", "%20").replace("%2F", "/"));
+      for (String advisory : patch.fixes()) {
+        node.withArray("resolves").addObject().put("type", "security").put("id", advisory);
+      }
     }
     // CycloneDX has no field for the hash of a patch.
     pedigree.put(
@@ -390,19 +378,14 @@ public final class CycloneDxSbomGenerator {
         .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
     // Add the `vcs` reference and the commit only if they were verified, because other tools treat
     // them as facts.
-    checkResult
-        .source()
-        .filter(_ -> checkResult.isVerified())
-        .ifPresent(source -> {
-          if (source.repositoryUrl().contains("://")) {
-            ObjectNode _ = addReference(component, "vcs", source.repositoryUrl());
-          }
-          component
-              .withObject("pedigree")
-              .putArray("commits")
-              .addObject()
-              .put("uid", source.commit().orElseThrow());
-        });
+    if (checkResult.source().isPresent() && checkResult.isVerified()) {
+      GitRepositoryCheckResult.SourceRevision source = checkResult.source().get();
+      if (source.repositoryUrl().contains("://")) {
+        ObjectNode _ = addReference(component, "vcs", source.repositoryUrl());
+      }
+      ArrayNode commits = component.withObject("pedigree").putArray("commits");
+      commits.addObject().put("uid", source.commit().orElseThrow());
+    }
   }
 
   private static ObjectNode writeComponent(ObjectNode node, String type, SbomComponent component) {
@@ -450,25 +433,24 @@ public final class CycloneDxSbomGenerator {
 
   private static SbomComponent toComponent(CondaPackage condaPackage) {
     String name = condaPackage.name();
-    Optional<String> purl =
-        condaPackage
-            .version()
-            .map(version -> SbomComponent.purl("conda", name, version) + "?channel=conda-forge");
-    return SbomComponent.of(name, condaPackage.version().orElse(""), purl.orElse(""))
-        .withHash("SHA-256", condaPackage.content().hash());
+    String version = condaPackage.version().orElse("");
+    String purl =
+        condaPackage.version().isEmpty()
+            ? ""
+            : SbomComponent.purl("conda", name, version) + "?channel=conda-forge";
+    return SbomComponent.of(name, version, purl).withHash("SHA-256", condaPackage.content().hash());
   }
 
   private static SbomComponent toComponent(SbomPythonPackage pythonPackage) {
     SbomComponent component =
         SbomComponent.of(pythonPackage.name(), pythonPackage.version(), pythonPackage.packageUrl())
             .withHash("SHA-256", pythonPackage.sha256());
-    return pythonPackage
-        .file()
-        .map(file ->
-            component
-                .withHash("SHA-512", FileHasher.hashFile(file, List.of("sha512")).getFirst().hex())
-                .withLicenses(readLicenses(WheelMetadataReader.readHeaders(file))))
-        .orElse(component);
+    Path file = pythonPackage.file().orElse(null);
+    return file == null
+        ? component
+        : component
+            .withHash("SHA-512", FileHasher.hashFile(file, List.of("sha512")).getFirst().hex())
+            .withLicenses(readLicenses(WheelMetadataReader.readHeaders(file)));
   }
 
   /// Returns the package's SPDX `License-Expression`, or else the license names from its

@@ -14,21 +14,20 @@ public final class OpenVexDocument {
   private final String author;
   private final ArrayNode statements = CycloneDxSbomGenerator.JSON.createArrayNode();
 
-  /// A shipped wheel.
+  OpenVexDocument(String author) {
+    this.author = author;
+  }
+
+  /// Adds a statement for each advisory that the patches of a shipped wheel fix.
   ///
   /// @param patchableComponents the libraries and crates in it that its patches may have changed.
   ///   Scanners report an advisory for vendored code on these, and not on the wheel
-  record Product(SbomPythonPackage wheel, List<SbomComponent> patchableComponents) {}
-
-  OpenVexDocument(String author, List<Product> products) {
-    this.author = author;
-    for (Product product : products) {
-      product.wheel().patches().stream()
-          .flatMap(patch -> patch.fixes().stream())
-          .distinct()
-          .sorted()
-          .forEach(advisory -> addStatement(advisory, product));
-    }
+  void addWheel(SbomPythonPackage wheel, List<SbomComponent> patchableComponents) {
+    wheel.patches().stream()
+        .flatMap(patch -> patch.fixes().stream())
+        .distinct()
+        .sorted()
+        .forEach(advisory -> addStatement(advisory, wheel, patchableComponents));
   }
 
   public boolean isEmpty() {
@@ -51,27 +50,24 @@ public final class OpenVexDocument {
     return CycloneDxSbomGenerator.format(document);
   }
 
-  private void addStatement(String advisory, Product product) {
-    SbomPythonPackage wheel = product.wheel();
+  private void addStatement(
+      String advisory, SbomPythonPackage wheel, List<SbomComponent> patchableComponents) {
     ObjectNode statement = statements.addObject();
     statement.putObject("vulnerability").put("name", advisory);
     ArrayNode products = statement.putArray("products");
     addProduct(products, wheel.packageUrl()).putObject("hashes").put("sha-256", wheel.sha256());
-    product.patchableComponents().stream()
+    patchableComponents.stream()
         .map(SbomComponent::purl)
         .distinct()
         .sorted()
         .forEach(purl -> addProduct(products, purl));
-    statement
-        .put("status", "fixed")
-        .put(
-            "status_notes",
-            wheel.patches().stream()
-                .filter(patch -> patch.fixes().contains(advisory))
-                .map(patch -> patch.name() + " (sha256:" + patch.sha256() + ")")
-                .collect(
-                    Collectors.joining(
-                        ", ", wheel.name() + " " + wheel.version() + " was built with ", "")));
+    String patches =
+        wheel.patches().stream()
+            .filter(patch -> patch.fixes().contains(advisory))
+            .map(patch -> patch.name() + " (sha256:" + patch.sha256() + ")")
+            .collect(Collectors.joining(", "));
+    String notes = wheel.name() + " " + wheel.version() + " was built with " + patches;
+    statement.put("status", "fixed").put("status_notes", notes);
   }
 
   private static ObjectNode addProduct(ArrayNode products, String purl) {

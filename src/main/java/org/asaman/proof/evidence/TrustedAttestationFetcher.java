@@ -143,17 +143,17 @@ public record TrustedAttestationFetcher(
       Optional<WheelToVerify.Published> publishedWheel) {
     // Attestations are matched by the hashes of the wheel and its sdist, so there are no results
     // unless both are known.
-    return publishedWheel
-        .filter(wheel -> wheel.source().isPresent())
-        .map(wheel ->
-            collectBuilderResults(
-                new WheelQuery(
-                    SlsaProvenance.BuildType.REBUILD,
-                    wheel.name(),
-                    wheel.sha256(),
-                    wheel.source().orElseThrow(),
-                    Optional.empty())))
-        .orElse(new TrustedBuilderResults(trustConfig.quorum(), requiredMatchLevel, List.of()));
+    WheelToVerify.Published wheel = publishedWheel.orElse(null);
+    if (wheel == null || wheel.source().isEmpty()) {
+      return new TrustedBuilderResults(trustConfig.quorum(), requiredMatchLevel, List.of());
+    }
+    return collectBuilderResults(
+        new WheelQuery(
+            SlsaProvenance.BuildType.REBUILD,
+            wheel.name(),
+            wheel.sha256(),
+            wheel.source().get(),
+            Optional.empty()));
   }
 
   public TrustedBuilderResults collectBuilderResults(WheelQuery query) {
@@ -175,7 +175,7 @@ public record TrustedAttestationFetcher(
     String builderName = builder.name();
     // If every attestation is rejected, the returned result gives the reason for the last
     // rejection.
-    Optional<AttestationRejectedException> lastRejection = Optional.empty();
+    String lastRejection = "";
     Optional<BuilderResult> latestResult = Optional.empty();
     Instant latestTime = Instant.MIN;
     for (VerifyingKey key : builder.keys()) {
@@ -211,7 +211,7 @@ public record TrustedAttestationFetcher(
           }
         }
       } catch (AttestationRejectedException e) {
-        lastRejection = Optional.of(e);
+        lastRejection = "its signed result " + e.getMessage() + " (" + e.reason() + ")";
       } catch (AsamanException e) {
         if (unreachableBuilders.add(builderName)) {
           listener.warn(
@@ -225,13 +225,11 @@ public record TrustedAttestationFetcher(
         new BuilderResult(
             builderName,
             Optional.empty(),
-            lastRejection
-                .map(e -> "its signed result " + e.getMessage() + " (" + e.reason() + ")")
-                .orElse(""),
+            lastRejection,
             Optional.empty(),
             Optional.empty(),
             List.of(),
-            lastRejection.isPresent()));
+            !lastRejection.isEmpty()));
   }
 
   /// Returns the error message for a failed attestation download.
@@ -247,24 +245,19 @@ public record TrustedAttestationFetcher(
   ///   differing wheel or the download fails
   public Optional<Digest> downloadDifferingWheel(
       BuilderResult builderResult, DiskCacheStore store) {
-    return builderResult
-        .other()
-        .flatMap(wheel ->
-            trustConfig.builders().stream()
-                .filter(builder -> builder.name().equals(builderResult.builder()))
-                .findFirst()
-                .flatMap(builder -> downloadWheel(builder, wheel, store)));
-  }
-
-  private Optional<Digest> downloadWheel(
-      TrustedBuildersConfig.TrustedBuilder builder,
-      TrustedBuilderResults.AttestationStoreFile wheel,
-      DiskCacheStore store) {
+    TrustedBuilderResults.AttestationStoreFile wheel = builderResult.other().orElse(null);
+    Optional<TrustedBuildersConfig.TrustedBuilder> builder =
+        trustConfig.builders().stream()
+            .filter(trusted -> trusted.name().equals(builderResult.builder()))
+            .findFirst();
+    if (wheel == null || builder.isEmpty()) {
+      return Optional.empty();
+    }
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(
             wheel.sha256() + ".whl",
-            PackageIndexOptions.resolveUrl(builder.evidenceLocation(), wheel.path()),
+            PackageIndexOptions.resolveUrl(builder.get().evidenceLocation(), wheel.path()),
             List.of(hash));
     return ExceptionTranslator.tryGet(() -> indexClient.download(file, List.of(hash), store));
   }

@@ -134,24 +134,20 @@ public record WheelBuildInputInventory(
               .map(dependency -> InTotoStatement.stringAt(dependency, "/uri"))
               .filter(uri -> PURL_PATTERN.matcher(uri).matches())
               .toList();
+      boolean isPublished = publishedWheel.isObject();
       return Optional.of(
-          publishedWheel.isObject()
-              ? new WheelBuildInputInventory(
-                  InTotoStatement.stringAt(publishedWheel, "/name"),
-                  InTotoStatement.stringAt(publishedWheel, "/digest/sha256"),
-                  true,
-                  packageUrls,
-                  true,
-                  List.of(),
-                  List.of())
-              : new WheelBuildInputInventory(
-                  statement.fileName(),
-                  statement.sha256(),
-                  false,
-                  packageUrls,
-                  dependencies.isArray(),
-                  List.of(),
-                  List.of()));
+          new WheelBuildInputInventory(
+              isPublished
+                  ? InTotoStatement.stringAt(publishedWheel, "/name")
+                  : statement.fileName(),
+              isPublished
+                  ? InTotoStatement.stringAt(publishedWheel, "/digest/sha256")
+                  : statement.sha256(),
+              isPublished,
+              packageUrls,
+              isPublished || dependencies.isArray(),
+              List.of(),
+              List.of()));
     } catch (AttestationRejectedException _) {
       return AttestationDirectory.isAttestationFileName(fileName)
           ? Optional.of(forUnknownBuild(fileName, "", Optional.empty()))

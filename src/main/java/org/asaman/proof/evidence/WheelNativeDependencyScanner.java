@@ -148,7 +148,7 @@ final class WheelNativeDependencyScanner {
                 usedComponents.stream()
                     .filter(component -> !describesWheelItself(component))
                     .map(this::enrichComponent)
-                    .toList());
+                    .collect(Collectors.toCollection(ArrayList::new)));
           }
         });
     for (LibraryOccurrence dependent : occurrences) {
@@ -164,10 +164,7 @@ final class WheelNativeDependencyScanner {
               .map(LibraryOccurrence::library)
               .toList();
       if (!usedComponents.isEmpty()) {
-        edges.merge(
-            dependent.library(),
-            usedComponents,
-            (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+        edges.computeIfAbsent(dependent.library(), _ -> new ArrayList<>()).addAll(usedComponents);
       }
     }
     return edges;
@@ -238,13 +235,11 @@ final class WheelNativeDependencyScanner {
   }
 
   private SbomComponent createLibraryComponent(String name, String version) {
-    return enrichComponent(
-        SbomComponent.of(
-            name,
-            version,
-            version.isEmpty()
-                ? ""
-                : SbomComponent.purl("generic", name.toLowerCase(Locale.ROOT), version)));
+    String purl =
+        version.isEmpty()
+            ? ""
+            : SbomComponent.purl("generic", name.toLowerCase(Locale.ROOT), version);
+    return enrichComponent(SbomComponent.of(name, version, purl));
   }
 
   /// Scans the wheel for bundled and statically linked libraries, and adds any that the wheel's
@@ -270,10 +265,7 @@ final class WheelNativeDependencyScanner {
         } else if (isElf(archive, member)) {
           mayContainMachineCode = true;
           for (SbomComponent library : findStaticLibraries(readForScanning(archive, member))) {
-            addOccurrence(
-                new LibraryOccurrence(library, member.name(), Optional.empty()),
-                declaredLibraries,
-                true);
+            addStaticLibrary(library, member, declaredLibraries);
           }
         }
       }
@@ -289,6 +281,11 @@ final class WheelNativeDependencyScanner {
     try (InputStream in = archive.read(member)) {
       return MachineCode.isElf(in);
     }
+  }
+
+  private void addStaticLibrary(
+      SbomComponent library, ZipMember file, List<SbomComponent> declared) {
+    addOccurrence(new LibraryOccurrence(library, file.name(), Optional.empty()), declared, true);
   }
 
   /// States in the SBOM that one of the wheel's files contains a library.
@@ -376,13 +373,11 @@ final class WheelNativeDependencyScanner {
     SbomComponent library =
         libraryOrigin
             .flatMap(BuildRecord.Graft::owner)
-            .map(systemPackage ->
-                enrichComponent(
-                        SbomComponent.of(
-                            systemPackage.name(),
-                            systemPackage.version(),
-                            SlsaProvenance.toPackageUrl(systemPackage)))
-                    .withLicenses(toNamedLicenses(systemPackage)))
+            .map(owner -> {
+              String purl = SlsaProvenance.toPackageUrl(owner);
+              return enrichComponent(SbomComponent.of(owner.name(), owner.version(), purl))
+                  .withLicenses(toNamedLicenses(owner));
+            })
             .or(() ->
                 detectedLibraries.stream()
                     .filter(candidate -> candidate.name().equals(name))
@@ -407,10 +402,7 @@ final class WheelNativeDependencyScanner {
       // zlib-ng has the version text of zlib, with its own number.
       boolean isItself = name.equals(linked.name()) || name.equals(linked.name() + "-ng");
       if (!linked.version().isEmpty() && !isItself && !loadedProjects.contains(linked.name())) {
-        addOccurrence(
-            new LibraryOccurrence(linked, member.name(), Optional.empty()),
-            declaredLibraries,
-            true);
+        addStaticLibrary(linked, member, declaredLibraries);
       }
     }
   }

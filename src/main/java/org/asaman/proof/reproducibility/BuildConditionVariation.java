@@ -22,11 +22,7 @@ public enum BuildConditionVariation {
   /// 2031 in the second.
   CLOCK("+400d", "2031-07-08T09:10:11Z", BuildConditionVariation::withClock),
   /// Varies the number of CPUs that the build sees.
-  CPU_COUNT(
-      "1",
-      "7",
-      (variant, count) ->
-          variant.withExecutionProperty(SandboxExecutionSettings.PROCESSORS, count)),
+  CPU_COUNT("1", "7", property(SandboxExecutionSettings.PROCESSORS)),
   /// Varies the number of parallel jobs for tools such as make, CMake and Cargo.
   JOBS(
       "1",
@@ -39,16 +35,10 @@ public enum BuildConditionVariation {
               .withVariable("CARGO_BUILD_JOBS", jobs)
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
   /// Changes the kernel version that `uname` reports.
-  KERNEL(
-      "2.6",
-      "2.6",
-      (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
+  KERNEL("2.6", "2.6", property(SandboxExecutionSettings.KERNEL)),
   /// Varies the umask, working directory, priority and environment of the process that calls the
   /// sandbox, to check that they do not leak into the build.
-  CALLER(
-      "other",
-      "other",
-      (variant, caller) -> variant.withExecutionProperty(SandboxExecutionSettings.CALLER, caller)),
+  CALLER("other", "other", property(SandboxExecutionSettings.CALLER)),
   /// Varies the directory in which the build runs.
   PATH(
       "/tmp/elsewhere",
@@ -60,10 +50,7 @@ public enum BuildConditionVariation {
       (variant, directory) -> variant.withVariable("HOME", directory)),
   /// Varies the name and numeric ID of the user and group that run the build.
   USER("someone:4321", "other:98", BuildConditionVariation::withUser),
-  HOSTNAME(
-      "elsewhere",
-      "host-2.example",
-      (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.HOST_NAME, name)),
+  HOSTNAME("elsewhere", "host-2.example", property(SandboxExecutionSettings.HOST_NAME)),
   /// Varies the umask, which determines the permissions of new files.
   UMASK("077", "002", BuildVariant::withUmask),
   /// Varies the locale through `LC_ALL`, `LANG` and `LANGUAGE`.
@@ -148,6 +135,10 @@ public enum BuildConditionVariation {
       case CALLER, TERMINAL -> BuildDifferenceCause.ENVIRONMENT;
       default -> BuildDifferenceCause.valueOf(name());
     };
+  }
+
+  private static BiFunction<BuildVariant, String, BuildVariant> property(String name) {
+    return (variant, value) -> variant.withExecutionProperty(name, value);
   }
 
   private static BuildVariant withClock(BuildVariant variant, String time) {

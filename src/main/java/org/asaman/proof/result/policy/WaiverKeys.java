@@ -159,36 +159,16 @@ final class WaiverKeys {
                 .withFindings(
                     seen.finding().map(VerificationFinding::escalateMinor).stream().toList())
                 .label());
+    boolean isAboutWheel =
+        seen.finding().filter(finding -> finding.type() == FindingType.NEW_IN_UPDATE).isPresent();
+    Check check = isAboutWheel ? Check.UPDATE : Check.REPOSITORY;
+    String filename = isAboutWheel ? wheel.filename() : file.filename();
     return seen.finding()
-        .map(finding ->
-            finding.type() == FindingType.NEW_IN_UPDATE
-                ? new WaiverKey(
-                    Check.UPDATE,
-                    toSubject(finding, wheel.filename(), wheel.sha256()),
-                    wheel.filename(),
-                    seen.finding(),
-                    release,
-                    results,
-                    file.sha256())
-                : new WaiverKey(
-                    Check.REPOSITORY,
-                    toSubject(finding, file.filename(), file.sha256()),
-                    file.filename(),
-                    seen.finding(),
-                    release,
-                    results,
-                    file.sha256()))
-        .or(() ->
-            seen.problem()
-                .map(problem ->
-                    new WaiverKey(
-                        Check.REPOSITORY,
-                        toSubject(problem, comparison),
-                        file.filename(),
-                        Optional.empty(),
-                        release,
-                        results,
-                        file.sha256())));
+        .map(finding -> toSubject(finding, filename, isAboutWheel ? wheel.sha256() : file.sha256()))
+        .or(() -> seen.problem().map(problem -> toSubject(problem, comparison)))
+        .map(subject ->
+            new WaiverKey(
+                check, subject, filename, seen.finding(), release, results, file.sha256()));
   }
 
   private static AcceptedFinding.Subject toSubject(
@@ -225,17 +205,14 @@ final class WaiverKeys {
     // A bundled library is keyed by name and hash, but only inside this package's library
     // directory. Elsewhere, the library could overwrite another package's copy.
     String packageName = ProjectName.normalize(wheelFilename.replaceFirst("-.*", ""));
-    return BundledLibrary.fromPath(fingerprint.path())
-        .filter(library ->
-            findingType == FindingType.BUNDLED_LIBRARY
-                && ProjectName.normalize(library.project()).equals(packageName))
-        .<AcceptedFinding.Subject>map(_ ->
-            new AcceptedFinding.Cause(
-                findingType.toString(),
-                BundledLibrary.originalName(ArchiveMemberPaths.fileName(fingerprint.path())),
-                fingerprint.sha256()))
-        .orElse(
-            new AcceptedFinding.File(
-                fingerprint.path(), fingerprint.sha256(), fingerprint.source()));
+    String path = fingerprint.path();
+    if (findingType == FindingType.BUNDLED_LIBRARY
+        && BundledLibrary.fromPath(path)
+            .filter(library -> ProjectName.normalize(library.project()).equals(packageName))
+            .isPresent()) {
+      String name = BundledLibrary.originalName(ArchiveMemberPaths.fileName(path));
+      return new AcceptedFinding.Cause(findingType.toString(), name, fingerprint.sha256());
+    }
+    return new AcceptedFinding.File(path, fingerprint.sha256(), fingerprint.source());
   }
 }

@@ -86,16 +86,11 @@ public record WheelRebuildResultCache(
               .map(sdistSha256 ->
                   String.join(" ", published.filename(), published.sha256(), sdistSha256)
                       + published.lockedTime().map(time -> " " + time).orElse(""));
-      case WheelToVerify.OnDisk localWheel ->
-          Optional.of(
-              localWheel.name()
-                  + " "
-                  + localWheel.digest()
-                  + localWheel
-                      .sdist()
-                      .flatMap(DistributionFile::sha256)
-                      .map(sdistSha256 -> " beside " + sdistSha256)
-                      .orElse(""));
+      case WheelToVerify.OnDisk localWheel -> {
+        Optional<String> sdistSha256 = localWheel.sdist().flatMap(DistributionFile::sha256);
+        String suffix = sdistSha256.map(" beside "::concat).orElse("");
+        yield Optional.of(localWheel.name() + " " + localWheel.digest() + suffix);
+      }
       case WheelToVerify.ByRecipe _ -> Optional.empty();
     };
   }
