@@ -8,7 +8,6 @@ import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.proof.input.WheelsFromAsamanSync;
-import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -48,7 +47,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
           policy.evaluate(
               result.withWheelComparison(result.wheelComparison().mapExplanation(log::adapt))));
     }
-    VerificationRunResult run = new VerificationRunResult(verdicts, VerificationScope.NONE);
+    VerificationRunResult run = new VerificationRunResult(verdicts, checkedUpdates.coverage());
     if (!run.passes()) {
       throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.CHANGES);
     }

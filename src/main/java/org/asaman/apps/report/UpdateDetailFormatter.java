@@ -1,14 +1,17 @@
 package org.asaman.apps.report;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
 import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
@@ -34,7 +37,13 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
 
   /// The output lines that describe `findings`. If `findings` is empty, the lines describe a
   /// problem of the whole release.
-  private record Block(List<String> lines, List<VerificationFinding> findings) {}
+  ///
+  /// @param quote the lines that quote the file, which follow `text`
+  private record Block(List<String> text, List<String> quote, List<VerificationFinding> findings) {
+    List<String> lines() {
+      return Stream.concat(text.stream(), quote.stream()).toList();
+    }
+  }
 
   List<String> format() {
     List<String> remarks =
@@ -84,10 +93,16 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   /// included in a final `and 3 more files`. The other files that an acceptance covers follow,
   /// beyond the limit.
   List<String> formatStops(int lineLimit) {
-    List<Block> blocks =
-        WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)
-            .map(List::getFirst)
-            .toList();
+    List<Block> blocks = new ArrayList<>();
+    // One file can stop an update for two reasons, and is quoted only for the first.
+    Set<String> quotedPaths = new HashSet<>();
+    WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)
+        .map(List::getFirst)
+        .forEach(block ->
+            blocks.add(
+                block.quote().isEmpty() || quotedPaths.add(block.findings().getFirst().path())
+                    ? block
+                    : new Block(block.text(), List.of(), block.findings())));
     List<String> lines = new ArrayList<>();
     int shownCount = 0;
     for (Block block : blocks) {
@@ -180,14 +195,18 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     List<Block> blocks = new ArrayList<>();
     if (!sentences.isEmpty()) {
       blocks.add(
-          new Block(sentences.stream().flatMap(text -> wrap(text).stream()).toList(), List.of()));
+          new Block(
+              sentences.stream().flatMap(text -> wrap(text).stream()).toList(),
+              List.of(),
+              List.of()));
     }
     for (List<VerificationFinding> findings :
         VerificationFindingFormatter.groupByDirectory(stop.findings())) {
       Optional<NewBehavior> behavior = findings.getFirst().newBehavior();
       blocks.add(
-          new Block(
-              behavior.map(this::describe).orElseGet(() -> describe(findings, stop)), findings));
+          behavior
+              .map(found -> new Block(describe(found), List.of(), findings))
+              .orElseGet(() -> describe(findings, stop)));
     }
     return blocks.stream();
   }
@@ -209,10 +228,14 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     return lines;
   }
 
-  private List<String> describe(List<VerificationFinding> findings, WheelsWithSameFindings stop) {
+  private Block describe(List<VerificationFinding> findings, WheelsWithSameFindings stop) {
     List<String> lines =
         new ArrayList<>(wrap(VerificationFindingFormatter.formatHeadline(findings)));
     VerificationFinding finding = findings.getFirst();
+    Optional.ofNullable(row.description().equalPaths().get(finding.path()))
+        .filter(_ -> finding.type() != FindingType.NEW_IN_UPDATE)
+        .ifPresent(path -> lines.addAll(wrap(INDENT + "it equals " + path + " in the commit")));
+    List<String> quote = new ArrayList<>();
     Optional<VerificationFinding> change = row.compareWithPrevious(finding);
     if (finding.equals(stop.findings().getFirst())
         || finding.executionRisk() != FileExecutionRisk.DATA) {
@@ -220,9 +243,9 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
               change.orElse(finding),
               change.isPresent() ? row.versionLabels() : stop.diffLabels(),
               maxLines > SHORT_LINES ? MAX_PREVIEW_LINES : SHORT_PREVIEW_LINES)
-          .forEach(line -> lines.add(INDENT + INDENT + line));
+          .forEach(line -> quote.add(INDENT + INDENT + line));
     }
-    return lines;
+    return new Block(lines, quote, findings);
   }
 
   private List<String> wrap(String sentence) {

@@ -40,10 +40,15 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
   }
 
   void appendRemarks() {
+    appendList("Changes in the lock", UpdateRow::listChangeDetails);
+    appendList("New", UpdateRow::listRemarks);
+  }
+
+  private void appendList(String heading, Function<UpdateRow, List<String>> items) {
     List<UpdateRow> rows =
-        report.updates().stream().filter(row -> !row.listRemarks().isEmpty()).toList();
+        report.updates().stream().filter(row -> !items.apply(row).isEmpty()).toList();
     if (!rows.isEmpty()) {
-      output.appendParagraph("### New");
+      output.appendParagraph("### " + heading);
       appendEach(
           rows,
           row ->
@@ -52,7 +57,7 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
                       + formatCodeSpan(row.displayName())
                       + ": "
                       + ProblemFormatter.abbreviateList(
-                          row.listRemarks().stream().map(MarkdownBuilder::formatCodeSpan).toList(),
+                          items.apply(row).stream().map(MarkdownBuilder::formatCodeSpan).toList(),
                           MAX_REMARKS)));
       output.appendLine("");
     }

@@ -14,9 +14,11 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
+import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
 import org.asaman.proof.result.UpdateRemark;
@@ -36,11 +38,13 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 ///
 /// @param wheels the results for the new release's files, or for a requirement that pins no release
 /// @param stops the failures that stopped the update, which are printed below the row
+/// @param change how the lock's entry has changed; empty if the old lock is unknown
 public record UpdateRow(
     WheelVerificationResult firstResult,
     Outcome outcome,
     List<WheelVerificationVerdict> wheels,
-    List<WheelsWithSameFindings> stops) {
+    List<WheelsWithSameFindings> stops,
+    Optional<PackageChange> change) {
   private static final int SHORT_COMMIT_CHARS = 7;
   private static final int MAX_TAG_CHARS = 20;
 
@@ -50,7 +54,7 @@ public record UpdateRow(
     WheelsWithSameFindings.groupBy(
             run.evaluatedWheels().stream().filter(wheel -> wheel.result().update().isPresent()),
             wheel -> wheel.result().displayName())
-        .forEach(wheels -> rows.add(of(wheels, failures)));
+        .forEach(wheels -> rows.add(of(wheels, failures, run.coverage().changes())));
 
     rows.sort(
         Comparator.comparing(UpdateRow::outcome)
@@ -60,7 +64,9 @@ public record UpdateRow(
   }
 
   private static UpdateRow of(
-      List<WheelVerificationVerdict> wheels, List<WheelsWithSameFindings> failures) {
+      List<WheelVerificationVerdict> wheels,
+      List<WheelsWithSameFindings> failures,
+      List<PackageChange> changes) {
     WheelVerificationResult result = wheels.getFirst().result();
     return new UpdateRow(
         result,
@@ -71,7 +77,16 @@ public record UpdateRow(
         WheelsWithSameFindings.mergeByRelease(
             failures.stream()
                 .filter(group -> group.subject().equals(result.displayName()) && isInRow(group))
-                .toList()));
+                .toList()),
+        changes.stream().filter(change -> describes(change, result.artifact())).findFirst());
+  }
+
+  private static boolean describes(PackageChange change, DistributionFileId file) {
+    return change.kind() != PackageChange.Kind.REMOVED
+        && change.name().value().equals(file.normalizedName())
+        && file.release()
+            .map(release -> release.version().withoutLocal())
+            .equals(change.after().map(Version::withoutLocal));
   }
 
   /// Returns true if `failure` is printed in the table of updates, below its package's row.
@@ -121,7 +136,34 @@ public record UpdateRow(
     return firstResult
         .update()
         .filter(update -> !update.description().isNewPackage())
-        .flatMap(UpdateCheckResult::previous);
+        .flatMap(UpdateCheckResult::previous)
+        .or(() -> change.flatMap(PackageChange::before));
+  }
+
+  /// Returns the kind of change. The versions that were compared come before those of the locks.
+  PackageChange.Kind kind() {
+    Optional<Version> version = firstResult.artifact().release().map(Release::version);
+    if (previous().isPresent() && version.isPresent()) {
+      return PackageChange.Kind.between(previous().get(), version.get());
+    }
+    return description().isNewPackage()
+        ? PackageChange.Kind.ADDED
+        : change.map(PackageChange::kind).orElse(PackageChange.Kind.CHANGED);
+  }
+
+  boolean isForDevelopment() {
+    return change.filter(PackageChange::isForDevelopment).isPresent();
+  }
+
+  /// Returns a sentence for each change that the row's cells do not show, such as another source.
+  List<String> listChangeDetails() {
+    // A remark already names a lost sdist if the index has none.
+    boolean hasRemark =
+        description().remarks().stream()
+            .anyMatch(remark -> remark.kind() == UpdateRemark.Kind.LOST_SDIST);
+    return change
+        .map(found -> PackageChangeFormatter.listDetails(found, /* namesSdist= */ !hasRemark))
+        .orElse(List.of());
   }
 
   Optional<SourceRevision> source() {
@@ -146,15 +188,23 @@ public record UpdateRow(
 
   private String formatVersions() {
     String version = firstResult.artifact().version();
-    return description().isNewPackage()
-        ? "new, " + version
-        : previous()
-            .map(old -> isSameRelease() ? version + ", other files" : old + " -> " + version)
-            .orElse(version);
+    Optional<String> arrow =
+        previous().filter(_ -> !version.isEmpty()).map(old -> old + " -> " + version);
+    Stream<String> parts =
+        switch (kind()) {
+          case ADDED -> Stream.of("new", version);
+          case DOWNGRADED -> Stream.of(arrow.orElse(version), "downgrade");
+          case UPGRADED, REMOVED -> Stream.of(arrow.orElse(version));
+          case CHANGED -> Stream.of(version, isSameRelease() ? "other files" : "");
+        };
+    return Stream.concat(parts, Stream.of(isForDevelopment() ? "dev only" : ""))
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining(", "));
   }
 
   private boolean isSameRelease() {
-    return previous().equals(firstResult.artifact().release().map(Release::version));
+    return previous().isPresent()
+        && previous().equals(firstResult.artifact().release().map(Release::version));
   }
 
   private String formatCommit() {

@@ -4,17 +4,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// Lays out the table of package updates as aligned text, with one line for each update.
 record UpdateTable(List<Integer> columnWidths, int maxWidth) {
   private static final String GAP = "  ";
-  private static final int VERSIONS_COLUMN = 2;
-  private static final int SIZE_COLUMN = 3;
-  private static final int REASON_COLUMN = 4;
+  private static final String CONTINUATION_INDENT = "    ";
 
   /// Chooses the column widths with which the most rows are aligned and fit within `maxWidth`.
   ///
@@ -45,30 +44,28 @@ record UpdateTable(List<Integer> columnWidths, int maxWidth) {
         .toList();
   }
 
-  /// Formats a row within `maxWidth`. A row that is too wide is shortened in steps: less padding,
-  /// only the first reason, no line counts, no old version. As a last resort, it is truncated.
-  String format(List<String> cells) {
-    List<String> brief = edit(cells, REASON_COLUMN, ", .*", "");
-    List<String> withoutSize = edit(brief, SIZE_COLUMN, ".+", "");
-    String shortest = padFirst(1, edit(withoutSize, VERSIONS_COLUMN, ".* -> ", "-> "));
-    return Stream.of(
-            pad(cells),
-            padFirst(2, cells),
-            pad(brief),
-            padFirst(2, brief),
-            padFirst(1, brief),
-            padFirst(1, withoutSize),
-            shortest)
-        .filter(line -> line.length() <= maxWidth)
-        .findFirst()
-        .orElseGet(() -> DisplayTextSanitizer.truncate(shortest, Math.max(1, maxWidth - 1)));
-  }
-
-  private static List<String> edit(
-      List<String> cells, int column, String regex, String replacement) {
-    List<String> copy = new ArrayList<>(cells);
-    copy.set(column, cells.get(column).replaceFirst(regex, replacement));
-    return copy;
+  /// Formats a row within `maxWidth`. A row that is too wide first gets less padding. If that is
+  /// not enough, its last cells continue on the next line, so that no fact is lost.
+  List<String> format(List<String> cells) {
+    for (int count = cells.size(); ; count--) {
+      List<String> first = cells.subList(0, count);
+      Optional<String> line =
+          Stream.of(pad(first), padFirst(2, first), padFirst(1, first))
+              .filter(text -> text.length() <= maxWidth || first.size() == 1)
+              .findFirst();
+      if (line.isPresent()) {
+        String rest =
+            cells.stream()
+                .skip(count)
+                .filter(cell -> !cell.isEmpty())
+                .collect(Collectors.joining("; "));
+        List<String> lines = new ArrayList<>(List.of(line.get()));
+        if (!rest.isEmpty()) {
+          lines.addAll(LineWrapper.wrapProse(CONTINUATION_INDENT + rest, maxWidth));
+        }
+        return lines;
+      }
+    }
   }
 
   private String padFirst(int columnCount, List<String> cells) {

@@ -18,6 +18,7 @@ import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.UnreviewedFile;
@@ -71,6 +72,7 @@ public final class VerificationJsonFormatter {
     document.put("summary", summary);
     if (report.isReview() || !report.updates().isEmpty()) {
       document.put("updates", report.updates().stream().map(UpdateRowJson::of).toList());
+      document.put("removed", PackageChangeFormatter.listRemovals(coverage.changes()));
     }
     if (report.isReview()) {
       document.put(
@@ -220,6 +222,12 @@ public final class VerificationJsonFormatter {
       String name,
       String version,
       Optional<String> previous,
+      String change,
+      @JsonProperty("dev-only") boolean isForDevelopment,
+      Optional<PackageChange.Source> source,
+      List<String> gained,
+      List<String> lost,
+      @JsonProperty("other-pins") List<String> otherPins,
       String result,
       Optional<String> unchecked,
       Optional<String> repository,
@@ -244,6 +252,12 @@ public final class VerificationJsonFormatter {
           row.name(),
           row.firstResult().artifact().version(),
           row.previous().map(Version::toString),
+          row.kind().toString(),
+          row.isForDevelopment(),
+          row.change().flatMap(PackageChange::source),
+          row.change().map(PackageChange::gained).orElse(List.of()),
+          row.change().map(PackageChange::lost).orElse(List.of()),
+          row.change().map(PackageChange::otherPins).orElse(List.of()),
           row.outcome().toString(),
           row.findUncheckedReason(),
           source.map(revision -> revision.repositoryUrl()),

@@ -89,6 +89,7 @@ public record VerificationReport(
       summaryLines.add(
           "no updates since " + run.coverage().loosenedSettings().orElseThrow().reference());
     }
+    PackageChangeFormatter.formatRemovals(run.coverage().changes()).ifPresent(summaryLines::add);
     summaryLines.addAll(
         VerificationSummaryFormatter.formatUnreviewedFiles("not reviewed", run.coverage()));
     summaryLines.addAll(VerificationSummaryFormatter.formatLoosenedSettings(run.coverage()));

@@ -135,7 +135,8 @@ public record VerificationReportTextPrinter(
     int width = Math.min(output.width(), MAX_ROW_WIDTH);
     UpdateTable table = UpdateTable.fit(rows.stream().map(UpdateRow::cells).toList(), width);
     for (UpdateRow row : rows) {
-      printVerbatim(table.format(row.cells()));
+      table.format(row.cells()).forEach(this::printVerbatim);
+      row.listChangeDetails().forEach(detail -> printProse(INDENT + detail));
       new UpdateDetailFormatter(
               report,
               row,

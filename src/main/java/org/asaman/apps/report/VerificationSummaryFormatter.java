@@ -557,6 +557,7 @@ record VerificationSummaryFormatter(
     run.coverage()
         .pythonVersion()
         .ifPresent(python -> outputLines.add("for Python " + python + suffix));
+    PackageChangeFormatter.formatRemovals(run.coverage().changes()).ifPresent(outputLines::add);
     outputLines.addAll(formatLoosenedSettings(run.coverage()));
   }
 

@@ -36,6 +36,10 @@ public record StaticallyAnalyzedProject(
     ProjectBuildScripts buildScripts,
     Set<String> settingsPaths,
     GitAttributes gitAttributes) {
+  private static final Pattern KNOWN_BUILD_DEPENDENCY_PATTERN =
+      Pattern.compile(
+          "hatchling|hatch-vcs|hatch-fancy-pypi-readme|flit-core|poetry-core|pdm-backend|uv-build|setuptools(-scm)?|wheel");
+
   /// The file names that mark a directory as a Python project.
   public static final List<String> PROJECT_FILE_NAMES =
       List.of("pyproject.toml", "setup.py", "setup.cfg");
@@ -281,6 +285,11 @@ public record StaticallyAnalyzedProject(
   public boolean mayUseSetuptools() {
     return usesAnyBackend(
         SetuptoolsBackendSimulator.BACKEND_NAME, UnknownBuildBackendSimulator.BACKEND_NAME);
+  }
+
+  /// Returns true if no build requirement is a plugin that could read or run any file.
+  public boolean hasOnlyKnownBuildTools() {
+    return buildRequirementNames().allMatch(KNOWN_BUILD_DEPENDENCY_PATTERN.asMatchPredicate());
   }
 
   /// Returns the package names listed in `build-system.requires`.

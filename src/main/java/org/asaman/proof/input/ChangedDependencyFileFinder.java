@@ -64,7 +64,7 @@ public final class ChangedDependencyFileFinder {
   }
 
   private static boolean isSettingsFile(Path file) {
-    return LockFileBaseline.SETTINGS_FILE_NAMES.contains(String.valueOf(file.getFileName()));
+    return ProjectSnapshot.SETTINGS_FILE_NAMES.contains(String.valueOf(file.getFileName()));
   }
 
   private static Set<Path> listIncludes(Path file) {
@@ -200,8 +200,14 @@ public final class ChangedDependencyFileFinder {
     } else if (DependencyFileNames.isDependencyFile(file) && !includes.containsKey(file)) {
       // The dependency file was deleted. Installers may fall back to the project's other dependency
       // files, or resolve its manifest without any pins.
-      affectedFiles.addAll(listFilesOf(project));
-      if (listFilesOf(project).isEmpty() && hasManifest(file)) {
+      List<Path> fallbacks =
+          Stream.concat(
+                  listFilesOf(project).stream(),
+                  includes.keySet().stream()
+                      .filter(lock -> DependencyManifest.hasTakenOver(lock, file)))
+              .toList();
+      affectedFiles.addAll(fallbacks);
+      if (fallbacks.isEmpty() && hasManifest(file)) {
         leaveOut(file, Reason.NOT_LOCKED, "it was removed, and nothing else locks the project");
       }
     }

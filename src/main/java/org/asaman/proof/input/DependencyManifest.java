@@ -1,5 +1,6 @@
 package org.asaman.proof.input;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +48,18 @@ record DependencyManifest(Path file) {
 
   static String findNameFor(Path lock) {
     return PackageManager.ofLockName(lock).orElse(PackageManager.PIP).lockAdapter().manifestName();
+  }
+
+  /// Whether `file` is a deleted dependency file of a project that `lock` now covers, as a member
+  /// of its workspace.
+  static boolean hasTakenOver(Path lock, Path file) {
+    return DependencyFileNames.isDependencyFile(file)
+        && DependencyFileReader.isLock(lock)
+        && Files.notExists(file)
+        && !new DependencyManifest(
+                ProjectDependencyFiles.projectFolderOf(file).resolve("pyproject.toml"))
+            .findLocks(List.of(lock))
+            .isEmpty();
   }
 
   private boolean hasStandardName() {

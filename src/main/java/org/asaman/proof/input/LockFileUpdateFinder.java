@@ -1,7 +1,6 @@
 package org.asaman.proof.input;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,17 +11,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.source.git.LocalGitRevision;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -36,10 +36,11 @@ import org.asaman.proof.result.LoosenedVerificationSetting;
 final class LockFileUpdateFinder {
   private final List<RequirementLine> earlierLines = new ArrayList<>();
   private final List<RequirementLine> gainedLines = new ArrayList<>();
-  private final BaselineLockFileReader reader;
+  private final List<RequirementLine> currentLines = new ArrayList<>();
+  private final List<RequirementLine> removedLines = new ArrayList<>();
+  private final ProjectComparer reader;
 
-  LockFileUpdateFinder(
-      List<InterpreterFilteredRequirements> inputs, BaselineLockFileReader reader) {
+  LockFileUpdateFinder(List<InterpreterFilteredRequirements> inputs, ProjectComparer reader) {
     this.reader = reader;
     // Compare each project separately. A release must be reviewed for each project that adds it,
     // because projects accept different findings.
@@ -47,9 +48,7 @@ final class LockFileUpdateFinder {
         inputs.stream()
             .collect(
                 Collectors.groupingBy(
-                    BaselineLockFileReader::computeProjectKey,
-                    LinkedHashMap::new,
-                    Collectors.toList()));
+                    ProjectComparer::computeProjectKey, LinkedHashMap::new, Collectors.toList()));
     for (List<InterpreterFilteredRequirements> files : inputsByProject.values()) {
       List<RequirementLine> oldLines = new ArrayList<>();
       for (InterpreterFilteredRequirements file : files) {
@@ -59,9 +58,16 @@ final class LockFileUpdateFinder {
                 _ -> {},
                 (currentFile, snapshot) -> readEarlierLines(file, currentFile, snapshot)));
       }
-      List<RequirementLine> newLines =
-          findUncovered(files.stream().flatMap(this::listLinesOnAllPlatforms).toList(), oldLines);
+      List<RequirementLine> lines = files.stream().flatMap(this::listLinesOnAllPlatforms).toList();
+      List<RequirementLine> newLines = findUncovered(lines, oldLines);
       earlierLines.addAll(oldLines);
+      currentLines.addAll(lines);
+      List<RequirementLine> missingLines = ProjectDifference.findRemoved(oldLines, lines);
+      if (!missingLines.isEmpty()) {
+        removedLines.addAll(
+            ProjectDifference.findRemoved(
+                missingLines, readCurrentLinesOfOtherFiles(files.getFirst())));
+      }
       if (!newLines.isEmpty()) {
         gainedLines.addAll(
             compareWithOtherFiles(
@@ -130,23 +136,16 @@ final class LockFileUpdateFinder {
     return gainedLines;
   }
 
-  /// Returns a detector that finds the release that each update replaces, but skips no dependency.
-  LockFileChangeDetector createDetector() {
-    return new LockFileChangeDetector(
-        reader.loosenedSettings(),
-        List.of(),
-        earlierLines,
-        List.of(),
-        reader.baselineIndexes(),
-        reader.addedIndexes());
+  /// Returns the difference, in which no dependency may be skipped as unchanged.
+  ProjectDifference toDifference() {
+    return reader.toDifference(
+        earlierLines, currentLines, removedLines, UnchangedDependencies.NONE);
   }
 
   /// Returns the requirements of `input` at the baseline, for all platforms. Returns an empty list
   /// if the file did not exist then. If it existed but is unreadable, also prints a warning.
   private List<RequirementLine> readEarlierLines(
-      InterpreterFilteredRequirements input,
-      Path currentFile,
-      LockFileBaseline.FileSnapshot snapshot)
+      InterpreterFilteredRequirements input, Path currentFile, ProjectSnapshot snapshot)
       throws IOException {
     if (snapshot.revision().isPresent()) {
       ProjectSettingsComparer.of(
@@ -157,11 +156,11 @@ final class LockFileUpdateFinder {
           .loosenedSettingsOfSync(snapshot.file(), currentFile)
           .forEach(reader::addLoosenedSetting);
     }
-    if (!Files.isRegularFile(snapshot.file())) {
+    if (!snapshot.exists()) {
       return List.of();
     }
     try {
-      InterpreterFilteredRequirements earlier = readSnapshot(snapshot);
+      InterpreterFilteredRequirements earlier = reader.parse(snapshot, reader.commandLineSelection);
       if (reader.rejectSharedInclude(earlier, input)) {
         return List.of();
       }
@@ -180,60 +179,76 @@ final class LockFileUpdateFinder {
     }
   }
 
-  private InterpreterFilteredRequirements readSnapshot(LockFileBaseline.FileSnapshot snapshot) {
-    InterpreterFilteredRequirements earlier = reader.parse(snapshot, reader.commandLineSelection);
-    reader.rememberIndexes(earlier, snapshot);
-    return earlier;
+  /// Returns the requirements of the project's dependency files other than `input`, to which a pin
+  /// may have moved. Skips unreadable files.
+  private List<RequirementLine> readCurrentLinesOfOtherFiles(
+      InterpreterFilteredRequirements input) {
+    Path currentFile = PathCanonicalizer.resolveParent(input.path());
+    return reader.baseline.findMergeBase(currentFile.resolveSibling("")).stream()
+        .flatMap(revision -> revision.listCurrentFiles().stream())
+        .filter(file -> !file.equals(currentFile) && isInProjectOf(currentFile, file))
+        .flatMap(file ->
+            ExceptionTranslator.tryGet(() -> DependencyFileReader.readAllEntries(file)).stream())
+        .flatMap(List::stream)
+        .toList();
   }
 
-  /// Returns the baseline's requirements from the project's dependency files other than `input`.
-  /// Skips unreadable files.
+  private static boolean isInProjectOf(Path input, Path file) {
+    return DependencyFileNames.isDependencyFile(file)
+        && DependencyFileNames.findProject(file).equals(DependencyFileNames.findProject(input));
+  }
+
+  /// Returns the baseline's requirements from the project's dependency files other than `input`,
+  /// and from those that the members of its workspace have given up. Skips unreadable files.
   private List<RequirementLine> readEarlierLinesOfOtherFiles(
       InterpreterFilteredRequirements input) {
+    Path currentFile = PathCanonicalizer.resolveParent(input.path());
+    LocalGitRevision revision =
+        reader.baseline.findMergeBase(currentFile.resolveSibling("")).orElse(null);
+    if (revision == null) {
+      return List.of();
+    }
+    List<Path> files = revision.listFiles(ProjectDependencyFiles.projectFolderOf(currentFile));
     List<RequirementLine> lines = new ArrayList<>();
-    try {
-      Path currentFile = BaselineLockFileReader.resolveDirectory(input.path());
-      LocalGitRevision revision =
-          reader.baseline.findMergeBase(currentFile.resolveSibling("")).orElse(null);
-      if (revision == null) {
-        return List.of();
+    Set<String> oldIndexes = new TreeSet<>();
+    for (Path file : files) {
+      boolean isOwn = isInProjectOf(currentFile, file);
+      if (file.equals(currentFile)
+          || !(isOwn || DependencyManifest.hasTakenOver(currentFile, file))) {
+        continue;
       }
-      List<Path> files =
-          revision.listFiles(ProjectDependencyFiles.projectFolderOf(currentFile)).stream()
-              .filter(file ->
-                  (file.equals(currentFile) || DependencyFileNames.isDependencyFile(file))
-                      && DependencyFileNames.findProject(file)
-                          .equals(DependencyFileNames.findProject(currentFile)))
-              .toList();
-      Set<String> oldIndexes = new TreeSet<>();
-      for (Path file : files.stream().filter(file -> !file.equals(currentFile)).toList()) {
-        try (ScratchFolder scratch = reader.store.createScratchFolder("since")) {
-          LockFileBaseline.FileSnapshot snapshot =
-              LockFileBaseline.extract(revision, file, scratch.path().toRealPath());
-          Optional<InterpreterFilteredRequirements> earlier =
-              ExceptionTranslator.tryGet(() -> readSnapshot(snapshot))
-                  .filter(old ->
-                      snapshot.containsAll(old.file().files()) && hasUsableIndexes(old, input));
-          if (earlier.isPresent()) {
-            ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier.get()).toList())
-                .ifPresent(lines::addAll);
-            reader
-                .listIndexUrls(earlier.get())
-                .forEach(index -> oldIndexes.add(snapshot.toWorkingTreePaths(index.toString())));
-          }
-        }
+      ProjectSnapshot snapshot = ProjectSnapshot.extract(revision, file, reader.store);
+      Optional<InterpreterFilteredRequirements> earlier =
+          ExceptionTranslator.tryGet(() -> reader.parse(snapshot, reader.commandLineSelection))
+              .filter(
+                  old -> snapshot.containsAll(old.file().files()) && hasUsableIndexes(old, input))
+              .filter(_ -> isOwn || hasNoWaivers(snapshot));
+      if (earlier.isPresent()) {
+        ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier.get()).toList())
+            .ifPresent(lines::addAll);
+        reader
+            .listIndexUrls(earlier.get())
+            .forEach(index -> oldIndexes.add(snapshot.toWorkingTreePaths(index.toString())));
       }
-      if (!files.contains(currentFile)) {
-        var _ =
-            reader.checkIndexesUnchanged(
-                input,
-                List.copyOf(oldIndexes),
-                reader.listIndexUrls(input).map(IndexUrl::toString).distinct().sorted().toList());
-      }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(reader.baseline.reference(), e);
+    }
+    if (!files.contains(currentFile)) {
+      var _ =
+          reader.checkIndexesUnchanged(
+              input,
+              List.copyOf(oldIndexes),
+              reader.listIndexUrls(input).map(IndexUrl::toString).distinct().sorted().toList());
     }
     return List.copyOf(lines);
+  }
+
+  /// Whether the releases of another project passed without a decision that only it has made.
+  private static boolean hasNoWaivers(ProjectSnapshot snapshot) {
+    return ExceptionTranslator.tryGet(() -> snapshot.readSettings().verify())
+        .filter(settings ->
+            settings.allow().isEmpty()
+                && settings.acceptedFindings().isEmpty()
+                && settings.repository().repositories().isEmpty())
+        .isPresent();
   }
 
   /// Whether the earlier file has the same options as `input`, or uses only valid HTTP indexes. If

@@ -1,7 +1,5 @@
 package org.asaman.proof.input;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -86,19 +83,14 @@ public record LockedReleaseFinder(
 
   private Optional<LockedRelease> findInCommit(
       LocalGitRevision revision, Path file, Release release) {
-    try (ScratchFolder scratch = store.createScratchFolder("locked")) {
-      LockFileBaseline.FileSnapshot snapshot =
-          LockFileBaseline.extract(revision, file, scratch.path().toRealPath());
-      if (!Files.isRegularFile(snapshot.file())) {
-        return Optional.empty();
-      }
-      snapshot.extractIncludedFiles(
-          new DependencyFileReader(environment, Map::of, ALL_GROUPS_AND_EXTRAS));
-      String location = file.getFileName() + " at commit " + revision.commit().substring(0, 7);
-      return findIn(snapshot.file(), release, location);
-    } catch (IOException e) {
-      throw store.ioError(e);
+    ProjectSnapshot snapshot = ProjectSnapshot.extract(revision, file, store);
+    if (!snapshot.exists()) {
+      return Optional.empty();
     }
+    snapshot.extractIncludedFiles(
+        new DependencyFileReader(environment, Map::of, ALL_GROUPS_AND_EXTRAS));
+    String location = file.getFileName() + " at commit " + revision.commit().substring(0, 7);
+    return findIn(snapshot.file(), release, location);
   }
 
   private Optional<LockedRelease> findIn(Path file, Release release, String location) {

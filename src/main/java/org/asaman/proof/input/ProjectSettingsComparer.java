@@ -157,9 +157,7 @@ public final class ProjectSettingsComparer {
 
   /// Compares the settings that were read from `snapshot` with those of the working tree.
   public static ProjectSettingsComparer of(
-      ProjectConfig baselineConfig,
-      ProjectConfig currentConfig,
-      LockFileBaseline.FileSnapshot snapshot) {
+      ProjectConfig baselineConfig, ProjectConfig currentConfig, ProjectSnapshot snapshot) {
     Path file =
         Path.of(
             currentConfig.file().isEmpty()

@@ -45,12 +45,7 @@ public final class ReleaseIndexFinder {
   ///
   /// @param added the indexes that the settings have gained since
   public record IndexHistory(List<IndexUrl> earlier, List<IndexUrl> added, boolean hasChanged) {
-    public static IndexHistory of(LockFileChangeDetector changes) {
-      return new IndexHistory(
-          changes.baselineIndexes(),
-          changes.addedIndexes(),
-          changes.loosenedSettings().hasOtherIndexes());
-    }
+    static final IndexHistory NONE = new IndexHistory(List.of(), List.of(), false);
   }
 
   public ReleaseIndexFinder(

@@ -44,14 +44,14 @@ public record UnavailableDistributionFile(
             hashes.size() == 1 && hash.algorithm().equals("sha256") ? hash.hex() : "");
     List<String> remarks =
         Stream.concat(
-                Stream.of(describe().withoutHints().oneLine()),
+                Stream.of(describe(release).withoutHints().oneLine()),
                 hashes.stream().skip(1).map(otherHash -> "also missing: " + otherHash))
             .toList();
     return WheelVerificationResult.of(
         artifact,
         WheelToSdistComparisonResult.ofFailure(
             WheelMatchLevel.UNKNOWN,
-            describe(),
+            describe(release),
             List.of(
                 isValidName(filename)
                     ? VerificationResultCause.NOT_IN_INDEX
@@ -61,7 +61,7 @@ public record UnavailableDistributionFile(
 
   /// Returns a message that explains why the file cannot be verified and, for a missing file, how
   /// to add its index.
-  public Message describe() {
+  public Message describe(Release release) {
     if (isVariant()) {
       return Message.of("cannot verify " + filename)
           .withCause("asaman does not read wheel variants, but an installer may choose this one")
@@ -72,6 +72,18 @@ public record UnavailableDistributionFile(
       return Message.of("cannot verify " + filename)
           .withCause("the wheel has an invalid name, but some installers accept it")
           .withHints(Hint.of("report it to the publisher, and use another version"));
+    }
+    if (WheelName.tryParse(filename)
+        .filter(name -> !name.release().withoutLocal().equals(release.withoutLocal()))
+        .isPresent()) {
+      return Message.of(
+              "the lock is inconsistent: its entry for "
+                  + release.displayName()
+                  + " lists "
+                  + filename)
+          .withHints(
+              Hint.of(
+                  "undo the edit of that entry, and update the package with your package manager"));
     }
     String fileDescription =
         filename.isEmpty()

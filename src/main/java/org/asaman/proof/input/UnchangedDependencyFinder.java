@@ -36,20 +36,20 @@ import org.asaman.proof.result.DependencyToVerify;
 /// Compares lock and requirements files with their earlier versions, so that `verify --since` can
 /// skip unchanged dependencies.
 final class UnchangedDependencyFinder {
-  private final BaselineLockFileReader reader;
-  private final LockFileBaseline baseline;
+  private final ProjectComparer reader;
+  private final SinceReference baseline;
   private final Set<Release> otherPlatformReleases;
   private final List<RequirementLine> baselineLines = new ArrayList<>();
   private final List<RequirementLine> baselineDirectLines = new ArrayList<>();
 
   /// @param otherPlatformReleases the releases to verify that are installed only on other platforms
-  UnchangedDependencyFinder(BaselineLockFileReader reader, Set<Release> otherPlatformReleases) {
+  UnchangedDependencyFinder(ProjectComparer reader, Set<Release> otherPlatformReleases) {
     this.reader = reader;
     this.baseline = reader.baseline;
     this.otherPlatformReleases = otherPlatformReleases;
   }
 
-  LockFileChangeDetector compare(List<InterpreterFilteredRequirements> inputs) {
+  ProjectDifference compare(List<InterpreterFilteredRequirements> inputs) {
     List<DependencyToVerify> baselineDependencies = new ArrayList<>();
     Set<Release> releasesToRecheck = new HashSet<>();
     Map<Path, Set<List<?>>> baselineKeysByProject = new HashMap<>();
@@ -65,7 +65,7 @@ final class UnchangedDependencyFinder {
                       : readBaselineFromFile(input, snapshot));
       baselineDependencies.addAll(inputBaseline);
       baselineKeysByProject
-          .computeIfAbsent(BaselineLockFileReader.computeProjectKey(input), _ -> new HashSet<>())
+          .computeIfAbsent(ProjectComparer.computeProjectKey(input), _ -> new HashSet<>())
           .addAll(inputBaseline.stream().map(DependencyToVerify::deduplicationKey).toList());
       if (inputBaseline.isEmpty()) {
         listDependenciesOnAllPlatforms(input)
@@ -79,18 +79,18 @@ final class UnchangedDependencyFinder {
           .filter(dependency ->
               baselineKeysByProject.size() > 1
                   && !baselineKeysByProject
-                      .getOrDefault(BaselineLockFileReader.computeProjectKey(input), Set.of())
+                      .getOrDefault(ProjectComparer.computeProjectKey(input), Set.of())
                       .contains(dependency.deduplicationKey()))
           .forEach(dependency -> releasesToRecheck.add(dependency.release()));
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
-    return new LockFileChangeDetector(
-        reader.loosenedSettings(),
-        baselineDependencies,
+    List<RequirementLine> lines = new ArrayList<>();
+    inputs.forEach(input -> lines.addAll(input.lines()));
+    return reader.toDifference(
         baselineLines,
-        baselineDirectLines,
-        reader.baselineIndexes(),
-        reader.addedIndexes());
+        lines,
+        ProjectDifference.findRemoved(baselineLines, lines),
+        new UnchangedDependencies(baselineDependencies, baselineDirectLines));
   }
 
   private Stream<DependencyToVerify> listDependenciesOnAllPlatforms(
@@ -106,8 +106,7 @@ final class UnchangedDependencyFinder {
   }
 
   private List<DependencyToVerify> readBaselineFromFile(
-      InterpreterFilteredRequirements input, LockFileBaseline.FileSnapshot snapshot)
-      throws IOException {
+      InterpreterFilteredRequirements input, ProjectSnapshot snapshot) throws IOException {
     reader.listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision",
         Hint.of("to detect changed settings too, compare with a git revision"));
@@ -123,16 +122,14 @@ final class UnchangedDependencyFinder {
     baselineDirectLines.addAll(baselineInput.lines());
     return reader.checkIndexesUnchanged(
             input,
-            BaselineLockFileReader.listIndexOptions(baselineInput).toList(),
-            BaselineLockFileReader.listIndexOptions(input).toList())
+            ProjectComparer.listIndexOptions(baselineInput).toList(),
+            ProjectComparer.listIndexOptions(input).toList())
         ? listDependenciesAllowingWheels(baselineInput).toList()
         : reader.treatAllAsNew(input, "the indexes changed since " + baseline);
   }
 
   private List<DependencyToVerify> readBaselineFromRevision(
-      InterpreterFilteredRequirements input,
-      Path currentFile,
-      LockFileBaseline.FileSnapshot snapshot)
+      InterpreterFilteredRequirements input, Path currentFile, ProjectSnapshot snapshot)
       throws IOException {
     ProjectConfig currentConfig =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(currentFile));
@@ -146,13 +143,13 @@ final class UnchangedDependencyFinder {
     ProjectSettingsComparer comparer = compareSettings(baselineConfig, currentConfig, snapshot);
     try {
       List<String> currentIndexes = reader.listIndexes(currentFile, input).toList();
-      if (!Files.isRegularFile(snapshot.file())) {
+      if (!snapshot.exists()) {
         var _ = reader.checkIndexesUnchanged(input, List.of(), currentIndexes);
         return reader.treatAllAsNew(input, baseline + " does not contain this file");
       }
       InterpreterFilteredRequirements baselineInput =
           readRequirements(snapshot, baselineConfig.verify());
-      reader.rememberIndexes(baselineInput, snapshot);
+
       if (!reader.checkIndexesUnchanged(
           input,
           reader
@@ -187,9 +184,7 @@ final class UnchangedDependencyFinder {
   }
 
   private ProjectSettingsComparer compareSettings(
-      ProjectConfig baselineConfig,
-      ProjectConfig currentConfig,
-      LockFileBaseline.FileSnapshot snapshot) {
+      ProjectConfig baselineConfig, ProjectConfig currentConfig, ProjectSnapshot snapshot) {
     ProjectSettingsComparer comparer =
         ProjectSettingsComparer.of(baselineConfig, currentConfig, snapshot);
     comparer.loosenedSettings().forEach(reader::addLoosenedSetting);
@@ -197,7 +192,7 @@ final class UnchangedDependencyFinder {
   }
 
   private InterpreterFilteredRequirements readRequirements(
-      LockFileBaseline.FileSnapshot snapshot, VerificationConfig settings) {
+      ProjectSnapshot snapshot, VerificationConfig settings) {
     // Select the groups and extras by the earlier `settings`. For this to work,
     // `commandLineSelection` must not include any that only the current settings select.
     GroupAndExtraSelection effectiveSelection =

@@ -56,7 +56,7 @@ public record VerifyTargets(
     List<VirtualEnvironment> environments,
     List<WheelVerificationResult> unverifiableResults,
     List<VerificationScope.SkippedItem> skippedPackages,
-    Optional<LockFileBaseline> baseline,
+    Optional<SinceReference> baseline,
     ResolvedInputs resolvedInputs) {
 
   /// The information gathered from reading the lock and requirements files.
@@ -67,13 +67,13 @@ public record VerifyTargets(
   /// @param requirementsByFile the requirements of each file, grouped by project name
   /// @param readFiles the absolute paths of all files that were read, including those pulled in
   ///   with `-r` or `-c`
-  /// @param changeDetector present if `--since` limits the run to changed dependencies
+  /// @param difference present if `--since` limits the run to changed dependencies
   public record ResolvedInputs(
       Set<Release> otherPlatformReleases,
       Set<ProjectName> noBinaryProjects,
       Map<Path, Map<String, List<RequirementLine>>> requirementsByFile,
       Set<Path> readFiles,
-      Optional<LockFileChangeDetector> changeDetector) {
+      Optional<ProjectDifference> difference) {
     static final ResolvedInputs NONE =
         new ResolvedInputs(Set.of(), Set.of(), Map.of(), Set.of(), Optional.empty());
 
@@ -128,7 +128,7 @@ public record VerifyTargets(
 
   /// Returns a copy that verifies only the dependencies that were added or changed since
   /// `newBaseline`.
-  public VerifyTargets withBaseline(LockFileBaseline newBaseline) {
+  public VerifyTargets withBaseline(SinceReference newBaseline) {
     Builder copy = toBuilder();
     copy.baseline = Optional.of(newBaseline);
     return copy.build();
@@ -210,8 +210,8 @@ public record VerifyTargets(
                 .orElse(true));
   }
 
-  public Optional<LockFileChangeDetector> changeDetector() {
-    return resolvedInputs.changeDetector();
+  public Optional<ProjectDifference> difference() {
+    return resolvedInputs.difference();
   }
 
   public boolean hasLocalSdist(WheelToVerify wheel) {
@@ -241,7 +241,7 @@ public record VerifyTargets(
     final List<VirtualEnvironment> environments = new ArrayList<>();
     final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
     final List<VerificationScope.SkippedItem> skippedPackages = new ArrayList<>();
-    Optional<LockFileBaseline> baseline = Optional.empty();
+    Optional<SinceReference> baseline = Optional.empty();
     ResolvedInputs resolvedInputs = ResolvedInputs.NONE;
 
     /// Adds the wheel at `path` to `wheelsWithRecords` if asaman's `.build.json` file is next to

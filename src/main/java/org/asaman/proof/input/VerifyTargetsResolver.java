@@ -44,7 +44,7 @@ public final class VerifyTargetsResolver {
       new HashMap<>();
   private final Map<Path, Map<String, List<RequirementLine>>> requirementsByFile = new HashMap<>();
   private final Set<Path> readFiles = new HashSet<>();
-  private Optional<LockFileChangeDetector> changeDetector = Optional.empty();
+  private Optional<ProjectDifference> difference = Optional.empty();
 
   public VerifyTargetsResolver(VerifyTargets targets) {
     this.targets = targets.toBuilder();
@@ -53,7 +53,7 @@ public final class VerifyTargetsResolver {
   public VerifyTargets build() {
     targets.resolvedInputs =
         new VerifyTargets.ResolvedInputs(
-            otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, changeDetector);
+            otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, difference);
     return targets.build();
   }
 
@@ -151,12 +151,12 @@ public final class VerifyTargetsResolver {
     if (targets.baseline.isEmpty()) {
       return;
     }
-    BaselineLockFileReader reader =
-        new BaselineLockFileReader(
-            targets.baseline.get(), session.python(), selection, store, listener);
-    LockFileChangeDetector detector =
-        new UnchangedDependencyFinder(reader, otherPlatformReleases).compare(session.inputs());
-    changeDetector = Optional.of(detector);
+    ProjectComparer reader =
+        new ProjectComparer(targets.baseline.get(), session.python(), selection, store, listener);
+    difference =
+        Optional.of(
+            new UnchangedDependencyFinder(reader, otherPlatformReleases).compare(session.inputs()));
+    UnchangedDependencies detector = difference.get().unchanged();
     List<DependencyToVerify> unchangedDependencies =
         targets.dependencies.stream().filter(detector::isUnchanged).toList();
     targets.dependencies.removeAll(unchangedDependencies);
@@ -193,11 +193,11 @@ public final class VerifyTargetsResolver {
         .inputs()
         .forEach(input -> addLines(input, LockFileUpdateFinder.listIndirectPins(input)));
     removeDuplicateDependencies();
-    BaselineLockFileReader reader =
-        new BaselineLockFileReader(
+    ProjectComparer reader =
+        new ProjectComparer(
             targets.baseline.orElseThrow(), session.python(), selection, store, listener);
     LockFileUpdateFinder finder = new LockFileUpdateFinder(session.inputs(), reader);
-    changeDetector = Optional.of(finder.createDetector());
+    difference = Optional.of(finder.toDifference());
     Set<List<?>> gainedKeys =
         DependencyToVerify.listPins(finder.gainedLines())
             .map(DependencyToVerify::deduplicationKey)

@@ -7,7 +7,7 @@
 /// [LockFileHashCheck] checks that the lock file and the index agree on names and hashes.
 /// [LocalSdistPair] decides whether a wheel file is compared with a local sdist.
 ///
-/// [BaselineLockFileReader] reads the lock files as they were at `--since`. From them,
-/// [UnchangedDependencyFinder] decides what `asaman verify` may skip, and [LockFileUpdateFinder]
-/// finds the updates for `asaman review`.
+/// [SinceReference] turns `--since` into a [ProjectSnapshot], and [ProjectComparer] collects the
+/// [ProjectDifference] between that and the working tree. [UnchangedDependencyFinder] decides what
+/// `asaman verify` may skip, and [LockFileUpdateFinder] finds the updates for `asaman review`.
 package org.asaman.proof.input;

@@ -24,6 +24,7 @@ import org.asaman.formats.requirements.ProjectName;
 ///   `--bundle`
 /// @param unreviewedFiles the dependency files that the run does not fully cover
 /// @param hasVerifiedNothing true if the run was asked to verify dependencies, and compared none
+/// @param changes how the locked packages have changed, if the run compares them with earlier ones
 public record VerificationScope(
     Optional<String> pythonVersion,
     List<SkippedItem> skippedItems,
@@ -34,7 +35,8 @@ public record VerificationScope(
     boolean isQuickCheck,
     Optional<SkippedOnlineChecks> offline,
     List<UnreviewedFile> unreviewedFiles,
-    boolean hasVerifiedNothing) {
+    boolean hasVerifiedNothing,
+    List<PackageChange> changes) {
   public static final VerificationScope NONE =
       new VerificationScope(Optional.empty(), List.of(), List.of(), false);
 
@@ -53,12 +55,19 @@ public record VerificationScope(
         false,
         Optional.empty(),
         List.of(),
-        false);
+        false,
+        List.of());
   }
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
       Optional<LoosenedVerificationSettingsReport> newLoosenedSettings, boolean isQuickMode) {
-    return copyWith(newLoosenedSettings, isQuickMode, offline, unreviewedFiles, hasVerifiedNothing);
+    return copyWith(
+        newLoosenedSettings, isQuickMode, offline, unreviewedFiles, hasVerifiedNothing, changes);
+  }
+
+  public VerificationScope withChanges(List<PackageChange> newChanges) {
+    return copyWith(
+        loosenedSettings, isQuickCheck, offline, unreviewedFiles, hasVerifiedNothing, newChanges);
   }
 
   public VerificationScope withOffline(SkippedOnlineChecks skippedChecks) {
@@ -67,7 +76,8 @@ public record VerificationScope(
         isQuickCheck,
         Optional.of(skippedChecks),
         unreviewedFiles,
-        hasVerifiedNothing);
+        hasVerifiedNothing,
+        changes);
   }
 
   /// Returns a copy with these files added to the unreviewed ones.
@@ -77,11 +87,12 @@ public record VerificationScope(
         isQuickCheck,
         offline,
         Stream.concat(unreviewedFiles.stream(), files.stream()).toList(),
-        hasVerifiedNothing);
+        hasVerifiedNothing,
+        changes);
   }
 
   public VerificationScope withNothingVerified() {
-    return copyWith(loosenedSettings, isQuickCheck, offline, unreviewedFiles, true);
+    return copyWith(loosenedSettings, isQuickCheck, offline, unreviewedFiles, true, changes);
   }
 
   private VerificationScope copyWith(
@@ -89,7 +100,8 @@ public record VerificationScope(
       boolean isQuickCheck,
       Optional<SkippedOnlineChecks> offline,
       List<UnreviewedFile> unreviewedFiles,
-      boolean hasVerifiedNothing) {
+      boolean hasVerifiedNothing,
+      List<PackageChange> changes) {
     return new VerificationScope(
         pythonVersion,
         skippedItems,
@@ -100,7 +112,8 @@ public record VerificationScope(
         isQuickCheck,
         offline,
         unreviewedFiles,
-        hasVerifiedNothing);
+        hasVerifiedNothing,
+        changes);
   }
 
   /// Returns the facts on the run's inputs that need a verdict.

@@ -16,7 +16,7 @@ import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
-import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.ReleaseIndexFinder;
 import org.asaman.proof.input.ReleaseIndexFinder.UpdateIndexes;
@@ -44,9 +44,7 @@ record LockedUpdatesCheck(
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     ReleaseIndexFinder finder =
         new ReleaseIndexFinder(
-            updateCheck.index(),
-            ReleaseIndexFinder.IndexHistory.of(changes()),
-            updateCheck.buildService().environment());
+            updateCheck.index(), changes().indexes(), updateCheck.buildService().environment());
     List<IndexLookup> lookups =
         ParallelTasks.map(
             MAX_CONCURRENT_REQUESTS, dependencies, dependency -> lookUp(finder, dependency));
@@ -92,8 +90,8 @@ record LockedUpdatesCheck(
   }
 
   /// Returns the differences from the old lock file. Both commands always compare with one.
-  private LockFileChangeDetector changes() {
-    return targets.changeDetector().orElseThrow();
+  private ProjectDifference changes() {
+    return targets.difference().orElseThrow();
   }
 
   private List<CheckedRelease> checkAt(

@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.OtherFiles;
 import org.asaman.proof.input.InstallableWheelFinder;
-import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.UpdateFileSelector;
 import org.asaman.proof.input.UpdateFileSelector.OtherWheels;
 import org.asaman.proof.input.WheelToVerify;
@@ -33,7 +33,7 @@ import org.asaman.proof.result.gate.FileTable;
 /// and sdists that the lock file allows an installer to use.
 record PublishedUpdateCheck(
     UpdateFileSelector selector,
-    LockFileChangeDetector changes,
+    ProjectDifference changes,
     WheelToSdistQuickCheck quickCheck,
     UpdateCheckRunner updateCheck) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;

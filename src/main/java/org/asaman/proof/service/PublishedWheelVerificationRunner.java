@@ -28,7 +28,7 @@ import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
-import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
 import org.asaman.proof.input.VerifyTargets;
@@ -122,7 +122,8 @@ final class PublishedWheelVerificationRunner {
                 targets.dependencies(),
                 dependency ->
                     ReleaseVerificationPlan.forDependency(dependency, this::selectWheels)
-                        .withoutUnchangedWheels(targets.changeDetector())));
+                        .withoutUnchangedWheels(
+                            targets.difference().map(ProjectDifference::unchanged))));
     targets.wheelsAndRecipes().forEach(wheel -> plans.add(ReleaseVerificationPlan.forWheel(wheel)));
     skippedItems.addAll(targets.skippedPackages());
     plans.forEach(plan -> skippedItems.addAll(plan.skippedItems()));
@@ -198,14 +199,14 @@ final class PublishedWheelVerificationRunner {
   }
 
   private boolean checksUpdates() {
-    return options.policy().checksUpdates() && targets.changeDetector().isPresent();
+    return options.policy().checksUpdates() && targets.difference().isPresent();
   }
 
   /// Runs the update check, and attaches its result to the `results` of each updated release. The
   /// update check also reads wheels for other platforms. Those are added to `results` only if they
   /// could not be read, or if `results` has nothing for the release yet.
   private void addUpdateResults(List<WheelVerificationResult> results) throws InterruptedException {
-    LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
+    ProjectDifference changes = targets.difference().orElseThrow();
     LockedUpdatesCheck check = new LockedUpdatesCheck(targets, python, updateCheck, options);
     for (PublishedUpdateCheck.CheckedRelease release :
         new UpdateRequirementsCheck(targets, parsedFiles, python, fetcher)
@@ -246,7 +247,7 @@ final class PublishedWheelVerificationRunner {
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {
-    return targets.changeDetector().flatMap(diff -> diff.findReplacedDependency(release));
+    return targets.difference().flatMap(diff -> diff.findReplacedDependency(release));
   }
 
   /// Returns the results with a finding for each risky capability, such as network access, that a
@@ -254,7 +255,7 @@ final class PublishedWheelVerificationRunner {
   private List<WheelVerificationResult> addNewCapabilityFindings(
       List<ReleaseVerificationPlan> plans, List<WheelVerificationResult> results)
       throws InterruptedException {
-    if (targets.changeDetector().isEmpty()) {
+    if (targets.difference().isEmpty()) {
       return results;
     }
     Map<String, WheelToVerify.Published> wheels = new HashMap<>();

@@ -11,8 +11,8 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.InstallableWheelFinder;
-import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.UnavailableDistributionFile;
+import org.asaman.proof.input.UnchangedDependencies;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
@@ -107,7 +107,7 @@ record ReleaseVerificationPlan(
 
   /// Returns a copy of this plan without the wheels that were already locked at the Git revision
   /// given by `--since`.
-  ReleaseVerificationPlan withoutUnchangedWheels(Optional<LockFileChangeDetector> lockFileChanges) {
+  ReleaseVerificationPlan withoutUnchangedWheels(Optional<UnchangedDependencies> lockFileChanges) {
     List<WheelToVerify> changedWheels = new ArrayList<>();
     List<VerificationScope.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
     for (WheelToVerify wheel : wheels) {

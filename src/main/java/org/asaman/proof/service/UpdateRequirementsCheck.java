@@ -86,7 +86,7 @@ record UpdateRequirementsCheck(
   }
 
   private List<RequirementLine> earlierLines() {
-    return targets.changeDetector().orElseThrow().baselineLines();
+    return targets.difference().orElseThrow().before();
   }
 
   private static Stream<Release> listPins(List<RequirementLine> lines) {

@@ -19,10 +19,10 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
-import org.asaman.proof.input.LockFileBaseline;
-import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.OutdatedLockFinder;
+import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.SinceReference;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.result.DependencyToVerify;
@@ -101,7 +101,9 @@ public final class UpdateReviewService {
                 : result.withUpdate(UpdateCheckResult.ofUnpinned()));
       }
       VerificationScope scope =
-          describeScope(targets, session.python(), releases).withUnreviewedFiles(unreviewed);
+          describeScope(targets, session.python(), releases)
+              .withUnreviewedFiles(unreviewed)
+              .withChanges(targets.difference().orElseThrow().listChanges());
       return new Review(options.policy().evaluate(results, scope), targets);
     }
   }
@@ -109,7 +111,7 @@ public final class UpdateReviewService {
   private List<PublishedUpdateCheck.CheckedRelease> check(
       VerifyTargets targets, WheelBuildService.RebuildSession session, VerifyOptions options)
       throws InterruptedException {
-    LockFileChangeDetector changes = targets.changeDetector().orElseThrow();
+    ProjectDifference changes = targets.difference().orElseThrow();
     Function<DependencyToVerify, List<?>> keyOf =
         dependency ->
             List.of(
@@ -170,8 +172,7 @@ public final class UpdateReviewService {
             List.of(),
             /* hasNoDependencies= */ false)
         .withLoosenedSettingsAndQuickMode(
-            targets.changeDetector().map(LockFileChangeDetector::loosenedSettings),
-            /* isQuickMode= */ true);
+            targets.difference().map(ProjectDifference::loosenedSettings), /* isQuickMode= */ true);
   }
 
   /// Merges the results of several projects. Sorts them worst first, because the report shows only
@@ -182,7 +183,7 @@ public final class UpdateReviewService {
       List<VerificationRunResult> runs,
       List<UnreviewedFile> leftOut,
       List<LoosenedVerificationSetting> changedSettings,
-      LockFileBaseline baseline,
+      SinceReference baseline,
       boolean isStrict) {
     List<VerificationScope> scopes = runs.stream().map(VerificationRunResult::coverage).toList();
     return new VerificationRunResult(
@@ -211,6 +212,8 @@ public final class UpdateReviewService {
                             .distinct()
                             .toList())),
                 /* isQuickMode= */ true)
+            .withChanges(
+                scopes.stream().flatMap(scope -> scope.changes().stream()).distinct().toList())
             .withUnreviewedFiles(
                 Stream.concat(
                         scopes.stream().flatMap(scope -> scope.unreviewedFiles().stream()),

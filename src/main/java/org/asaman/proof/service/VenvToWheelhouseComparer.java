@@ -102,7 +102,8 @@ final class VenvToWheelhouseComparer {
             false,
             Optional.empty(),
             List.of(),
-            /* hasVerifiedNothing= */ false));
+            /* hasVerifiedNothing= */ false,
+            /* changes= */ List.of()));
   }
 
   /// Determines which wheel a package was installed from, and stores either that wheel or a

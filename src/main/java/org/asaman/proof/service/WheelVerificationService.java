@@ -42,8 +42,8 @@ import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
-import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.OutdatedLockFinder;
+import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SyncOutputValidationResult;
 import org.asaman.proof.input.VerifyTargets;
@@ -124,8 +124,10 @@ public record WheelVerificationService(
             runner
                 .computeCoverage(session.inputs(), results)
                 .withLoosenedSettingsAndQuickMode(
-                    targets.changeDetector().map(LockFileChangeDetector::loosenedSettings),
-                    options.isQuickCheck());
+                    targets.difference().map(ProjectDifference::loosenedSettings),
+                    options.isQuickCheck())
+                .withChanges(
+                    targets.difference().map(ProjectDifference::listChanges).orElse(List.of()));
         OutdatedLockFinder locks = new OutdatedLockFinder(parsedFiles, session.python(), listener);
         coverage =
             coverage.withUnreviewedFiles(

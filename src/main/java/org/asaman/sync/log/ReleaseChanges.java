@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.ProjectDifference;
 
 /// The difference between two sets of releases. An update such as `six 1.16` to `six 1.17` is
 /// stored as a pair in `replaced`.
@@ -22,7 +22,7 @@ public record ReleaseChanges(
     removed.removeAll(after);
     Map<Release, Release> replaced = new TreeMap<>();
     for (Release release : added) {
-      LockFileChangeDetector.selectReplaced(removed.stream(), old -> old, release)
+      ProjectDifference.selectReplaced(removed.stream(), old -> old, release)
           .ifPresent(old -> replaced.put(release, old));
     }
     removed.removeAll(replaced.values());

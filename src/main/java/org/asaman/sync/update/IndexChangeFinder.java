@@ -38,7 +38,8 @@ final class IndexChangeFinder {
             line.index());
     // Only a commit still says which indexes the project used for the old release.
     Optional<SyncRevision> revision = history.findPinning(old);
-    Optional<DependencyToVerify> pin = revision.flatMap(commit -> commit.findPin(old));
+    Optional<DependencyToVerify> pin =
+        revision.flatMap(commit -> commit.findLine(old)).flatMap(DependencyToVerify::of);
     List<IndexUrl> earlierIndexes =
         revision
             .map(commit ->

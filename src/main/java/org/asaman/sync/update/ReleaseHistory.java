@@ -139,7 +139,7 @@ record ReleaseHistory(
 
   /// Returns a commit whose lock pins an old release with one of its files.
   Optional<SyncRevision> findPinning(Replaced old) {
-    Predicate<SyncRevision> hasPin = revision -> revision.findPin(old).isPresent();
+    Predicate<SyncRevision> hasPin = revision -> revision.findLine(old).isPresent();
     return revisions.get().stream()
         .filter(hasPin)
         .findFirst()

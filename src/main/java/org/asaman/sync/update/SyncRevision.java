@@ -14,15 +14,12 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.LocalGitRevision;
-import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.LockFileAdapter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.archive.ArchiveMemberPaths;
@@ -36,8 +33,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
-import org.asaman.proof.input.LockFileBaseline;
-import org.asaman.proof.input.ReleaseIndexFinder;
+import org.asaman.proof.input.ProjectSnapshot;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -58,7 +54,7 @@ public final class SyncRevision {
           .map(OutputFormat::productionNameFor)
           .toList();
 
-  private final LockFileBaseline.FileSnapshot snapshot;
+  private final ProjectSnapshot snapshot;
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final Supplier<List<RequirementLine>> lines = new Lazy<>(this::readLines);
@@ -67,7 +63,7 @@ public final class SyncRevision {
   /// Extracts the build lock and the verified file from the commit of `snapshot`.
   ///
   /// @param snapshot the extracted lock file, which must stay on disk while this object is in use
-  public SyncRevision(LockFileBaseline.FileSnapshot snapshot, SyncRequest request) {
+  public SyncRevision(ProjectSnapshot snapshot, SyncRequest request) {
     this.snapshot = snapshot;
     this.request = request;
     Path input = snapshot.file();
@@ -90,13 +86,7 @@ public final class SyncRevision {
           LocalGitRevision head =
               LocalGitRevision.resolve(
                   input.resolveSibling(""), "HEAD", project.files().environment());
-          return new SyncRevision(
-              ExceptionTranslator.read(
-                  input,
-                  () ->
-                      LockFileBaseline.extract(
-                          head, input, PathCanonicalizer.of(store.createTempFolder("revision")))),
-              project.request());
+          return new SyncRevision(ProjectSnapshot.extract(head, input, store), project.request());
         }));
   }
 
@@ -126,32 +116,12 @@ public final class SyncRevision {
   }
 
   private List<RequirementLine> readLines() {
-    DependencyFileReader reader =
-        new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
-    return tryRead(
-            () -> {
-              snapshot.extractIncludedFiles(reader);
-              return reader.parse(snapshot.file(), request.root()).entriesForBuild();
-            })
-        .orElse(List.of());
+    return tryRead(() -> snapshot.listEntriesForBuild(request.root())).orElse(List.of());
   }
 
   /// Returns the indexes that the application's lock and its package manager used in this commit.
   List<IndexUrl> listIndexes(Map<String, String> environment, Map<String, String> markers) {
-    DependencyFileReader reader =
-        new DependencyFileReader(environment, () -> markers, GroupAndExtraSelection.BUILD_DEFAULTS);
-    return tryRead(
-            () -> {
-              snapshot.extractIncludedFiles(reader);
-              return ReleaseIndexFinder.listConfiguredIndexes(
-                      snapshot.file(),
-                      reader.read(snapshot.file(), new ArrayList<>()).options(),
-                      environment,
-                      markers)
-                  .filter(index -> Urls.isValidHttpUrl(index.url()))
-                  .toList();
-            })
-        .orElse(List.of());
+    return tryRead(() -> snapshot.listIndexes(environment, markers)).orElse(List.of());
   }
 
   private Optional<MultiTargetBuildLock> readLock() {
@@ -197,12 +167,14 @@ public final class SyncRevision {
   }
 
   /// Returns the entry of the application's lock that allows a file of an old release.
-  Optional<DependencyToVerify> findPin(Replaced old) {
+  Optional<RequirementLine> findLine(Replaced old) {
     return lines().stream()
         .filter(line ->
             line.allHashes().isEmpty() || !Collections.disjoint(line.allHashes(), old.allHashes()))
-        .flatMap(line -> DependencyToVerify.of(line).stream())
-        .filter(pin -> pin.release().withoutLocal().equals(old.release()))
+        .filter(line ->
+            DependencyToVerify.of(line)
+                .filter(pin -> pin.release().withoutLocal().equals(old.release()))
+                .isPresent())
         .findFirst();
   }
 
@@ -225,10 +197,7 @@ public final class SyncRevision {
         .flatMap(settings -> settings.syncConfigs().stream())
         .map(table -> table.input().toAbsolutePath().normalize())
         .filter(input -> input.startsWith(snapshot.root()) && !input.equals(snapshot.file()))
-        .map(input ->
-            new SyncRevision(
-                new LockFileBaseline.FileSnapshot(input, snapshot.root(), snapshot.revision()),
-                request))
+        .map(input -> new SyncRevision(snapshot.withFile(input), request))
         .filter(sibling -> !sibling.listed.hashes().isEmpty())
         .toList();
   }
@@ -280,11 +249,7 @@ public final class SyncRevision {
   }
 
   private SyncRevision extract(LocalGitRevision commit, DiskCacheStore store) {
-    Path root = PathCanonicalizer.of(store.createTempFolder("revision"));
-    return new SyncRevision(
-        new LockFileBaseline.FileSnapshot(
-            root.resolve(snapshot.root().relativize(snapshot.file())), root, Optional.of(commit)),
-        request);
+    return new SyncRevision(snapshot.at(commit, store), request);
   }
 
   /// Extracts a release's wheels from this commit, and returns those whose hashes `release` lists.

@@ -1,5 +1,6 @@
 package org.asaman.sync.update;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -13,14 +14,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
-import org.asaman.proof.input.LockFileChangeDetector;
+import org.asaman.proof.input.ProjectDifference;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -38,6 +41,9 @@ public final class UpdateBaseline {
   private final ReleaseHistory history;
   private final Function<ProjectName, List<ListedRelease>> releaseFinder;
   private final Map<ProjectName, List<ListedRelease>> releasesByName = new HashMap<>();
+
+  private final ComputeOnceMap<Release, Optional<Replaced>> replacedByRelease =
+      new ComputeOnceMap<>();
 
   /// Present only during a project's first sync. It tests whether a wheel's release was already
   /// locked before this sync.
@@ -341,8 +347,31 @@ public final class UpdateBaseline {
 
   /// Returns the older release of the same package that `release` replaces, if any.
   Optional<ListedRelease> findPrevious(Release release) {
-    return LockFileChangeDetector.selectReplaced(
+    return ProjectDifference.selectReplaced(
         listTrusted(release.name()), ListedRelease::release, release);
+  }
+
+  /// Compares the requirements of these updates with the entries that the application's lock had
+  /// for the releases that they replace.
+  public ProjectDifference compare(Map<Release, List<PlannedWheel>> updates) {
+    List<RequirementLine> before = new ArrayList<>();
+    for (Release release : updates.keySet()) {
+      findReplaced(release)
+          .flatMap(old -> history.findPinning(old).flatMap(commit -> commit.findLine(old)))
+          .ifPresent(before::add);
+    }
+    return ProjectDifference.between(
+        before, updates.values().stream().flatMap(List::stream).map(PlannedWheel::line).toList());
+  }
+
+  private Optional<Replaced> findReplaced(Release release) {
+    return replacedByRelease.get(
+        release,
+        () ->
+            findPrevious(release)
+                .map(history::describe)
+                .or(() ->
+                    ProjectDifference.selectReplaced(pinned.stream(), Replaced::release, release)));
   }
 
   /// Returns the repository URL that was saved for a newly added package whose update check has not
@@ -381,13 +410,7 @@ public final class UpdateBaseline {
   /// @param writesComment whether the check's result will be saved in the verified file
   PackageHistory describe(Release release, boolean writesComment) {
     return new PackageHistory(
-            findPrevious(release)
-                .map(history::describe)
-                .or(() ->
-                    LockFileChangeDetector.selectReplaced(
-                        pinned.stream(), Replaced::release, release)),
-            findPendingRepository(release.name()),
-            writesComment)
+            findReplaced(release), findPendingRepository(release.name()), writesComment)
         .withReachedHosts(postponement.flatMap(rule -> rule.findReachedHosts(release)));
   }
 }

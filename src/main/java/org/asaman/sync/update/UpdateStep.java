@@ -162,7 +162,8 @@ public final class UpdateStep {
             updates.values().stream().flatMap(List::stream).toList(),
             results,
             policy,
-            check.plan().project());
+            check.plan().project(),
+            VerificationScope.NONE.withChanges(baseline.compare(updates).listChanges()));
     if (!run.passes()) {
       return run;
     }
@@ -176,7 +177,8 @@ public final class UpdateStep {
       List<PlannedWheel> wheels,
       Map<Release, UpdateCheckResult> results,
       VerificationPolicy policy,
-      SyncProject project) {
+      SyncProject project,
+      VerificationScope scope) {
     StoppedUpdates earlierStops = new StoppedUpdates(project);
     List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
@@ -199,7 +201,7 @@ public final class UpdateStep {
         }
       }
     }
-    return new VerificationRunResult(verdicts, VerificationScope.NONE);
+    return new VerificationRunResult(verdicts, scope);
   }
 
   private void suggestCheckOnce(SyncRequest request) {

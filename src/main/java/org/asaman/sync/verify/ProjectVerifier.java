@@ -20,12 +20,14 @@ import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.proof.input.ProjectDifference;
+import org.asaman.proof.input.SinceReference;
 import org.asaman.proof.input.SyncOutputValidationResult;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
+import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -58,7 +60,8 @@ public final class ProjectVerifier {
 
   private final WheelBuildService engine;
   private final VerifyOptions options;
-  private final Optional<LockFileBaseline> since;
+  private final Optional<SinceReference> since;
+  private final List<PackageChange> changes = new ArrayList<>();
   private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
   private final List<WheelsFromAsamanSync> wheels = new ArrayList<>();
@@ -70,7 +73,7 @@ public final class ProjectVerifier {
   public ProjectVerifier(
       WheelBuildService engine,
       VerifyOptions options,
-      Optional<LockFileBaseline> since,
+      Optional<SinceReference> since,
       ProgressListener listener) {
     this.engine = engine;
     this.options = options;
@@ -97,6 +100,10 @@ public final class ProjectVerifier {
     TrustedRevision base =
         TrustedRevision.read(since, project, options.policy(), engine.store(), listener);
     loosenedSettings.addAll(base.loosenedSettings());
+    since.ifPresent(_ ->
+        changes.addAll(
+            ProjectDifference.between(base.lines(), project.input().entriesForBuild())
+                .listChanges()));
     UpdateVerifier updateVerifier = new UpdateVerifier(engine, planner, options, errors);
     TrustedRevision trusted = base.without(updateVerifier.retryUnchanged(committed, base));
     PackageIndexClients indexes = project.indexesOfBuilds(planner);
@@ -212,6 +219,7 @@ public final class ProjectVerifier {
         Optional.of(String.join(", ", pythons) + LinuxTargetPlatform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new VerificationScope(targets, List.copyOf(unchanged), List.of(), empty)
+        .withChanges(List.copyOf(changes))
         .withLoosenedSettingsAndQuickMode(
             since.map(baseline ->
                 new LoosenedVerificationSettingsReport(

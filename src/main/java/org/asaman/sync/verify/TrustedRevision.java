@@ -28,8 +28,9 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.ProjectSettingsComparer;
+import org.asaman.proof.input.ProjectSnapshot;
+import org.asaman.proof.input.SinceReference;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
@@ -68,7 +69,7 @@ record TrustedRevision(
     List<LoosenedVerificationSetting> loosenedSettings,
     boolean hasEarlierCutoff) {
   static TrustedRevision read(
-      Optional<LockFileBaseline> since,
+      Optional<SinceReference> since,
       SyncProject project,
       VerificationPolicy policy,
       DiskCacheStore store,
@@ -85,16 +86,14 @@ record TrustedRevision(
           /* hasEarlierCutoff= */ false);
     }
     SyncRequest request = project.request();
-    LockFileBaseline.FileSnapshot copy =
+    ProjectSnapshot copy =
         ExceptionTranslator.read(
             request.input(),
             () ->
                 since
                     .get()
                     .extractAtRevision(
-                        PathCanonicalizer.resolveParent(request.input()),
-                        store.createTempFolder("since").toRealPath(),
-                        listener));
+                        PathCanonicalizer.resolveParent(request.input()), store, listener));
     throwUsageIf(
         copy.revision().isEmpty(),
         "`--since` needs a git revision to verify your wheels, but '" + since.get() + "' is a file",

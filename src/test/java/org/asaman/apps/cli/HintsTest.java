@@ -81,7 +81,7 @@ class HintsTest {
               "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|VerificationResultCause|VerificationMessageFormatter|AcceptFindingsOptions|SkippedOnlineChecks",
               "verify"),
           mapFilesToCommands(
-              "LockFileBaseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
+              "SinceReference|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
           mapFilesToCommands(
               "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));

@@ -295,7 +295,9 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
       InstallableWheelFinder.WheelSelection selection = wheelFinder.select(dependency);
       selection
           .missing()
-          .forEach(file -> listener.warn(file.describe().at(dependency.release().displayName())));
+          .forEach(file ->
+              listener.warn(
+                  file.describe(dependency.release()).at(dependency.release().displayName())));
       return selection.leftOut().stream();
     } catch (AsamanException _) {
       return Stream.empty(); // enqueueRequirement already reported this error.

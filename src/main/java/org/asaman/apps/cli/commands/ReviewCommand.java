@@ -36,7 +36,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.proof.input.ChangedDependencyFileFinder;
 import org.asaman.proof.input.ChangedDependencyFiles;
-import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.proof.input.SinceReference;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.UnreviewedFile;
@@ -179,7 +179,7 @@ public final class ReviewCommand extends AbstractCliCommand {
         mainFiles.isEmpty()
             ? roots.getFirst().toAbsolutePath()
             : mainFiles.getFirst().toAbsolutePath().resolveSibling("");
-    LockFileBaseline baseline = findBaseline(directory);
+    SinceReference baseline = findBaseline(directory);
     Optional<ChangedDependencyFileFinder> finder =
         baseline
             .findMergeBase(directory)
@@ -209,7 +209,7 @@ public final class ReviewCommand extends AbstractCliCommand {
   ///   error in one of these aborts the review, whereas it goes on after another unreadable file,
   ///   and fails at the end
   private int review(
-      Optional<VerifyTargets> main, ChangedDependencyFiles changes, LockFileBaseline baseline)
+      Optional<VerifyTargets> main, ChangedDependencyFiles changes, SinceReference baseline)
       throws InterruptedException {
     List<Path> mainFiles = main.map(VerifyTargets::dependencyFiles).orElse(List.of());
     List<Path> realMainFiles = mainFiles.stream().map(PathCanonicalizer::resolveParent).toList();
@@ -355,7 +355,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     return command.commonOptions;
   }
 
-  private LockFileBaseline findBaseline(Path directory) {
+  private SinceReference findBaseline(Path directory) {
     Hint sinceHint = Hint.of("pass a Git revision or an older lock file, as in `--since main`");
     throwUsageIf(reference.filter(String::isBlank).isPresent(), "`--since` is empty", sinceHint);
     try {
@@ -370,7 +370,7 @@ public final class ReviewCommand extends AbstractCliCommand {
               "fetch",
               "origin",
               "main:refs/remotes/origin/main"));
-      return new LockFileBaseline(base.orElseThrow(), console.environment());
+      return new SinceReference(base.orElseThrow(), console.environment());
     } catch (AsamanException e) {
       Message message = Message.of("cannot tell which updates are new");
       throw AsamanException.usage(

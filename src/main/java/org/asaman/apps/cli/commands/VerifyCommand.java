@@ -48,8 +48,8 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.input.AvailableWheelInventory;
-import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.SinceReference;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.venv.VirtualEnvironment;
@@ -408,7 +408,7 @@ public class VerifyCommand extends AbstractCliCommand {
   private record VerificationPlan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> localWheels,
-      Optional<LockFileBaseline> baseline,
+      Optional<SinceReference> baseline,
       Path projectFile,
       ProjectConfig config,
       Optional<SigningKey> key,
@@ -423,7 +423,7 @@ public class VerifyCommand extends AbstractCliCommand {
             .findFirst();
     Optional<AvailableWheelInventory> localWheels =
         wheelFilter.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
-    Optional<LockFileBaseline> baseline = resolveBaseline(parsedTargets);
+    Optional<SinceReference> baseline = resolveBaseline(parsedTargets);
     VerifyTargets selectedTargets =
         parsedTargets.dependencyFiles().isEmpty()
             ? parsedTargets
@@ -501,7 +501,7 @@ public class VerifyCommand extends AbstractCliCommand {
         : named.withDefaultGroupsExcept(part.excludedGroups());
   }
 
-  private Optional<LockFileBaseline> resolveBaseline(VerifyTargets parsedTargets) {
+  private Optional<SinceReference> resolveBaseline(VerifyTargets parsedTargets) {
     throwUsageIf(
         since.isPresent() && parsedTargets.dependencyFiles().isEmpty() && !hasSyncOutputDirectory(),
         "`--since` requires a lock file, a requirements file or wheels from `asaman sync`",
@@ -510,7 +510,7 @@ public class VerifyCommand extends AbstractCliCommand {
         since.filter(String::isBlank).isPresent(),
         "`--since` is empty",
         Hint.of("pass a Git revision or an older lock file, such as `--since main`"));
-    return since.map(name -> new LockFileBaseline(name, console.environment()));
+    return since.map(name -> new SinceReference(name, console.environment()));
   }
 
   private void checkRebuildMode(ProjectConfig config) {

@@ -3,7 +3,10 @@ package org.asaman.apps.cli.terminal;
 import static org.asaman.formats.problem.ProblemFormatter.pluralize;
 
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.compare.diff.ChangedFile;
 
 /// Prints the changes between two releases as a unified diff. A long diff is truncated, but the
@@ -28,12 +31,20 @@ public final class ChangedFilesPrinter {
     }
     files.forEach(this::printFile);
     console.printLine("");
-    console.printLine(
-        "%s, +%d -%d"
-            .formatted(
-                pluralize(files.size(), "file"),
-                files.stream().mapToLong(ChangedFile::countAddedLines).sum(),
-                files.stream().mapToLong(ChangedFile::countRemovedLines).sum()));
+    // The row of an update counts no metadata, and the first total must equal that row's.
+    Map<Boolean, List<ChangedFile>> parts =
+        files.stream()
+            .collect(Collectors.partitioningBy(file -> WheelPath.isInDistInfo(file.path())));
+    parts.forEach((isMetadata, part) -> {
+      if (!part.isEmpty()) {
+        console.printLine(
+            "%s, +%d -%d"
+                .formatted(
+                    pluralize(part.size(), isMetadata ? "metadata file" : "file"),
+                    part.stream().mapToLong(ChangedFile::countAddedLines).sum(),
+                    part.stream().mapToLong(ChangedFile::countRemovedLines).sum()));
+      }
+    });
     long oversizedCount = files.stream().filter(ChangedFile::exceedsLimit).count();
     long binaryCount =
         files.stream().filter(file -> file.omission().isPresent()).count() - oversizedCount;

@@ -35,9 +35,6 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
           .filter(LockFileAdapter::isLockIgnoredByBuilds)
           .map(LockFileAdapter::lockName)
           .collect(Collectors.toUnmodifiableSet());
-  private static final Pattern KNOWN_BUILD_DEPENDENCY_PATTERN =
-      Pattern.compile(
-          "hatchling|hatch-vcs|hatch-fancy-pypi-readme|flit-core|poetry-core|pdm-backend|uv-build|setuptools(-scm)?|wheel");
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
@@ -77,9 +74,7 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
     boolean isDeclarativeBuild =
         !project.predictedContents().isIncomplete()
             && project.buildScripts().entryScripts().isEmpty()
-            && project
-                .buildRequirementNames()
-                .allMatch(KNOWN_BUILD_DEPENDENCY_PATTERN.asMatchPredicate());
+            && project.hasOnlyKnownBuildTools();
     if (LOCK_FILE_NAMES.contains(path)) {
       return isPlainText
           && isDeclarativeBuild

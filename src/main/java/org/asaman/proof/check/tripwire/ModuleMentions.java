@@ -2,9 +2,11 @@ package org.asaman.proof.check.tripwire;
 
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.python.PythonAstNode;
@@ -17,6 +19,13 @@ final class ModuleMentions {
   private static final int MAX_NAME_CHARS = 20;
   private static final int MAX_MODULE_CHARS = 200;
   private static final Map<String, UpdateRemark.Kind> USES_BY_MODULE = new HashMap<>();
+
+  /// Matches the members of network modules that open no connection, such as `socket.gethostname`.
+  private static final Pattern OFFLINE_MEMBER_PATTERN =
+      Pattern.compile(
+          "gethostname|inet_\\w+|[hn]to[hn][sl]|[gs]etdefaulttimeout|has_ipv6|timeout|(gai|h)?error|exceptions|responses|codes"
+              + "|pathname2url|url2pathname|getproxies|[A-Z]\\w*(Error|Exception|Warning)|[A-Z]+_[A-Z0-9_]+");
+
   private static final Set<String> LISTING_FUNCTIONS = Set.of("iter_modules", "walk_packages");
   private static final Set<String> DECODING_NAMES =
       Stream.concat(
@@ -57,8 +66,21 @@ final class ModuleMentions {
 
   private final Map<String, String> importedNames = new HashMap<>();
 
+  /// The local names of the imported network modules, and of their members.
+  private final Set<String> networkNames = new HashSet<>();
+
+  /// Counts how often each name occurs, and how often it only leads to an offline member.
+  private final Map<String, Integer> nameCounts = new HashMap<>();
+
+  private final Map<String, Integer> offlineCounts = new HashMap<>();
+
   ModuleMentions(PythonAstNode module) {
     PackageModule.forEachNode(module, this::visit);
+    // An import that the module itself never uses counts, because another module may use it.
+    if (networkNames.stream()
+        .anyMatch(name -> !offlineCounts.getOrDefault(name, -1).equals(nameCounts.get(name)))) {
+      uses.add(UpdateRemark.Kind.FIRST_NETWORK_USE);
+    }
   }
 
   private static void addModules(UpdateRemark.Kind use, String... names) {
@@ -73,6 +95,9 @@ final class ModuleMentions {
             || (node.text().endsWith(".py") && !node.text().endsWith("__.py")))) {
       testNames.add(node.text().split(":", 2)[0]);
     }
+    if (node.kind() == Kind.NAME) {
+      nameCounts.merge(node.text(), 1, Integer::sum);
+    }
     switch (node.kind()) {
       case NAME, STRING ->
           mayRunDecodedCode |=
@@ -85,9 +110,16 @@ final class ModuleMentions {
             name.startsWith("pkgutil.")
                 && LISTING_FUNCTIONS.contains(name.substring("pkgutil.".length()));
         mayRunDecodedCode |= DECODING_NAMES.contains(name.substring(name.lastIndexOf('.') + 1));
-        addUse(name);
+        if (!findUses(name).contains(UpdateRemark.Kind.FIRST_NETWORK_USE)) {
+          uses.addAll(findUses(name));
+        } else if (!isOfflineMember(name.substring(name.lastIndexOf('.') + 1))) {
+          networkNames.add(node.text());
+        }
       }
       case ATTRIBUTE -> {
+        if (isOfflineMember(node.text())) {
+          countOfflineUse(node.child(0));
+        }
         listsModules |= LISTING_FUNCTIONS.contains(node.text());
         // Ignore `x.eval` and `x.exec` unless `x` may be the `builtins` module, because many
         // classes have methods with these names.
@@ -99,8 +131,9 @@ final class ModuleMentions {
                     || node.child(0).text().equals("__builtins__"));
         if (node.child(0).kind() == Kind.NAME) {
           String module = importedNames.getOrDefault(node.child(0).text(), "");
-          if (WatchedApi.leadsToApi(module)) {
-            addUse(module + "." + node.text());
+          // A network module counts by its import, unless all its uses are offline.
+          if (WatchedApi.leadsToApi(module) && !networkNames.contains(node.child(0).text())) {
+            uses.addAll(findUses(module + "." + node.text()));
           }
         }
       }
@@ -110,14 +143,28 @@ final class ModuleMentions {
         if ((callee.equals("__import__") || callee.equals("import_module"))
             && node.children().size() > 1
             && node.child(1).kind() == Kind.STRING) {
-          addUse(node.child(1).text());
+          uses.addAll(findUses(node.child(1).text()));
         }
       }
       default -> {}
     }
   }
 
-  private void addUse(String name) {
+  private static boolean isOfflineMember(String name) {
+    return name.length() <= MAX_MODULE_CHARS && OFFLINE_MEMBER_PATTERN.matcher(name).matches();
+  }
+
+  /// @param owner what has the offline member, such as `socket` or `urllib.request`
+  private void countOfflineUse(PythonAstNode owner) {
+    PythonAstNode first =
+        owner.kind() == Kind.ATTRIBUTE && !isOfflineMember(owner.text()) ? owner.child(0) : owner;
+    if (first.kind() == Kind.NAME) {
+      offlineCounts.merge(first.text(), 1, Integer::sum);
+    }
+  }
+
+  private static Set<UpdateRemark.Kind> findUses(String name) {
+    Set<UpdateRemark.Kind> uses = EnumSet.noneOf(UpdateRemark.Kind.class);
     int firstDot = (name + ".").indexOf('.');
     int secondDot = (name + "..").indexOf('.', firstDot + 1);
     for (int end : new int[] {firstDot, Math.min(secondDot, name.length())}) {
@@ -136,5 +183,6 @@ final class ModuleMentions {
             default -> {}
           }
         });
+    return uses;
   }
 }

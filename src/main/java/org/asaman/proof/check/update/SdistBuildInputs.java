@@ -1,11 +1,15 @@
 package org.asaman.proof.check.update;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.FileTree;
 
@@ -16,6 +20,20 @@ final class SdistBuildInputs {
       Pattern.compile(
           "(?is)(.*/)?(Cargo\\.(toml|lock)|\\.cargo/.*|rust-toolchain(\\.toml)?|go\\.(mod|sum)"
               + "|CMake\\w+\\.(txt|json)|meson[._][\\w.]+|(GNU)?Makefile(\\.\\w+)?|configure(\\.ac)?|.*\\.(cmake|mk|m4))");
+
+  /// The programs that read those files, and the module with which a script starts any program.
+  private static final List<String> BUILD_PROGRAMS =
+      List.of(
+          "make",
+          "gmake",
+          "nmake",
+          "cmake",
+          "meson",
+          "cargo",
+          "go",
+          "configure",
+          "autoreconf",
+          "subprocess");
 
   private static final Pattern WORD_PATTERN = Pattern.compile("[\\w.+-]++");
 
@@ -44,6 +62,26 @@ final class SdistBuildInputs {
                 || !(unseenNames.contains(ArchiveMemberPaths.fileName(path))
                     || StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(path)))
         .collect(Collectors.toSet());
+  }
+
+  /// Whether `path` has settings for a program such as make, which no build of this sdist can
+  /// start. Only a build script or a plugin starts programs, and a script has to name them.
+  static boolean isForUnusedProgram(FileTree sdist, Release release, String path) {
+    if (!COMPILER_SETTINGS_PATTERN.matcher(path).matches()) {
+      return false;
+    }
+    String name = ArchiveMemberPaths.fileName(path);
+    return ExceptionTranslator.tryGet(() -> StaticallyAnalyzedProject.analyze(sdist, release))
+        .filter(project ->
+            project.hasOnlyKnownBuildTools()
+                && !project.pyproject().tableOrEmpty("build-system").has("backend-path")
+                && project.buildScripts().findFileWritingHook().isEmpty()
+                && !project.predictedContents().nativeBinaries().mayHaveBinaries()
+                && Stream.concat(Stream.of(name), BUILD_PROGRAMS.stream())
+                    .noneMatch(project.buildScripts()::mentionsInCodeOrDocs)
+                && Stream.of("pyproject.toml", "setup.cfg", "hatch.toml")
+                    .noneMatch(settings -> sdist.readText(settings).contains(name)))
+        .isPresent();
   }
 
   private static boolean isInput(FileTree sdist, String path) {

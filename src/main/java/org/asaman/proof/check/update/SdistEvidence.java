@@ -175,6 +175,8 @@ final class SdistEvidence {
         && (wheel.source.paths().orElseThrow().isInPackage(path)
             || StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(path)
             || (!AuxiliaryFiles.isOutsideWheels(path)
+                && (hasMachineCode()
+                    || !SdistBuildInputs.isForUnusedProgram(files, update.release(), path))
                 && (FileKind.of(path) != FileKind.DATA
                     || SdistBuildInputs.isSourceOrSettings(path))));
   }

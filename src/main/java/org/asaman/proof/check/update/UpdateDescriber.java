@@ -1,5 +1,6 @@
 package org.asaman.proof.check.update;
 
+import com.github.difflib.patch.AbstractDelta;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,18 +19,20 @@ import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
 import org.asaman.proof.check.tripwire.Tripwire;
-import org.asaman.proof.compare.diff.ChangedLineCount;
+import org.asaman.proof.compare.diff.LineAligner;
 import org.asaman.proof.compare.diff.TextLineComparer;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.Observation;
@@ -120,6 +123,7 @@ record UpdateDescriber(
         oldFiles
             .flatMap(files -> ExceptionTranslator.tryGet(() -> computeDiffs(files)))
             .orElse(Map.of()),
+        ExceptionTranslator.tryGet(this::findEqualPaths).orElse(Map.of()),
         comparison.result().problems().stream()
             .filter(problem -> problem.reason() == GitRepositoryCheckResult.ProblemReason.SUBMODULE)
             .findFirst());
@@ -162,24 +166,38 @@ record UpdateDescriber(
   }
 
   private static UpdateDescription.Size measure(FileTree old, FileTree current) {
-    List<ChangedLineCount> counts =
+    List<String> paths =
         Stream.concat(old.paths().stream(), current.paths().stream())
             .distinct()
             .filter(path -> !path.startsWith(InstalledLayout.DIST_INFO))
             .filter(path -> !old.hasSameLines(current, path))
-            .map(path -> ChangedLineCount.of(readText(old, path), readText(current, path)))
             .toList();
-    return new UpdateDescription.Size(
-        counts.size(),
-        counts.stream().mapToLong(ChangedLineCount::added).sum(),
-        counts.stream().mapToLong(ChangedLineCount::removed).sum());
+    long added = 0;
+    long removed = 0;
+    for (String path : paths) {
+      // As in `asaman diff`, a binary file has no lines, and a text that replaces one is all new.
+      Optional<List<String>> newLines = readLines(current, path);
+      if (newLines.isPresent()) {
+        for (AbstractDelta<String> delta :
+            LineAligner.align(readLines(old, path).orElse(List.of()), newLines.get()).getDeltas()) {
+          added += delta.getTarget().size();
+          removed += delta.getSource().size();
+        }
+      }
+    }
+    return new UpdateDescription.Size(paths.size(), added, removed);
   }
 
-  /// Returns an empty string for a file that is missing, binary or too large.
-  private static String readText(FileTree files, String path) {
-    return files.hasFile(path) && files.fingerprint(path).isText()
-        ? files.readBytes(path).map(FileContentClassifier::decodeLatin1).orElse("")
-        : "";
+  /// Returns no lines for a missing file, and empty for one that is binary or too large.
+  private static Optional<List<String>> readLines(FileTree files, String path) {
+    if (!files.hasFile(path)) {
+      return Optional.of(List.of());
+    }
+    return Optional.of(path)
+        .filter(_ -> FileKind.of(path) != FileKind.MACHINE_CODE)
+        .flatMap(_ -> files.readBytes(path, LineAligner.MAX_FILE_BYTES))
+        .flatMap(content -> LineAligner.decode(path, content))
+        .map(LineAligner::splitLines);
   }
 
   private List<UpdateRemark> findNewAbilities(Optional<SdistOrWheelWithGitBlobIds> oldWheel) {
@@ -280,6 +298,48 @@ record UpdateDescriber(
   private Optional<SourceRevision> findPreviousSource() {
     return ExceptionTranslator.tryFind(previous::compareWithCommit)
         .flatMap(comparison -> comparison.result().source());
+  }
+
+  /// Finds the stopped files whose content the commit has at another path, as after a release job
+  /// has copied them. That only informs the reviewer, because a copy can run where the original
+  /// does not.
+  private Map<String, String> findEqualPaths() {
+    Map<String, String> equalPaths = new HashMap<>();
+    List<Observation> stops =
+        observations.stream()
+            .filter(file ->
+                file.has(Fact.DIFFERS) && FileTable.findRow(file).outcome() == Outcome.STOPPED)
+            .limit(MAX_DIFFS)
+            .toList();
+    Optional<String> commitId = tracer.source.commit().flatMap(CommitComparison::commitId);
+    if (stops.isEmpty() || commitId.isEmpty()) {
+      return equalPaths;
+    }
+    // The commit has the files that the release lacks or changes, and those that it leaves as is.
+    UnexplainedFiles unexplained = tracer.source.differences().orElseThrow().unexplainedFiles();
+    FileTracer source = tracer.source.sdist().orElse(tracer);
+    SdistOrWheelWithGitBlobIds compared = source.archive;
+    Map<String, String> commitBlobs = new TreeMap<>();
+    unexplained.commitEntries().forEach((path, entry) -> commitBlobs.put(path, entry.id()));
+    for (Observation stop : stops) {
+      SdistOrWheelWithGitBlobIds archive =
+          stop.archive().equals(update.fileName()) ? tracer.archive : compared;
+      String blob = archive.blobIds(commitId.get()).get(stop.path());
+      if (blob != null && archive.files().fingerprint(stop.path()).size() > 0) {
+        Stream.concat(
+                commitBlobs.entrySet().stream().filter(entry -> entry.getValue().equals(blob)),
+                compared.blobIds(commitId.get()).entrySet().stream()
+                    .filter(entry ->
+                        entry.getValue().equals(blob)
+                            && source.trace(entry.getKey()).fact() == Fact.EQUALS_COMMIT))
+            .map(Map.Entry::getKey)
+            .filter(path -> !path.equals(stop.path()))
+            .findFirst()
+            .ifPresent(
+                path -> stop.finding().ifPresent(finding -> equalPaths.put(finding.path(), path)));
+      }
+    }
+    return equalPaths;
   }
 
   /// Returns a diff against the previous release for each file that stops the update and is not in

@@ -1,6 +1,5 @@
 package org.asaman.proof.compare.diff;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
@@ -13,13 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.formats.wheel.WheelRecordFile;
@@ -30,18 +27,15 @@ import org.asaman.formats.wheel.WheelRecordFile;
 /// the same directory, and ignores timestamps and compression. The archives are untrusted, so the
 /// diff has size limits. A file that exceeds a limit is listed without its diff.
 public final class ChangedFileFinder {
-  private static final int MAX_FILE_BYTES = 16_000_000;
+
   private static final int MAX_FILE_LINES = 500_000;
   private static final int MAX_TOTAL_CHARS = 64_000_000;
   private static final int MAX_TOTAL_LINES = 1_000_000;
   static final String FILE_LIMIT = "16 MB or 500,000 lines";
   static final String TOTAL_LIMIT = "64 MB or 1,000,000 lines";
 
-  /// Matches the end of a line. A carriage return without a line feed is left in the line's text,
-  /// so that the reviewer sees it: Python ends a comment there, but a shell does not.
-  private static final Pattern LINE_END = Pattern.compile("\r?\n|(?<=\r)");
-
   private long totalChars;
+
   private long totalLines;
 
   private ChangedFileFinder() {}
@@ -193,7 +187,8 @@ public final class ChangedFileFinder {
     if (totalChars >= MAX_TOTAL_CHARS || totalLines >= MAX_TOTAL_LINES) {
       return omit(pair, notes, ChangedFile.Omission.TOTAL_LIMIT);
     }
-    if (pair.members().anyMatch(member -> member.attributes().digest().size() > MAX_FILE_BYTES)) {
+    if (pair.members()
+        .anyMatch(member -> member.attributes().digest().size() > LineAligner.MAX_FILE_BYTES)) {
       boolean isLibrary = FileKind.of(pair.path()) == FileKind.MACHINE_CODE;
       return omit(
           pair, notes, isLibrary ? ChangedFile.Omission.BINARY : ChangedFile.Omission.FILE_LIMIT);
@@ -245,20 +240,8 @@ public final class ChangedFileFinder {
     return notes;
   }
 
-  /// Decodes a file as UTF-8, falling back to Latin-1. Returns empty for a binary file.
-  ///
-  /// A file is treated as binary only if it contains both a NUL byte and invalid UTF-8, and Python
-  /// source is always treated as text. Otherwise an attacker could add one byte to keep code out of
-  /// the diff.
   private static Optional<String> readText(Member member) {
-    byte[] content = member.read();
-    return TextDecoder.tryDecodeUtf8(content)
-        .or(() ->
-            Optional.of(new String(content, ISO_8859_1))
-                .filter(text ->
-                    text.indexOf('\0') < 0
-                        || FileKind.of(member.path()) == FileKind.MODULE
-                        || FileKind.isPthOrStartFile(member.path())));
+    return LineAligner.decode(member.path(), member.read());
   }
 
   private static boolean isRecord(Member member) {
@@ -266,10 +249,7 @@ public final class ChangedFileFinder {
   }
 
   private static List<String> splitLines(String text, Optional<Member> member) {
-    List<String> lines = new ArrayList<>(List.of(LINE_END.split(text, -1)));
-    if (lines.getLast().isEmpty()) {
-      lines.removeLast();
-    }
+    List<String> lines = LineAligner.splitLines(text);
     member
         .filter(ChangedFileFinder::isRecord)
         .ifPresent(recordFile -> lines.removeAll(listExpectedRecordLines(recordFile)));

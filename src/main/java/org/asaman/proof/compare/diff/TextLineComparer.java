@@ -9,8 +9,6 @@ import com.github.difflib.patch.Patch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.text.TextDecoder;
 import org.asaman.proof.result.ArchiveDifference;
@@ -21,10 +19,6 @@ public final class TextLineComparer {
   private static final int MAX_LINES_TO_ALIGN = 4000;
   private static final int MAX_DIFF_LINES = 50;
   private static final int CONTEXT_LINES = 3;
-
-  /// Limits the running time of [#formatCompleteDiff]. This many comparisons are enough for a diff
-  /// with about 10,000 changed lines.
-  private static final long MAX_LINE_COMPARISONS = 50_000_000;
 
   private TextLineComparer() {}
 
@@ -89,37 +83,12 @@ public final class TextLineComparer {
             .toList());
   }
 
-  /// Returns a unified diff that is never truncated. If computing it exceeds
-  /// [#MAX_LINE_COMPARISONS], returns a single hunk that replaces everything from the first to the
-  /// last changed line.
+  /// Returns a unified diff that is never truncated.
   static List<String> formatCompleteDiff(List<String> left, List<String> right) {
-    Patch<String> patch = replaceChangedRange(left, right);
-    AbstractDelta<String> range = patch.getDeltas().getFirst();
-    if (range.getSource().size() > 0 && range.getTarget().size() > 0) {
-      patch = tryAlign(left, right).orElse(patch);
-    }
-    List<String> lines = UnifiedDiffUtils.generateUnifiedDiff("", "", left, patch, CONTEXT_LINES);
+    List<String> lines =
+        UnifiedDiffUtils.generateUnifiedDiff(
+            "", "", left, LineAligner.align(left, right), CONTEXT_LINES);
     return left.equals(right) ? List.of() : lines.subList(2, lines.size());
-  }
-
-  private static Optional<Patch<String>> tryAlign(List<String> left, List<String> right) {
-    long[] comparisonCount = {0};
-    try {
-      return Optional.of(
-          DiffUtils.diff(
-              left,
-              right,
-              (leftLine, rightLine) -> {
-                if (++comparisonCount[0] > MAX_LINE_COMPARISONS) {
-                  throw new CancellationException();
-                }
-                // Compare the hash codes first. Java caches them, so this is fast even for long
-                // lines.
-                return leftLine.hashCode() == rightLine.hashCode() && leftLine.equals(rightLine);
-              }));
-    } catch (CancellationException _) {
-      return Optional.empty();
-    }
   }
 
   /// Returns the text of the first removed (`-`) or added (`+`) line of a diff, or an empty string
@@ -157,7 +126,7 @@ public final class TextLineComparer {
   }
 
   /// Returns a diff with one change, which reaches from the first to the last line that differs.
-  private static Patch<String> replaceChangedRange(List<String> left, List<String> right) {
+  static Patch<String> replaceChangedRange(List<String> left, List<String> right) {
     int minLineCount = Math.min(left.size(), right.size());
     int commonPrefixLines = 0;
     while (commonPrefixLines < minLineCount

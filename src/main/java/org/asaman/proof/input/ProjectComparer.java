@@ -12,31 +12,30 @@ import java.util.stream.Stream;
 import org.apache.commons.io.function.IOBiFunction;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 
-/// Reads the earlier versions of lock and requirements files, for [UnchangedDependencyFinder] and
-/// [LockFileUpdateFinder]. Collects their indexes and the settings that became less strict.
-final class BaselineLockFileReader {
+/// Compares dependency files with their [ProjectSnapshot]s, and collects the [ProjectDifference].
+/// [UnchangedDependencyFinder] and [LockFileUpdateFinder] decide which earlier requirements count.
+final class ProjectComparer {
   /// The Git revision or older file given with `--since`.
-  final LockFileBaseline baseline;
+  final SinceReference baseline;
 
   /// The dependency groups and extras given on the command line.
   final GroupAndExtraSelection commandLineSelection;
@@ -48,8 +47,8 @@ final class BaselineLockFileReader {
   private final Set<IndexUrl> baselineIndexes = new LinkedHashSet<>();
   private final Set<IndexUrl> addedIndexes = new LinkedHashSet<>();
 
-  BaselineLockFileReader(
-      LockFileBaseline baseline,
+  ProjectComparer(
+      SinceReference baseline,
       PythonInterpreter python,
       GroupAndExtraSelection commandLineSelection,
       DiskCacheStore store,
@@ -61,29 +60,46 @@ final class BaselineLockFileReader {
     this.listener = listener;
   }
 
-  /// Extracts `input` from the merge base of `HEAD` and `--since` into a temporary directory. Calls
-  /// `action` with the current file's real path and the extracted snapshot.
+  /// Extracts `input` from the merge base of `HEAD` and `--since`. Calls `action` with the current
+  /// file's real path and the extracted snapshot.
   <T> T readAtMergeBase(
       InterpreterFilteredRequirements input,
       ProgressListener commitListener,
-      IOBiFunction<Path, LockFileBaseline.FileSnapshot, T> action) {
-    try (ScratchFolder scratch = store.createScratchFolder("since")) {
-      Path currentFile = resolveDirectory(input.path());
-      return action.apply(
-          currentFile,
-          baseline.extractAtMergeBase(currentFile, scratch.path().toRealPath(), commitListener));
-    } catch (IOException e) {
-      throw AsamanException.unreadable(baseline.reference(), e);
-    }
+      IOBiFunction<Path, ProjectSnapshot, T> action) {
+    Path currentFile = PathCanonicalizer.resolveParent(input.path());
+    return ExceptionTranslator.read(
+        baseline.reference(),
+        () ->
+            action.apply(
+                currentFile, baseline.extractAtMergeBase(currentFile, store, commitListener)));
   }
 
-  /// Parses an earlier version of a file, after extracting the files that it includes.
+  /// Parses an earlier version of a file. Saves its indexes, where old releases can be looked up.
   InterpreterFilteredRequirements parse(
-      LockFileBaseline.FileSnapshot snapshot, GroupAndExtraSelection selection) {
-    snapshot.extractIncludedFiles(
-        new DependencyFileReader(baseline.environment(), python::markers, commandLineSelection));
-    return new ParsedProjectFileCache(baseline.environment(), selection)
-        .selectAllowingUnhashed(snapshot.file(), python.markers());
+      ProjectSnapshot snapshot, GroupAndExtraSelection selection) {
+    InterpreterFilteredRequirements earlier =
+        snapshot.select(baseline.environment(), python.markers(), selection);
+    baselineIndexes.addAll(
+        snapshot.listIndexes(earlier.file().options(), baseline.environment(), python.markers()));
+    return earlier;
+  }
+
+  /// Returns the difference, with the settings and indexes of the files that were read so far.
+  ProjectDifference toDifference(
+      List<RequirementLine> before,
+      List<RequirementLine> after,
+      List<RequirementLine> removed,
+      UnchangedDependencies unchanged) {
+    return new ProjectDifference(
+        before,
+        after,
+        removed,
+        loosenedSettings(),
+        new ReleaseIndexFinder.IndexHistory(
+            List.copyOf(baselineIndexes),
+            List.copyOf(addedIndexes),
+            loosenedSettings().hasOtherIndexes()),
+        unchanged);
   }
 
   void addLoosenedSetting(LoosenedVerificationSetting setting) {
@@ -94,34 +110,6 @@ final class BaselineLockFileReader {
   LoosenedVerificationSettingsReport loosenedSettings() {
     return new LoosenedVerificationSettingsReport(
         baseline.reference(), List.copyOf(loosenedSettings));
-  }
-
-  /// Returns the file's absolute path, with symlinks resolved in its parent directories only.
-  static Path resolveDirectory(Path file) throws IOException {
-    Path absolutePath = file.toAbsolutePath();
-    return absolutePath
-        .resolveSibling("")
-        .toRealPath()
-        .resolve(String.valueOf(absolutePath.getFileName()));
-  }
-
-  List<IndexUrl> baselineIndexes() {
-    return List.copyOf(baselineIndexes);
-  }
-
-  List<IndexUrl> addedIndexes() {
-    return List.copyOf(addedIndexes);
-  }
-
-  /// Saves the baseline's index URLs, so that old releases can be looked up there. Does nothing if
-  /// `--since` is a file instead of a git revision, because the URLs in such a file are untrusted.
-  void rememberIndexes(
-      InterpreterFilteredRequirements earlier, LockFileBaseline.FileSnapshot snapshot) {
-    if (snapshot.revision().isPresent()) {
-      listIndexUrls(earlier)
-          .filter(index -> Urls.isValidHttpUrl(index.url()))
-          .forEach(baselineIndexes::add);
-    }
   }
 
   /// Returns the index URLs configured in a dependency file or in its package manager's settings.
@@ -213,9 +201,7 @@ final class BaselineLockFileReader {
   }
 
   <T> List<T> warnBaselineUnreadable(
-      InterpreterFilteredRequirements input,
-      LockFileBaseline.FileSnapshot snapshot,
-      AsamanException cause) {
+      InterpreterFilteredRequirements input, ProjectSnapshot snapshot, AsamanException cause) {
     MachineSetupException.throwIfExhausted(cause);
     return treatAllAsNew(
         input,
