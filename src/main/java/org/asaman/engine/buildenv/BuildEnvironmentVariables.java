@@ -47,6 +47,11 @@ public record BuildEnvironmentVariables(
     return variant.buildRoot() + "/" + release.name() + "-" + release.version();
   }
 
+  /// Returns the absolute path of an ordinary build's working directory inside the sandbox.
+  public static String buildDirectory(Release release) {
+    return "/" + workingDirectory(release, BuildVariant.NONE);
+  }
+
   /// Returns a copy of `variant` that hides system programs, such as compilers, from the build. It
   /// sets `PATH` to just the virtual environment's `bin` folder.
   public static BuildVariant withoutSystemPrograms(SourcePackage source, BuildVariant variant) {
@@ -66,12 +71,7 @@ public record BuildEnvironmentVariables(
   }
 
   private static String prefixMap(Release release) {
-    return "/"
-        + workingDirectory(release, BuildVariant.NONE)
-        + "=/"
-        + release.name()
-        + "-"
-        + release.version();
+    return buildDirectory(release) + "=/" + release.name() + "-" + release.version();
   }
 
   /// Returns all environment variables of a build, including those from the package's settings.
@@ -137,32 +137,27 @@ public record BuildEnvironmentVariables(
   /// Returns the fixed environment variables, such as `HOME` and `TZ`, without any from the user's
   /// settings. They apply to builds, auditwheel runs and tests of the built wheel.
   public SortedMap<String, String> baseVariables(Release release, BuildVariant variant) {
-    String buildDirectory = "/" + workingDirectory(release, BuildVariant.NONE);
+    String buildDirectory = buildDirectory(release);
     String compilerPath =
         hasPinnedToolchain
             ? InstalledToolchain.pathEntry(workingDirectory(release, variant)) + ":"
             : "";
     SortedMap<String, String> variables = new TreeMap<>(systemVariables);
-    variables.putAll(
-        Map.ofEntries(
-            Map.entry("SOURCE_DATE_EPOCH", Long.toString(epoch)),
-            Map.entry("HOME", buildDirectory + "/home"),
-            Map.entry("TMPDIR", buildDirectory + "/tmp"),
-            Map.entry("USER", "build"),
-            Map.entry("LOGNAME", "build"),
-            Map.entry("LANG", "C.UTF-8"),
-            Map.entry("LC_ALL", "C.UTF-8"),
-            Map.entry("TZ", "UTC"),
-            Map.entry(
-                "PATH",
-                scriptsDirectory(release, variant)
-                    + File.pathSeparator
-                    + compilerPath
-                    + basePath()),
-            Map.entry("PYTHONHASHSEED", "0"),
-            Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
-            Map.entry("PYTHONNOUSERSITE", "1"),
-            Map.entry("PYTHONUNBUFFERED", "1")));
+    variables.put("SOURCE_DATE_EPOCH", Long.toString(epoch));
+    variables.put("HOME", buildDirectory + "/home");
+    variables.put("TMPDIR", buildDirectory + "/tmp");
+    variables.put("USER", "build");
+    variables.put("LOGNAME", "build");
+    variables.put("LANG", "C.UTF-8");
+    variables.put("LC_ALL", "C.UTF-8");
+    variables.put("TZ", "UTC");
+    variables.put(
+        "PATH",
+        scriptsDirectory(release, variant) + File.pathSeparator + compilerPath + basePath());
+    variables.put("PYTHONHASHSEED", "0");
+    variables.put("PYTHONDONTWRITEBYTECODE", "1");
+    variables.put("PYTHONNOUSERSITE", "1");
+    variables.put("PYTHONUNBUFFERED", "1");
 
     return variables;
   }

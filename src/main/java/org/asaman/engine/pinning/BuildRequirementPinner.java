@@ -29,6 +29,7 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
@@ -37,12 +38,11 @@ import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
 /// Asks each package's build backend for its build requirements, and pins them in the build lock.
@@ -54,22 +54,22 @@ public final class BuildRequirementPinner {
   private final WheelBuilder builder;
   private final BuildToolPrefetcher prefetcher;
   private final LockEntryFactory entryFactory;
-  private final PinnedBuildInputsFile pinFile;
-  private final Optional<CondaPackageUpgradeFilter> upgradeFilter;
+  private final LockfileUpdatePlan lockPlan;
+  private final RequestedBuilds builds;
   private final ProgressListener listener;
 
   public BuildRequirementPinner(
       WheelBuilder builder,
       BuildToolPrefetcher prefetcher,
       LockEntryFactory entryFactory,
-      LockfileUpdatePlan plan,
-      ProgressListener listener) {
-    this.pinFile = plan.file();
-    this.upgradeFilter = plan.upgradeScope();
+      LockfileUpdatePlan lockPlan,
+      RequestedBuilds builds) {
+    this.lockPlan = lockPlan;
+    this.builds = builds;
     this.builder = builder;
     this.prefetcher = prefetcher;
     this.entryFactory = entryFactory;
-    this.listener = listener;
+    this.listener = builder.listener();
   }
 
   /// Returns the build tools pinned so far, each with the URLs and hashes of its wheels and sdist.
@@ -79,7 +79,9 @@ public final class BuildRequirementPinner {
 
   /// The packages whose wheels should be built while their build requirements are pinned, and the
   /// writer that receives those wheels.
-  public record RequestedBuilds(BuildPlan buildPlan, ValidatingWheelWriter output) {
+  ///
+  /// @param jobs how many packages to process at once
+  public record RequestedBuilds(BuildPlan buildPlan, ValidatingWheelWriter output, int jobs) {
     boolean includes(PackageBuildPlan plan) {
       return buildPlan.packages().contains(plan);
     }
@@ -100,42 +102,30 @@ public final class BuildRequirementPinner {
   /// @param latestLockedUpload the upload time of the newest sdist that is already locked. If a
   ///   package's build requirements cannot be resolved, asaman may retry with this time as the
   ///   `--exclude-newer` date
-  List<Result> pin(
-      List<PackageBuildPlan> plans,
-      RequestedBuilds builds,
-      Optional<Instant> latestLockedUpload,
-      int jobs)
+  List<Result> pin(List<PackageBuildPlan> plans, Optional<Instant> latestLockedUpload)
       throws InterruptedException {
-    PinningSteps steps = new PinningSteps(plans, builds, latestLockedUpload);
-    new PackageBuildPipeline(
-            builder.sourcePreparer(),
-            plans,
-            Collections.nCopies(plans.size(), Set.of()),
-            steps,
-            builder.executesRemotely(),
-            listener)
-        .run(jobs);
+    PinningSteps steps = new PinningSteps(plans, latestLockedUpload);
+    new PackageBuildPipeline(builder, plans, Collections.nCopies(plans.size(), Set.of()), steps)
+        .run(builds.jobs());
     return IntStream.range(0, plans.size()).mapToObj(steps::result).toList();
   }
 
   /// Applies `--upgrade` to the conda packages (compilers and libraries) in one entry of the build
   /// lock file. Returns the updated entry.
   LockedPackage upgrade(PackageBuildPlan plan, LockedPackage entry) throws InterruptedException {
+    SourcePackage fetched = builder.sourcePreparer().fetch(plan);
+    PackageIndexClient index = entryFactory.sourceFetcher().index();
+    TargetSystem system = builder.system();
     SourcePackage source =
-        builder
-            .system()
-            .withPinnedCondaPackages(
-                builder.sourcePreparer().fetch(plan),
-                Optional.of(entry.pins()),
-                entryFactory.sourceFetcher().index(),
-                CachePolicy.REFRESH,
-                listener);
+        system.withPinnedCondaPackages(
+            fetched, Optional.of(entry.pins()), index, CachePolicy.REFRESH, listener);
     return entry.withPins(createUpgrader(entry, source).orElseThrow().upgrade());
   }
 
   private Optional<CondaPinUpgrader> createUpgrader(LockedPackage entry, SourcePackage source) {
-    return upgradeFilter.flatMap(
-        filter -> builder.system().pinUpgrader(filter, entry, source, listener));
+    return lockPlan
+        .upgradeScope()
+        .flatMap(filter -> builder.system().pinUpgrader(filter, entry, source, listener));
   }
 
   private final class PinningSteps implements PackageBuildPipeline.Steps {
@@ -143,15 +133,10 @@ public final class BuildRequirementPinner {
     private final Map<Integer, ValidatingWheelWriter.PendingOutcome> outcomes =
         new ConcurrentHashMap<>();
     private final List<PackageBuildPlan> plans;
-    private final RequestedBuilds builds;
     private final Optional<Instant> latestLockedUpload;
 
-    PinningSteps(
-        List<PackageBuildPlan> plans,
-        RequestedBuilds builds,
-        Optional<Instant> latestLockedUpload) {
+    PinningSteps(List<PackageBuildPlan> plans, Optional<Instant> latestLockedUpload) {
       this.plans = plans;
-      this.builds = builds;
       this.latestLockedUpload = latestLockedUpload;
     }
 
@@ -189,8 +174,7 @@ public final class BuildRequirementPinner {
               toolSelector.wheelProviderFor(plan),
               OnMissingWheel.BUILD);
       if (builds.includes(plan)) {
-        WheelRepairSettings repair = builds.buildPlan().request().settings().repair();
-        BuiltWheel wheel = build(task, source, requirementProvider, repair);
+        BuiltWheel wheel = build(task, source, requirementProvider);
         outcomes.put(task, builds.output().onBuilt(builder.requireFitsTargets(plan, wheel)));
       } else {
         addEntry(task, source, builder.frontend().queryRequirements(source, requirementProvider));
@@ -200,18 +184,16 @@ public final class BuildRequirementPinner {
     }
 
     private BuiltWheel build(
-        int task,
-        SourcePackage source,
-        BuildRequirementProvider requirementProvider,
-        WheelRepairSettings repair)
+        int task, SourcePackage source, BuildRequirementProvider requirementProvider)
         throws InterruptedException {
+      WheelRepairSettings repair = builds.buildPlan().request().settings().repair();
       if (plans.get(task).lockedPins().isPresent()) {
         return builder.buildExclusively(source, requirementProvider, repair);
       }
       // Validate the pinned conda packages before they are written to the build lock file. Later
       // builds and verifications run the same check, and would reject a file with invalid pins.
       if (!source.pins().packages().isEmpty()) {
-        builder.sourcePreparer().system().checkPins(pinFile, source, listener);
+        builder.system().checkPins(lockPlan.file(), source, listener);
       }
       BuiltWheel wheel;
       try {
@@ -279,7 +261,7 @@ public final class BuildRequirementPinner {
         source.buildSystem().backendPath(),
         source.buildRequirements(),
         attempt.dynamicRequirements(),
-        resolution.pins().stream().map(PinnedBuildRequirement::release).toList(),
+        resolution.releases(),
         source.config().lockLines(),
         RustCrateProvider.toLockedCrates(attempt.crates(), entryFactory.sourceFetcher().store()),
         source.pins(),

@@ -11,9 +11,7 @@ import org.asaman.engine.lock.file.BuildLock;
 ///   failed for a package
 /// @param outcomes each package's wheel or error
 public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageBuildOutcome> outcomes) {
-  /// Returns the new build lock. If any package failed, throws with all of the failures.
-  public BuildLock lockOrThrow() {
-    PackageBuildOutcome.throwIfAnyFailed(outcomes);
-    return lock.orElseThrow();
+  public static LockAndBuildResult withoutLock(List<PackageBuildOutcome> outcomes) {
+    return new LockAndBuildResult(Optional.empty(), outcomes);
   }
 }

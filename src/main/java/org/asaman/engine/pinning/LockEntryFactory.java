@@ -63,20 +63,17 @@ public record LockEntryFactory(
   LockedBuildRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
     List<InstallerBuildSettings.Constraint> constraints =
         dependent.installer().constraints(interpreter.markers());
-    return new LockedBuildRequirement(
-        pin.release(),
-        sourceToolBuilder
-            .find(pin)
-            .map(tool ->
-                tool.sdist().map(source -> sdistEntry(source, Optional.empty())).stream().toList())
-            .orElseGet(() ->
-                listIndexFiles(pin, wheelProvider.fetch(dependent.subject(), pin)).stream()
-                    .filter(file ->
-                        constraints.stream()
-                            .allMatch(
-                                constraint -> constraint.allows(pin.release(), file::hasAnyHash)))
-                    .toList()),
-        Optional.empty());
+    Optional<BuildToolWheelBuilder.LocalTool> localTool = sourceToolBuilder.find(pin);
+    List<DistributionFile> files = new ArrayList<>();
+    if (localTool.isPresent()) {
+      localTool.get().sdist().ifPresent(source -> files.add(sdistEntry(source, Optional.empty())));
+    } else {
+      files.addAll(listIndexFiles(pin, wheelProvider.fetch(dependent.subject(), pin)));
+      for (InstallerBuildSettings.Constraint constraint : constraints) {
+        files.removeIf(file -> !constraint.allows(pin.release(), file::hasAnyHash));
+      }
+    }
+    return new LockedBuildRequirement(pin.release(), files, Optional.empty());
   }
 
   /// Lists a build tool's wheels and sdists on the package index, skipping files whose hash is

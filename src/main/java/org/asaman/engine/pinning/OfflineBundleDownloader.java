@@ -3,11 +3,9 @@ package org.asaman.engine.pinning;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.wheel.BuildToolSelector;
@@ -16,11 +14,13 @@ import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.conda.MesonWrapArchive;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
@@ -46,44 +46,28 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// With `--build-deps=source`, build tools are downloaded as sdists. The user can still allow a
 /// tool's prebuilt wheel with `--seed` or `--allow-binary`.
-public final class OfflineBundleDownloader {
-  private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
+///
+/// @param files collects the digest of each file by its path in the bundle. Must be thread-safe
+public record OfflineBundleDownloader(
+    BuildPlan plan,
+    SourceCodePreparer sourcePreparer,
+    BuildToolSelector toolSelector,
+    PublishedWheelDownloader wheelDownloader,
+    AuditwheelDownloader auditwheelDownloader,
+    RustCrateProvider crateProvider,
+    Map<String, Digest> files,
+    ProgressListener listener) {
 
-  private final BuildPlan plan;
-  private final SourceCodePreparer sourcePreparer;
-  private final BuildToolSelector toolSelector;
-  private final PublishedWheelDownloader wheelDownloader;
-  private final AuditwheelDownloader auditwheelDownloader;
-  private final RustCrateProvider crateProvider;
-  private final ProgressListener listener;
-
-  public OfflineBundleDownloader(
-      BuildPlan plan,
-      SourceCodePreparer sourcePreparer,
-      BuildToolSelector toolSelector,
-      PublishedWheelDownloader wheelDownloader,
-      AuditwheelDownloader auditwheelDownloader,
-      RustCrateProvider crateProvider,
-      ProgressListener listener) {
-    this.plan = plan;
-    this.sourcePreparer = sourcePreparer;
-    this.toolSelector = toolSelector;
-    this.wheelDownloader = wheelDownloader;
-    this.auditwheelDownloader = auditwheelDownloader;
-    this.crateProvider = crateProvider;
-    this.listener = listener;
-  }
-
-  /// Downloads all files needed to build the locked packages, and stores them in the cache. Returns
-  /// the digest of each file, keyed by its path in the offline bundle.
+  /// Downloads all files needed to build the locked packages into the cache, and adds them to
+  /// `files`.
   ///
   /// @param targetLock the bundle's lock. If another Python builds the plan's packages, their pins
   ///   come from the locks that it refers to
-  public SortedMap<String, Digest> fetchAll(BuildLock targetLock, PinnedBuildInputsFile pinFile)
+  public void fetchAll(BuildLock targetLock, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
     List<BuildLock> locks =
         plan.packages().stream()
-            .map(packagePlan -> targetLock.builderOf(lockEntry(packagePlan).release()))
+            .map(packagePlan -> targetLock.builderOf(packagePlan.lockEntry().release()))
             .distinct()
             .toList();
     for (BuildLock lock : locks) {
@@ -91,7 +75,6 @@ public final class OfflineBundleDownloader {
     }
     addPublishedWheels(pinFile);
     addToolchain(locks);
-    return files;
   }
 
   private void addPublishedWheels(PinnedBuildInputsFile pinFile) throws InterruptedException {
@@ -101,8 +84,11 @@ public final class OfflineBundleDownloader {
             pinFile, "the published wheel of " + wheel.subject() + " is not locked");
       }
     }
-    wheelDownloader
-        .fetchAll(plan.publishedWheels())
+    List<ValueOrProblem<DistributionFile>> downloads =
+        wheelDownloader.fetchEach(plan.publishedWheels());
+    ValueOrProblem.throwIfAnyFailed(downloads.stream());
+    downloads.stream()
+        .flatMap(download -> download.value().stream())
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
     if (plan.request().packages().isSynced()) {
       ValueOrProblem.throwIfAnyFailed(
@@ -139,7 +125,7 @@ public final class OfflineBundleDownloader {
       throws InterruptedException {
     List<PackageBuildPlan> requestedPackages =
         plan.packages().stream()
-            .filter(packagePlan -> lock.packages().containsKey(lockEntry(packagePlan).release()))
+            .filter(packagePlan -> lock.packages().containsKey(packagePlan.lockEntry().release()))
             .toList();
     BuildSettings settings = plan.request().settings();
 
@@ -148,7 +134,7 @@ public final class OfflineBundleDownloader {
     for (LockedPackage entry : lock.packages().values()) {
       pins.addAll(lock.toolPins(entry));
       if (requestedPackages.stream()
-          .noneMatch(packagePlan -> lockEntry(packagePlan).release().equals(entry.release()))) {
+          .noneMatch(packagePlan -> packagePlan.lockEntry().release().equals(entry.release()))) {
         packages.add(requestedPackages.getFirst().planBuildTool(entry.release()));
       }
     }
@@ -166,9 +152,16 @@ public final class OfflineBundleDownloader {
     }
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
     ValueOrProblem.throwIfAnyFailed(ParallelTasks.mapIo(fetches, this::fetchWithProgress).stream());
-    packages.removeIf(packagePlan -> !mayUseCrates(lockEntry(packagePlan)));
+    packages.removeIf(packagePlan -> !mayUseCrates(packagePlan.lockEntry()));
     ValueOrProblem.throwIfAnyFailed(
-        ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinFile))
+        ParallelTasks.map(
+            settings.jobs(),
+            packages,
+            packagePlan ->
+                ValueOrProblem.capture(
+                    packagePlan.sdistRequest().subject(),
+                    listener,
+                    () -> addCrates(packagePlan, pinFile)))
             .stream());
   }
 
@@ -184,16 +177,11 @@ public final class OfflineBundleDownloader {
   /// Adds the pinned conda packages, such as compilers, to the offline bundle. If the builds copy
   /// shared libraries into their wheels, also adds the tools for that, such as auditwheel.
   private void addToolchain(List<BuildLock> locks) {
-    Stream.concat(
-            Stream.of(PackagePins.NONE),
-            locks.stream()
-                .flatMap(lock -> lock.packages().values().stream())
-                .map(LockedPackage::pins))
-        .distinct()
-        .forEach(pins ->
-            plan.system()
-                .condaFiles(pins)
-                .forEach((digest, name) -> add("toolchain", name, digest)));
+    Set<PackagePins> allPins = new LinkedHashSet<>(List.of(PackagePins.NONE));
+    locks.forEach(lock -> lock.packages().values().forEach(entry -> allPins.add(entry.pins())));
+    for (PackagePins pins : allPins) {
+      plan.system().condaFiles(pins).forEach((digest, name) -> add("toolchain", name, digest));
+    }
     if (plan.system().bundlesLibraries()
         || (plan.request().packages().isSynced() && !plan.request().settings().repair().isNone())) {
       auditwheelDownloader
@@ -223,7 +211,7 @@ public final class OfflineBundleDownloader {
   /// package's `sources` setting.
   private void queueSourceFetches(PackageBuildPlan packagePlan, List<Fetch> fetches) {
     String subject = packagePlan.sdistRequest().subject();
-    Release release = lockEntry(packagePlan).release();
+    Release release = packagePlan.lockEntry().release();
     fetches.add(new Fetch(subject, () -> addSdistAndWraps(packagePlan)));
     for (ExtraSource source :
         packagePlan.installer().config().forPackage(release.name(), release.version()).sources()) {
@@ -234,10 +222,9 @@ public final class OfflineBundleDownloader {
   private String addSdistAndWraps(PackageBuildPlan packagePlan) throws InterruptedException {
     SourcePackage.SdistFile sdist =
         sourcePreparer.withPins(packagePlan, sourcePreparer.fetch(packagePlan)).sdist();
-    lockEntry(packagePlan)
-        .pins()
-        .wraps()
-        .forEach(wrap -> add("sources", wrap.name(), wrap.content()));
+    for (MesonWrapArchive wrap : packagePlan.lockEntry().pins().wraps()) {
+      add("sources", wrap.name(), wrap.content());
+    }
     return add("sdists", sdist.fileName(), sdist.digest());
   }
 
@@ -251,28 +238,21 @@ public final class OfflineBundleDownloader {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private ValueOrProblem<Integer> addCrates(
-      PackageBuildPlan packagePlan, PinnedBuildInputsFile pinFile) throws InterruptedException {
-    LockedPackage entry = lockEntry(packagePlan);
-    return ValueOrProblem.capture(
-        packagePlan.sdistRequest().subject(),
-        listener,
-        () -> {
-          SourcePackage source = sourcePreparer.fetch(packagePlan).with(entry.pins());
-          if (source.cargo().isEmpty()) {
-            return 0;
-          }
-          RustCrateProvider.CrateArchives crates =
-              crateProvider.fetchCrateArchives(source, entry.crates(), pinFile);
-          crates
-              .registryCrates()
-              .forEach((crate, digest) -> add("crates", crate.fileName(), digest));
-          crates
-              .gitCommits()
-              .forEach((commit, digest) ->
-                  add(OfflineBundle.COMMITS_FOLDER, commit + ".tar.gz", digest));
-          return crates.registryCrates().size();
-        });
+  /// Adds the Rust crates of a package, and returns how many come from a registry.
+  private int addCrates(PackageBuildPlan packagePlan, PinnedBuildInputsFile pinFile)
+      throws InterruptedException {
+    LockedPackage entry = packagePlan.lockEntry();
+    SourcePackage source = sourcePreparer.fetch(packagePlan).with(entry.pins());
+    if (source.cargo().isEmpty()) {
+      return 0;
+    }
+    RustCrateProvider.CrateArchives crates =
+        crateProvider.fetchCrateArchives(source, entry.crates(), pinFile);
+    crates.registryCrates().forEach((crate, digest) -> add("crates", crate.fileName(), digest));
+    crates
+        .gitCommits()
+        .forEach((commit, digest) -> add(OfflineBundle.COMMITS_FOLDER, commit + ".tar.gz", digest));
+    return crates.registryCrates().size();
   }
 
   /// Adds a file to the bundle and returns its path there.
@@ -280,9 +260,5 @@ public final class OfflineBundleDownloader {
     String path = OfflineBundle.memberPath(folder, name, digest);
     files.put(path, digest);
     return path;
-  }
-
-  private static LockedPackage lockEntry(PackageBuildPlan packagePlan) {
-    return packagePlan.lockedPins().orElseThrow().entry();
   }
 }

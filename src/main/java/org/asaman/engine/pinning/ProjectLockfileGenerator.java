@@ -2,6 +2,7 @@ package org.asaman.engine.pinning;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,8 +10,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
-import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder.ResolveOptions;
 import org.asaman.engine.build.wheel.LockedBuildTools;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -18,8 +19,8 @@ import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
@@ -65,16 +66,14 @@ public record ProjectLockfileGenerator(
                 LocalProjectBuildPlan.unlocked(plan.folder(), plan.installer()), snapshot, cutoff));
 
     List<String> requires = LockedBuildTools.sdistAndWheelRequirements(requirements.sdist());
+    List<Requirement> allRequires =
+        Stream.concat(requires.stream(), requirements.dynamicRequires().stream())
+            .map(Requirement::parse)
+            .toList();
+    ResolveOptions options =
+        new ResolveOptions(() -> List.of(cutoff), plan.installer(), OnMissingWheel.BUILD);
     ResolvedBuildRequirements tools =
-        entryFactory
-            .sourceToolBuilder()
-            .resolve(
-                requirements.sdist(),
-                Stream.concat(requires.stream(), requirements.dynamicRequires().stream())
-                    .map(Requirement::parse)
-                    .toList(),
-                new BuildToolWheelBuilder.ResolveOptions(
-                    () -> List.of(cutoff), plan.installer(), OnMissingWheel.BUILD));
+        entryFactory.sourceToolBuilder().resolve(requirements.sdist(), allRequires, options);
     tools.cutoffWarnings(entryFactory.sourceFetcher().index()).forEach(listener::warn);
     SortedMap<Release, LockedBuildRequirement> lockedTools = new TreeMap<>();
     for (PinnedBuildRequirement pin : tools.pins()) {
@@ -84,7 +83,8 @@ public record ProjectLockfileGenerator(
           oldLock
               .map(lock -> lock.requirements().get(pin.release()))
               .map(oldTool -> oldTool.merge(newTool))
-              .orElse(newTool));
+              .orElse(newTool)
+              .withPrebuiltWheelReason(Optional.empty()));
     }
     PyprojectBuildSystem buildSystem = requirements.sdist().buildSystem();
     LockedPackage entry =
@@ -103,7 +103,9 @@ public record ProjectLockfileGenerator(
             LockedCrates.NONE,
             requirements.folder().pins(),
             requirements.sdist().installer());
-    return BuildLockAssembler.forProject(target.python(), entry, lockedTools)
+    SortedMap<Release, LockedPackage> packages = new TreeMap<>(Map.of(entry.release(), entry));
+    return new BuildLock(
+            LockedInterpreter.of(target.python()), /* fromSource= */ false, packages, lockedTools)
         .withToolchain(target.toolchain());
   }
 

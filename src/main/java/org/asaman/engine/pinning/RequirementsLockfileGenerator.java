@@ -2,6 +2,7 @@ package org.asaman.engine.pinning;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -56,10 +58,10 @@ public final class RequirementsLockfileGenerator {
   }
 
   /// Creates the build lock, and builds the requested wheels in the same pass.
-  public LockAndBuildResult run(BuildRequirementPinner.RequestedBuilds builds, int jobs)
+  public LockAndBuildResult run(BuildRequirementPinner.RequestedBuilds builds)
       throws InterruptedException {
     for (PackageBuildPlan packagePlan : plan.lockedPackages()) {
-      LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
+      LockedPackage entry = packagePlan.lockEntry();
       packages.put(entry.release(), entry.withRequested(true));
     }
     List<PackageBuildPlan> packagePlans = new ArrayList<>(plan.unlockedPlan().packages());
@@ -74,11 +76,11 @@ public final class RequirementsLockfileGenerator {
     List<BuildRequirementPinner.Result> results = new ArrayList<>();
     ParallelTasks.runAll(
         () -> downloads.addAll(wheelDownloader.fetchEach(publishedPlans)),
-        () -> results.addAll(pin(packagePlans, builds, jobs)));
+        () -> results.addAll(pin(packagePlans)));
     for (List<PackageBuildPlan> tools = planUnpinnedTools();
         areAllPinned(results) && !tools.isEmpty();
         tools = planUnpinnedTools()) {
-      results.addAll(pin(tools, builds, jobs));
+      results.addAll(pin(tools));
     }
 
     upgradeReusedEntries();
@@ -102,7 +104,7 @@ public final class RequirementsLockfileGenerator {
         areAllPinned(results) && files.size() == publishedPlans.size()
             ? Optional.of(assembleLock(files))
             : Optional.empty(),
-        builds.output().finish(pendingOutcomes, downloadedWheels, jobs));
+        builds.output().finish(pendingOutcomes, downloadedWheels, builds.jobs()));
   }
 
   /// Applies `--upgrade` to the packages whose entries were copied from the previous build lock
@@ -118,8 +120,7 @@ public final class RequirementsLockfileGenerator {
     for (LockedPackage entry : entries) {
       PackageBuildPlan sourcePlan =
           plan.lockedPackages().stream()
-              .filter(packagePlan ->
-                  packagePlan.lockedPins().orElseThrow().entry().release().equals(entry.release()))
+              .filter(packagePlan -> packagePlan.lockEntry().release().equals(entry.release()))
               .findFirst()
               .orElseGet(() -> planToolBuild(entry.release()));
       packages.put(entry.release(), pinner.upgrade(sourcePlan, entry));
@@ -130,17 +131,13 @@ public final class RequirementsLockfileGenerator {
     return results.stream().allMatch(result -> result.entry().isPresent());
   }
 
-  private List<BuildRequirementPinner.Result> pin(
-      List<PackageBuildPlan> packagePlans, BuildRequirementPinner.RequestedBuilds builds, int jobs)
+  private List<BuildRequirementPinner.Result> pin(List<PackageBuildPlan> packagePlans)
       throws InterruptedException {
-    List<BuildRequirementPinner.Result> results =
-        pinner.pin(
-            packagePlans,
-            builds,
-            packages.values().stream()
-                .flatMap(entry -> entry.sdist().uploadTime().stream())
-                .max(Comparator.naturalOrder()),
-            jobs);
+    Optional<Instant> latestUpload =
+        packages.values().stream()
+            .flatMap(entry -> entry.sdist().uploadTime().stream())
+            .max(Comparator.naturalOrder());
+    List<BuildRequirementPinner.Result> results = pinner.pin(packagePlans, latestUpload);
     results.stream()
         .flatMap(result -> result.entry().stream())
         .forEach(entry ->
@@ -152,10 +149,9 @@ public final class RequirementsLockfileGenerator {
   private BuildLock assembleLock(List<DistributionFile> publishedWheels) {
     SortedMap<Release, LockedBuildRequirement> requirements =
         new TreeMap<>(plan.oldBuildRequirements());
-    pinner
-        .requirements()
-        .forEach((release, requirement) ->
-            requirements.merge(release, requirement, LockedBuildRequirement::merge));
+    for (LockedBuildRequirement tool : pinner.requirements().values()) {
+      requirements.merge(tool.release(), tool, LockedBuildRequirement::merge);
+    }
     return BuildLockAssembler.assemble(
             plan.unlockedPlan().python(),
             plan.fromSource(),
@@ -203,19 +199,17 @@ public final class RequirementsLockfileGenerator {
 
   /// Suggests the complete `allow-binary` list, because a TOML table can have that key only once.
   private Hint allowBinaryHint(List<Release> tools) {
-    return plan.config()
-        .settingsFile()
-        .globalHint(
-            (tools.size() == 1 ? "to use its published wheel" : "to use published wheels")
-                + (plan.config().allowBinary().isEmpty()
-                    ? ""
-                    : ", remove your old `allow-binary` line, and in its place"),
-            "allow-binary",
-            Stream.concat(plan.config().allowBinary().stream(), tools.stream().map(Release::name))
-                .map(ProjectName::value)
-                .distinct()
-                .sorted()
-                .toList());
+    Set<ProjectName> allowed = plan.config().allowBinary();
+    String purpose =
+        (tools.size() == 1 ? "to use its published wheel" : "to use published wheels")
+            + (allowed.isEmpty() ? "" : ", remove your old `allow-binary` line, and in its place");
+    List<String> names =
+        Stream.concat(allowed.stream(), tools.stream().map(Release::name))
+            .map(ProjectName::value)
+            .distinct()
+            .sorted()
+            .toList();
+    return plan.config().settingsFile().globalHint(purpose, "allow-binary", names);
   }
 
   /// Returns true if this build tool needs its own `[[packages]]` entry in the build lock file.

@@ -32,27 +32,10 @@ public final class BuildLockCollector {
   private boolean hasFailed;
 
   /// The work that is left for one Python and platform.
-  public final class Step {
-    private final LockfileUpdatePlan plan;
-    private final Collection<Entry> shared;
-
-    private Step(LockfileUpdatePlan plan, Collection<Entry> shared) {
-      this.plan = plan;
-      this.shared = shared;
-    }
-
-    /// Returns the plan without the packages that another Python builds.
-    public LockfileUpdatePlan plan() {
-      return plan;
-    }
-
-    /// Takes the lock that the plan gave, which is empty if a package could not be pinned.
-    public void finish(Optional<BuildLock> lock) {
-      hasFailed |= lock.isEmpty();
-      lock.map(ownLock -> withShared(ownLock, shared))
-          .ifPresent(plan.isTarget() ? targets::add : buildPythons::add);
-    }
-  }
+  ///
+  /// @param plan the plan without the packages that another Python builds
+  /// @param shared the entries of those packages
+  public record Step(LockfileUpdatePlan plan, Collection<Entry> shared) {}
 
   public BuildLockCollector(
       Optional<MultiTargetBuildLock> oldLock, LockUpdateOptions updateOptions) {
@@ -70,6 +53,13 @@ public final class BuildLockCollector {
       skipped.addAll(findBuilt(plan.unlockedPlan(), wheels));
     }
     return new Step(plan.without(skipped), shared.values());
+  }
+
+  /// Takes the lock that a step's plan gave, which is empty if a package could not be pinned.
+  public void finish(Step step, Optional<BuildLock> lock) {
+    hasFailed |= lock.isEmpty();
+    lock.map(ownLock -> withShared(ownLock, step.shared()))
+        .ifPresent(step.plan().isTarget() ? targets::add : buildPythons::add);
   }
 
   /// Returns the requirements that already have a pure wheel which fits. After a failure no lock
@@ -93,7 +83,7 @@ public final class BuildLockCollector {
   }
 
   /// A package's entry, and the lock that has it.
-  private record Entry(BuildLock lock, LockedPackage entry) {}
+  record Entry(BuildLock lock, LockedPackage entry) {}
 
   private Map<RequirementLine, Entry> findShared(
       LockfileUpdatePlan lockPlan, Map<Release, Path> wheels) {
@@ -157,14 +147,6 @@ public final class BuildLockCollector {
         builders.put(release, found.lock());
       }
     }
-    return new BuildLock(
-        lock.interpreter(),
-        lock.fromSource(),
-        packages,
-        lock.requirements(),
-        lock.toolchain(),
-        lock.publishedWheels(),
-        lock.publishedPlatform(),
-        builders);
+    return lock.copyWith(packages, lock.toolchain(), builders);
   }
 }

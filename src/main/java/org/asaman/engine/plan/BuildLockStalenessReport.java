@@ -15,6 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.engine.index.DistributionFile;
@@ -138,28 +140,23 @@ public record BuildLockStalenessReport(
         comparePythonAndToolchain(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
     BuildLockOptions lockOptions = BuildLockOptions.of(multiTargetLock);
-    request
-        .syncLockOptions()
-        .filter(configuredOptions ->
-            !isFromBundle
-                && !(configuredOptions
-                        .withPythons(configuredOptions.minorVersions())
-                        .equals(lockOptions)
-                    && (!lockOptions.hermetic()
-                        || lockOptions.targets().equals(multiTargetLock.targets()))))
-        .ifPresent(configuredOptions ->
-            report.addDifference(
-                Reason.LOCK_OPTIONS,
-                "it is for " + lockOptions + ", but you selected " + configuredOptions));
+    BuildLockOptions selected = request.syncLockOptions().orElse(null);
+    if (selected != null
+        && !isFromBundle
+        && (!selected.withPythons(selected.minorVersions()).equals(lockOptions)
+            || (lockOptions.hermetic()
+                && !lockOptions.targets().equals(multiTargetLock.targets())))) {
+      report.addDifference(
+          Reason.LOCK_OPTIONS, "it is for " + lockOptions + ", but you selected " + selected);
+    }
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
       report.compareConfiguredToolchain(input.config());
     }
     report.compareRequirements(
         input, request.packages(), python.target(), request.settings().repair().platformTag());
     report.entries.forEach((line, entry) -> {
-      report
-          .inLock(report.lock.builderOf(entry.release()))
-          .compareEntry(entry, Optional.of(line), input, request);
+      BuildLock builder = report.lock.builderOf(entry.release());
+      report.inLock(builder).compareEntry(entry, Optional.of(line), input, request);
       report.compareBuildPython(entry, multiTargetLock, input.config(), isFromBundle);
     });
     for (BuildLock builder :
@@ -200,24 +197,20 @@ public record BuildLockStalenessReport(
     Optional<String> python = config.forPackage(release.name(), release.version()).buildPython();
     // A bundle has only one target, and lists the builders of its shared wheels separately.
     boolean isTarget = file.locks().contains(builder) || isFromBundle;
+    Optional<ToolchainSpec> spec = lock.toolchain().map(PinnedToolchain::spec);
     boolean isExpected =
-        python
-            .filter(_ -> lock.rules().supportsMultiTargetLock())
-            .map(version ->
-                builder
-                    .toolchain()
-                    .map(PinnedToolchain::spec)
-                    .equals(
-                        lock.toolchain()
-                            .map(toolchain -> toolchain.spec().forBuildPython(version))))
-            .orElse(isTarget);
+        python.isPresent() && lock.rules().supportsMultiTargetLock()
+            ? builder
+                .toolchain()
+                .map(PinnedToolchain::spec)
+                .equals(spec.map(own -> own.forBuildPython(python.get())))
+            : isTarget;
     if (!isExpected) {
       addDifference(
           Reason.SETTINGS,
           entry,
-          "the Python or compilers of "
-              + release.displayName()
-              + " do not match its `build-python` setting");
+          "the Python or compilers of %s do not match its `build-python` setting"
+              .formatted(release.displayName()));
     }
   }
 
@@ -288,16 +281,13 @@ public record BuildLockStalenessReport(
   /// setting. This enforces the setting in commands that have no `--toolchain` option, such as
   /// `asaman verify wheels`.
   private void compareConfiguredToolchain(ProjectConfig config) {
+    Message error =
+        Message.of(
+            "invalid `toolchain` setting", Hint.of("correct it, as in `toolchain = \"gcc=14\"`"));
     Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
-            reason ->
-                AsamanException.badFile(
-                    config.file(),
-                    Message.of(
-                            "invalid `toolchain` setting",
-                            Hint.of("correct it, as in `toolchain = \"gcc=14\"`"))
-                        .withCause(reason)));
+            reason -> AsamanException.badFile(config.file(), error.withCause(reason)));
     if (!ToolchainOptions.ofCompilers(configuredSpec).isSatisfiedBy(lock.toolchain())) {
       addDifference(Reason.TOOLCHAIN, "its compilers do not match your `toolchain` setting");
     }
@@ -346,28 +336,25 @@ public record BuildLockStalenessReport(
     for (LockedPackage entry : requestedEntries) {
       boolean isReplaced = candidateEntries.contains(entry) && has(Reason.PACKAGES);
       if (!usedReleases.contains(entry.release()) && !isReplaced) {
+        List<RequirementLine> lines = input.lines().stream().filter(entry::matchesName).toList();
         boolean isInInput =
-            input.omissions().isOmittedByGroupOrExtra(entry.release())
-                || input.lines().stream().anyMatch(entry::matchesName);
+            input.omissions().isOmittedByGroupOrExtra(entry.release()) || !lines.isEmpty();
         addChangedRequirement(
             isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
             Optional.of(entry.release().name()),
             entry.release().displayName()
-                + (input.lines().stream()
-                        .anyMatch(line ->
-                            entry.matchesName(line)
-                                && input.usesPublishedWheel(line, selection, target))
+                + (lines.stream()
+                        .anyMatch(line -> input.usesPublishedWheel(line, selection, target))
                     ? " is locked for a build, but you selected its published wheel"
                     : NOT_SELECTED));
       }
     }
-    lock.publishedWheels().stream()
-        .filter(wheel -> !selectedWheels.contains(wheel))
-        .forEach(wheel ->
-            addChangedRequirement(
-                Reason.PUBLISHED_WHEELS,
-                WheelName.tryParse(wheel.filename()).map(WheelName::name),
-                describeUnselected(wheel, input)));
+    for (DistributionFile wheel : lock.publishedWheels()) {
+      if (!selectedWheels.contains(wheel)) {
+        Optional<ProjectName> name = WheelName.tryParse(wheel.filename()).map(WheelName::name);
+        addChangedRequirement(Reason.PUBLISHED_WHEELS, name, describeUnselected(wheel, input));
+      }
+    }
   }
 
   /// Returns the locked published wheel's release, if it is for the same package as `line` but has
@@ -446,12 +433,10 @@ public record BuildLockStalenessReport(
       BuildRequest request) {
     Release release = entry.release();
 
+    PackageBuildConfig userConfig = input.config().forDependency(release, line);
     PackageBuildConfig config =
         new SettingsListSorter(entry.settings())
-            .applyTo(
-                lock.defaults()
-                    .mergeWithUserConfig(
-                        input.config().forDependency(release, line), entry.installer(), release));
+            .applyTo(lock.defaults().mergeWithUserConfig(userConfig, entry.installer(), release));
     List<String> currentSettings = config.lockLines();
     if (!entry.settings().equals(currentSettings)) {
       addDifference(
@@ -536,17 +521,18 @@ public record BuildLockStalenessReport(
       Supplier<TargetSystem> system) {
     BuildLockStalenessReport report =
         new BuildLockStalenessReport(lock, entries, publishedWheels, new ArrayList<>(differences));
-    builder.packages().values().stream()
-        .filter(entry -> request.packages().isSynced() && isUpToDate(entry))
-        .flatMap(entry ->
-            ExcludeNewerChange.of(builder, entry, input.installer(), request.settings().cutoff())
-                .stream())
-        .forEach(change ->
-            change
-                .findExcludedCondaPackages(system)
-                .forEach(pin ->
-                    report.addExcludedPin(
-                        change, "the conda-forge package " + pin.displayName() + " is")));
+    Optional<ExcludeNewerCutoff> cutoff = request.settings().cutoff();
+    List<ExcludeNewerChange> changes =
+        builder.packages().values().stream()
+            .filter(entry -> request.packages().isSynced() && isUpToDate(entry))
+            .flatMap(
+                entry -> ExcludeNewerChange.of(builder, entry, input.installer(), cutoff).stream())
+            .toList();
+    for (ExcludeNewerChange change : changes) {
+      for (CondaPackage pin : change.findExcludedCondaPackages(system)) {
+        report.addExcludedPin(change, "the conda-forge package " + pin.displayName() + " is");
+      }
+    }
     return report;
   }
 

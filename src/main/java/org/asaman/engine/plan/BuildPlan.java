@@ -33,13 +33,6 @@ public record BuildPlan(
     List<PackageBuildPlan> packages,
     List<WheelDownloadPlan> publishedWheels,
     List<LocalProjectBuildPlan> projects) {
-  static BuildPlan withoutPackages(
-      BuildRequest request,
-      TargetSystem system,
-      PackageIndexOptions indexOptions,
-      List<InterpreterFilteredRequirements> inputs) {
-    return new BuildPlan(request, system, indexOptions, inputs, List.of(), List.of(), List.of());
-  }
 
   public BuildPlan {
     inputs = List.copyOf(inputs);
@@ -130,14 +123,9 @@ public record BuildPlan(
   }
 
   public BuildPlan withSettings(BuildSettings settings) {
+    BuildRequest newRequest = request.withSettings(settings);
     return new BuildPlan(
-        request.withRequirementsAndSettings(request.requirements(), settings),
-        system,
-        indexOptions,
-        inputs,
-        packages,
-        publishedWheels,
-        projects);
+        newRequest, system, indexOptions, inputs, packages, publishedWheels, projects);
   }
 
   BuildPlan withSystem(TargetSystem newSystem) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +25,8 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions.SyncSettings;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
@@ -38,7 +39,6 @@ import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PythonVersionName;
@@ -99,16 +99,12 @@ public record BuildPlanner(
       return plan;
     }
     PackageManagerBuildConfig installer = readInstallerConfig(plan, Path.of(""));
-    return plan.withPackages(
+    List<PackageBuildPlan> packages =
         plan.request().sdists().stream()
-            .map(file ->
-                new PackageBuildPlan(
-                    new SdistFetchRequest.LocalFile(file, installer.config()),
-                    new PinnedVersionsOrigin.None(),
-                    installer))
-            .toList(),
-        List.of(),
-        List.of());
+            .map(file -> new SdistFetchRequest.LocalFile(file, installer.config()))
+            .map(sdist -> new PackageBuildPlan(sdist, new PinnedVersionsOrigin.None(), installer))
+            .toList();
+    return plan.withPackages(packages, List.of(), List.of());
   }
 
   /// Completes a draft build plan by adding the packages from the requirements files, and the local
@@ -133,16 +129,13 @@ public record BuildPlanner(
     }
     AsamanException.throwIfAny(problems);
     packages.addAll(plan.packages());
-    BuildPlan completePlan =
-        plan.withPackages(
-            packages,
-            publishedWheels,
-            request.projects().stream()
-                .map(folder ->
-                    new LocalProjectBuildPlanner(plan, inputFiles, listener)
-                        .planBuild(
-                            folder, readInstallerConfig(plan, folder), request.lockRequiredBy()))
-                .toList());
+    LocalProjectBuildPlanner projectPlanner =
+        new LocalProjectBuildPlanner(plan, inputFiles, listener);
+    List<LocalProjectBuildPlan> projects =
+        request.projects().stream()
+            .map(folder -> projectPlanner.planBuild(folder, readInstallerConfig(plan, folder)))
+            .toList();
+    BuildPlan completePlan = plan.withPackages(packages, publishedWheels, projects);
     return withToolchain(
         completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
   }
@@ -157,21 +150,17 @@ public record BuildPlanner(
         options.syncLockOptions().filter(BuildLockOptions::hermetic).isPresent();
     BuildRequest request = isHermeticSync ? selector.selectHermetic() : selector.select();
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
-    List<BuildPlan> plans =
-        toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())
-            ? toolchains.stream()
-                .map(toolchain ->
-                    selectInputs(
-                        request,
-                        openHermeticSystem(request, toolchain, updateOptions.cachePolicy())))
-                .toList()
-            : List.of(
-                withToolchain(
-                    planWithoutPackages(request),
-                    toolchains.stream().findFirst(),
-                    request.projects().isEmpty()
-                        ? updateOptions.cachePolicy()
-                        : CachePolicy.REFRESH));
+    CachePolicy cachePolicy = updateOptions.cachePolicy();
+    List<BuildPlan> plans = new ArrayList<>();
+    if (toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())) {
+      for (ToolchainRequest toolchain : toolchains) {
+        plans.add(selectInputs(request, openHermeticSystem(request, toolchain, cachePolicy)));
+      }
+    } else {
+      CachePolicy policy = request.projects().isEmpty() ? cachePolicy : CachePolicy.REFRESH;
+      plans.add(
+          withToolchain(planWithoutPackages(request), toolchains.stream().findFirst(), policy));
+    }
     List<LockfileUpdatePlan> lockPlans = new ArrayList<>();
     BuildPythonPackages.of(plans)
         .forEach(packages -> lockPlans.add(planBuildPython(packages, plans, updateOptions)));
@@ -189,9 +178,9 @@ public record BuildPlanner(
                 targets.stream().flatMap(plan -> plan.system().toolchain().stream()).toList(),
                 updateOptions);
     TargetSystem system = openHermeticSystem(request, toolchain, updateOptions.cachePolicy());
-    return LockfileUpdatePlan.ofBuildPython(
+    return LockfileUpdatePlan.ofRequirements(
         targets.getFirst().withSystem(system),
-        packages,
+        Optional.of(packages),
         inputFiles.locks(request).getFirst(),
         updateOptions,
         resolveLockOptions(request, updateOptions).fromSource());
@@ -212,12 +201,10 @@ public record BuildPlanner(
       }
     }
     List<BuildPlan> parts = new ArrayList<>();
-    packagesByToolchain.forEach((toolchain, packages) ->
-        parts.add(
-            plan.withSystem(
-                    openHermeticSystem(
-                        plan.request(), ToolchainRequest.exactly(toolchain), CachePolicy.USE))
-                .withPackages(packages, List.of(), List.of())));
+    packagesByToolchain.forEach((toolchain, packages) -> {
+      TargetSystem system = openLockedSystem(plan.request(), toolchain);
+      parts.add(plan.withSystem(system).withPackages(packages, List.of(), List.of()));
+    });
     parts.add(plan.withPackages(ownPackages, plan.publishedWheels(), plan.projects()));
     return parts;
   }
@@ -231,8 +218,9 @@ public record BuildPlanner(
           plan, folder, readInstallerConfig(plan, folder), oldLock, updateOptions);
     }
     reportOmissions(plan);
+    boolean fromSource = resolveLockOptions(request, updateOptions).fromSource();
     return LockfileUpdatePlan.ofRequirements(
-        plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
+        plan, Optional.empty(), oldLock, updateOptions, fromSource);
   }
 
   /// Creates the plan for `asaman sync` or `asaman verify wheels` on one Python version and
@@ -246,18 +234,17 @@ public record BuildPlanner(
       BuildLock lock,
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels) {
-    Optional<ToolchainRequest> toolchain = lock.toolchain().map(ToolchainRequest::exactly);
-    BuildPlan plan =
-        lock.hermeticToolchain().isPresent()
-            ? createBasePlan(
-                request,
-                openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE),
-                List.of(input))
-            : withToolchain(
-                createBasePlan(
-                    request, systemFactory.openUnpinned(request).getFirst(), List.of(input)),
-                toolchain,
-                CachePolicy.USE);
+    Optional<PinnedToolchain> hermeticToolchain = lock.hermeticToolchain();
+    BuildPlan plan;
+    if (hermeticToolchain.isPresent()) {
+      plan =
+          createBasePlan(
+              request, openLockedSystem(request, hermeticToolchain.get()), List.of(input));
+    } else {
+      plan =
+          createBasePlan(request, systemFactory.openUnpinned(request).getFirst(), List.of(input));
+      plan = withToolchain(plan, lock.toolchain().map(ToolchainRequest::exactly), CachePolicy.USE);
+    }
     reportOmissions(plan);
     return plan.withPackages(packages, publishedWheels, List.of());
   }
@@ -274,13 +261,9 @@ public record BuildPlanner(
             .filter(lock -> lock.hermeticToolchain().isPresent())
             .distinct()
             .toList()) {
-      ToolchainRequest toolchain = ToolchainRequest.exactly(builder.toolchain().orElseThrow());
-      result =
-          result.withCondaDates(
-              builder,
-              input,
-              request,
-              new Lazy<>(() -> openHermeticSystem(request, toolchain, CachePolicy.USE)));
+      Lazy<TargetSystem> system =
+          new Lazy<>(() -> openLockedSystem(request, builder.toolchain().orElseThrow()));
+      result = result.withCondaDates(builder, input, request, system);
     }
     return result;
   }
@@ -314,48 +297,35 @@ public record BuildPlanner(
             && toolchain.filter(candidate -> candidate.spec().isHermetic()).isPresent(),
         "--root");
     BuildPlan plan = withToolchain(basePlan, toolchain, CachePolicy.USE);
+    if (folders.isEmpty()) {
+      return plan.withPackages(packages, List.of(), List.of());
+    }
+    LocalProjectBuildPlanner planner = new LocalProjectBuildPlanner(plan, inputFiles, listener);
+    PackageManagerBuildConfig installer = packages.getFirst().installer();
     return plan.withPackages(
-        folders.isEmpty() ? packages : List.of(),
         List.of(),
-        folders.stream()
-            .map(folder ->
-                new LocalProjectBuildPlanner(plan, inputFiles, listener)
-                    .planVerification(folder, packages.getFirst().installer()))
-            .toList());
+        List.of(),
+        folders.stream().map(folder -> planner.planVerification(folder, installer)).toList());
   }
 
   /// Returns a plan for each Python that `asaman verify` may use to rebuild published wheels. The
   /// plans list no packages yet, because `asaman verify` decides later which ones to rebuild.
-  public List<BuildPlan> planVerification(
-      BuildRequest request, VerificationPythonFinder.Scope pythonScope) {
-    return planVerification(request, pythonScope, system -> selectInputs(request, system));
-  }
-
-  /// Returns one build plan for each Python interpreter that `asaman verify` may rebuild wheels
-  /// with.
   ///
-  /// @param input the requirements file that supplies options such as `--index-url`
+  /// @param input the file that supplies options such as `--index-url`, in place of the request's
   public List<BuildPlan> planVerification(
-      BuildRequest request,
-      InterpreterFilteredRequirements input,
+      BuildRequest options,
+      Optional<InterpreterFilteredRequirements> input,
       VerificationPythonFinder.Scope pythonScope) {
-    return planVerification(
-        request.withOnlyInputs(List.of(), List.of()),
-        pythonScope,
-        system -> createBasePlan(request, system, List.of(input)));
-  }
-
-  private List<BuildPlan> planVerification(
-      BuildRequest request,
-      VerificationPythonFinder.Scope pythonScope,
-      Function<TargetSystem, BuildPlan> planFactory) {
-    List<TargetSystem> targetSystems =
+    BuildRequest request = input.isEmpty() ? options : options.withOnlyInputs(List.of(), List.of());
+    List<TargetSystem> systems =
         systemFactory.findVerificationPythons(request, pythonScope).stream()
             .map(python -> TargetSystem.of(python, resources, request.sandbox()))
             .toList();
-    return targetSystems.stream()
-        .map(planFactory.apply(targetSystems.getFirst())::withSystem)
-        .toList();
+    BuildPlan plan =
+        input.isEmpty()
+            ? selectInputs(request, systems.getFirst())
+            : createBasePlan(request, systems.getFirst(), List.of(input.get()));
+    return systems.stream().map(plan::withSystem).toList();
   }
 
   /// Returns a build plan that holds the parsed requirements and index options, but no packages to
@@ -426,19 +396,17 @@ public record BuildPlanner(
                       .flatMap(line -> line.project().stream()))
               .filter(name -> !lockedNames.contains(name))
               .collect(Collectors.toSet());
-      List<String> unusedSpecs =
-          Stream.concat(
-                  config.packageEntries().stream()
-                      .filter(entry ->
-                          !unlockedNames.contains(entry.name())
-                              && lockedReleases.stream()
-                                  .noneMatch(release ->
-                                      entry.appliesTo(release.name(), release.version())))
-                      .map(entry -> entry.name().value() + entry.versions()),
-                  config.onlyBinary().stream()
-                      .filter(name -> !unlockedNames.contains(name) && !lockedNames.contains(name))
-                      .map(ProjectName::value))
-              .toList();
+      List<String> unusedSpecs = new ArrayList<>();
+      for (ProjectConfig.PackageEntry entry : config.packageEntries()) {
+        if (!unlockedNames.contains(entry.name())
+            && lockedReleases.stream()
+                .noneMatch(release -> entry.appliesTo(release.name(), release.version()))) {
+          unusedSpecs.add(entry.name().value() + entry.versions());
+        }
+      }
+      config.onlyBinary().stream()
+          .filter(name -> !unlockedNames.contains(name) && !lockedNames.contains(name))
+          .forEach(name -> unusedSpecs.add(name.value()));
       if (!unusedSpecs.isEmpty()) {
         listener.warn(
             Message.of(
@@ -455,10 +423,8 @@ public record BuildPlanner(
     PythonVersionName python = PythonVersionName.of(minor);
     AsamanException.throwUsageIf(
         !python.supportsHermeticBuilds(),
-        "hermetic builds (with locked Python and compilers) need Python "
-            + python.oldestHermetic()
-            + " or newer, not "
-            + minor,
+        "hermetic builds (with locked Python and compilers) need Python %s or newer, not %s"
+            .formatted(python.oldestHermetic(), minor),
         Hint.of("pass a newer version, such as `--python " + python.oldestHermetic() + "`"));
   }
 
@@ -517,7 +483,7 @@ public record BuildPlanner(
       List<InterpreterFilteredRequirements> inputs,
       Map<String, String> markers) {
     return systemFactory.indexClients(
-        createBasePlan(request, systemFactory.openHost(request), inputs, markers),
+        createBasePlan(request, systemFactory.openHost(request), inputs, filesOf(inputs), markers),
         Optional.empty());
   }
 
@@ -559,26 +525,25 @@ public record BuildPlanner(
     return systemFactory.openPinned(condaClientPlan, toolchain, cachePolicy);
   }
 
+  private TargetSystem openLockedSystem(BuildRequest request, PinnedToolchain toolchain) {
+    return openHermeticSystem(request, ToolchainRequest.exactly(toolchain), CachePolicy.USE);
+  }
+
   private BuildPlan planForCondaClient(BuildRequest request) {
     TargetSystem hostSystem = systemFactory.openForCondaClient(request);
-    List<DependencyFileReader.ParsedFile> parsedFiles =
-        request.requirements().stream().map(inputFiles::parse).toList();
+    List<RequirementsFile> files =
+        request.requirements().stream()
+            .flatMap(path -> inputFiles.parse(path).requirements().stream())
+            .toList();
     inputFiles.validate(request);
-    PackageIndexOptions indexOptions =
-        resolveIndexOptions(
-            request,
-            hostSystem.python().markers(),
-            parsedFiles.stream().flatMap(file -> file.requirements().stream()).toList(),
-            List.of());
-    return BuildPlan.withoutPackages(request, hostSystem, indexOptions, List.of());
+    return createBasePlan(request, hostSystem, List.of(), files, hostSystem.python().markers());
   }
 
   private BuildPlan withToolchain(
       BuildPlan plan, Optional<ToolchainRequest> toolchain, CachePolicy cachePolicy) {
-    return toolchain
-        .map(toolchainRequest ->
-            plan.withSystem(systemFactory.openPinned(plan, toolchainRequest, cachePolicy)))
-        .orElse(plan);
+    return toolchain.isEmpty()
+        ? plan
+        : plan.withSystem(systemFactory.openPinned(plan, toolchain.get(), cachePolicy));
   }
 
   private BuildPlan selectInputs(BuildRequest request, TargetSystem system) {
@@ -590,44 +555,35 @@ public record BuildPlanner(
 
   private BuildPlan createBasePlan(
       BuildRequest request, TargetSystem system, List<InterpreterFilteredRequirements> inputs) {
-    return createBasePlan(request, system, inputs, system.python().markers());
+    return createBasePlan(request, system, inputs, filesOf(inputs), system.python().markers());
+  }
+
+  private static List<RequirementsFile> filesOf(List<InterpreterFilteredRequirements> inputs) {
+    return inputs.stream().map(InterpreterFilteredRequirements::file).toList();
   }
 
   /// Creates an initial build plan whose list of packages is still empty.
   ///
+  /// @param files the requirements files from which to take options such as `--index-url`
   /// @param markers the values of environment markers, such as `sys_platform`. They can determine
   ///   which index a package comes from
   private BuildPlan createBasePlan(
       BuildRequest request,
       TargetSystem system,
       List<InterpreterFilteredRequirements> inputs,
+      List<RequirementsFile> files,
       Map<String, String> markers) {
-    PackageIndexOptions indexOptions =
-        resolveIndexOptions(
-            request,
-            markers,
-            inputs.stream().map(InterpreterFilteredRequirements::file).toList(),
-            inputs.stream().flatMap(input -> input.lines().stream()).toList());
-    return BuildPlan.withoutPackages(request, system, indexOptions, inputs);
-  }
-
-  private PackageIndexOptions resolveIndexOptions(
-      BuildRequest request,
-      Map<String, String> markers,
-      List<RequirementsFile> requirementsFiles,
-      List<RequirementLine> lines) {
-    PackageIndexOptions indexOptions =
+    List<RequirementLine> lines = inputs.stream().flatMap(input -> input.lines().stream()).toList();
+    PackageIndexOptions options =
         request
             .index()
             .forSdists(
-                requirementsFiles,
-                ProjectPackageIndexCollector.collect(request, lines, resources, markers));
-    return request
-        .packages()
-        .syncSettings()
-        .map(syncSettings ->
-            new OutputAsInputGuard(syncSettings.output(), lines).restrict(indexOptions))
-        .orElse(indexOptions);
+                files, ProjectPackageIndexCollector.collect(request, lines, resources, markers));
+    Optional<SyncSettings> sync = request.packages().syncSettings();
+    if (sync.isPresent()) {
+      options = new OutputAsInputGuard(sync.get().output(), lines).restrict(options);
+    }
+    return new BuildPlan(request, system, options, inputs, List.of(), List.of(), List.of());
   }
 
   /// Reads the pip or uv settings of a project folder, and warns about any that asaman ignores.
@@ -649,13 +605,12 @@ public record BuildPlanner(
 
   private static boolean mayBuild(
       BuildPlan plan, InterpreterFilteredRequirements input, ProjectName name) {
+    DependencySelectionOptions selection = plan.request().packages();
     return plan.request().settings().buildsToolsFromSource()
         || input.lines().stream()
             .filter(line -> line.project().map(name::equals).orElse(true))
             .anyMatch(line ->
-                !plan.request()
-                    .packages()
-                    .usesPublishedWheel(line, input.config(), plan.python().target()));
+                !selection.usesPublishedWheel(line, input.config(), plan.python().target()));
   }
 
   /// Tells the user which packages and settings in the input files are being ignored.

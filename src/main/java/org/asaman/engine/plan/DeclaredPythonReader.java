@@ -1,10 +1,11 @@
 package org.asaman.engine.plan;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -34,23 +35,26 @@ final class DeclaredPythonReader {
   ///
   /// @param folders the folders to search, innermost first
   static List<RequestedPythonVersion> read(Path input, List<Path> folders) {
-    return Stream.of(
-            folders.stream().flatMap(DeclaredPythonReader::readVersionFiles),
-            Stream.of(input)
-                .filter(file -> !DependencyFileReader.isLock(file))
-                .flatMap(file ->
-                    ExceptionTranslator.tryFind(() -> new PipCompileCommand(file).resolvedPython())
-                        .stream())
-                .flatMap(version -> RequestedPythonVersion.parse(input, version).stream()),
-            Dockerfile.findIn(folders).stream()
-                .flatMap(dockerfile ->
-                    dockerfile
-                        .pythonVersion()
-                        .flatMap(
-                            version -> RequestedPythonVersion.parse(dockerfile.file(), version))
-                        .stream()))
-        .flatMap(versions -> versions)
-        .toList();
+    List<Optional<RequestedPythonVersion>> versions = new ArrayList<>();
+    for (Path folder : folders) {
+      MISE_FILES.forEach(name -> versions.add(readMise(folder.resolve(name))));
+      versions.add(readEntry(folder.resolve(".tool-versions"), TOOL_VERSIONS_ENTRY));
+      versions.add(readEntry(folder.resolve("runtime.txt"), RUNTIME_ENTRY));
+      PackageManager.lockAdapters()
+          .flatMap(
+              adapter -> ExceptionTranslator.tryFind(() -> adapter.manifestPython(folder)).stream())
+          .forEach(entry ->
+              versions.add(RequestedPythonVersion.parse(entry.getKey(), entry.getValue())));
+    }
+    if (!DependencyFileReader.isLock(input)) {
+      ExceptionTranslator.tryFind(() -> new PipCompileCommand(input).resolvedPython())
+          .ifPresent(version -> versions.add(RequestedPythonVersion.parse(input, version)));
+    }
+    for (Dockerfile dockerfile : Dockerfile.findIn(folders)) {
+      Optional<String> version = dockerfile.pythonVersion();
+      versions.add(version.flatMap(text -> RequestedPythonVersion.parse(dockerfile.file(), text)));
+    }
+    return versions.stream().flatMap(Optional::stream).toList();
   }
 
   /// Returns `requires-python` of a `pyproject.toml`.
@@ -62,27 +66,9 @@ final class DeclaredPythonReader {
                     .parseOptional("requires-python", VersionSpecifierSet::parse)));
   }
 
-  private static Stream<RequestedPythonVersion> readVersionFiles(Path folder) {
-    return Stream.of(
-            MISE_FILES.stream().map(name -> readMise(folder.resolve(name))),
-            Stream.of(
-                readEntry(folder.resolve(".tool-versions"), TOOL_VERSIONS_ENTRY),
-                readEntry(folder.resolve("runtime.txt"), RUNTIME_ENTRY)),
-            PackageManager.lockAdapters()
-                .map(adapter ->
-                    ExceptionTranslator.tryFind(() -> adapter.manifestPython(folder))
-                        .flatMap(entry ->
-                            RequestedPythonVersion.parse(entry.getKey(), entry.getValue()))))
-        .flatMap(versions -> versions)
-        .flatMap(Optional::stream);
-  }
-
   private static Optional<RequestedPythonVersion> readEntry(Path file, Pattern entry) {
-    return entry
-        .matcher(readText(file))
-        .results()
-        .findFirst()
-        .flatMap(match -> RequestedPythonVersion.parse(file, match.group(1)));
+    Matcher match = entry.matcher(readText(file));
+    return match.find() ? RequestedPythonVersion.parse(file, match.group(1)) : Optional.empty();
   }
 
   /// mise accepts a version, a table with a version, or a list whose first entry is the default.

@@ -10,6 +10,7 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Selects the project's Python version for `asaman build`, `lock` or `bundle`, if the user did not
 /// specify one. If a build lock exists, its Python version is not changed, so that the wheels stay
@@ -56,23 +57,19 @@ record DefaultPythonSelector(BuildPlanner planner, BuildRequest request) {
     List<String> locked = locks().stream().map(lock -> lock.interpreter().minor()).toList();
     Optional<String> obstacle = findObstacle(preference, locked);
     if (obstacle.isPresent()) {
-      planner
-          .listener()
-          .warn(
-              preference
-                  .ignoredWarning(fallback.name().minor())
-                  .withCause(obstacle.get())
-                  .withHints(Hint.of("to select a version, pass `--python`")));
+      Message warning =
+          preference.ignoredWarning(fallback.name().minor()).withCause(obstacle.get());
+      planner.listener().warn(warning.withHints(Hint.of("to select a version, pass `--python`")));
       return Optional.empty();
     }
     PythonPreference wanted =
         locked.isEmpty() ? preference : preference.narrowedTo(locked.getFirst());
-    return Optional.of(
-            wanted.select(
-                fallback,
-                () -> planner.systemFactory().findInstalledPythons(inputs()),
-                planner.listener()))
-        .filter(python -> !python.equals(fallback));
+    PythonInterpreter python =
+        wanted.select(
+            fallback,
+            () -> planner.systemFactory().findInstalledPythons(inputs()),
+            planner.listener());
+    return python.equals(fallback) ? Optional.empty() : Optional.of(python);
   }
 
   private Optional<String> findObstacle(PythonPreference preference, List<String> locked) {

@@ -14,8 +14,10 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Version;
 
 /// The requirements from a file such as `requirements.txt` or `uv.lock`, filtered for one Python
 /// interpreter.
@@ -52,15 +54,14 @@ public record InterpreterFilteredRequirements(
       return false;
     }
     if (isPatched(line)) {
+      ProjectName name = line.project().orElseThrow();
+      Hint hint =
+          new Hint.Advice(
+              "remove the patch, or remove the package from `only-binary`",
+              "remove the patch, or run `asaman sync --no-binary " + name + "`");
       throw AsamanException.badFile(
           config.file(),
-          Message.of(
-                  "cannot apply the patch for " + line.project().orElseThrow(),
-                  new Hint.Advice(
-                      "remove the patch, or remove the package from `only-binary`",
-                      "remove the patch, or run `asaman sync --no-binary "
-                          + line.project().orElseThrow()
-                          + "`"))
+          Message.of("cannot apply the patch for " + name, hint)
               .withCause(
                   "`only-binary` selects its published wheel, so it is not built from source"));
     }
@@ -69,12 +70,10 @@ public record InterpreterFilteredRequirements(
 
   /// Returns true if the settings have a patch that may apply to this requirement.
   public boolean isPatched(RequirementLine line) {
+    Optional<Version> version = PackageManagerBuildConfig.exactVersion(line);
     return tablesOf(line)
-        .anyMatch(entry ->
-            !entry.settings().patches().isEmpty()
-                && PackageManagerBuildConfig.exactVersion(line)
-                    .map(entry.versions()::contains)
-                    .orElse(true));
+        .filter(entry -> !entry.settings().patches().isEmpty())
+        .anyMatch(entry -> version.map(entry.versions()::contains).orElse(true));
   }
 
   /// Returns the `build-python` setting of this requirement. The Python is chosen before any
@@ -99,14 +98,10 @@ public record InterpreterFilteredRequirements(
   }
 
   InterpreterFilteredRequirements withSourcesOf(List<InterpreterFilteredRequirements> inputs) {
-    return new InterpreterFilteredRequirements(
-        path,
-        file,
-        lines,
-        config,
-        omissions,
+    PackageManagerBuildConfig merged =
         inputs.stream()
             .map(InterpreterFilteredRequirements::installer)
-            .reduce(installer, PackageManagerBuildConfig::withSourcesOf));
+            .reduce(installer, PackageManagerBuildConfig::withSourcesOf);
+    return new InterpreterFilteredRequirements(path, file, lines, config, omissions, merged);
   }
 }

@@ -4,8 +4,9 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.lock.file.BuildLock;
@@ -22,25 +23,20 @@ import org.asaman.formats.problem.Message;
 record LocalProjectBuildPlanner(
     BuildPlan buildPlan, ParsedProjectFileCache inputFiles, ProgressListener listener) {
   /// Plans a build, using the project's build lock file if there is one.
-  ///
-  /// @param lockRequiredBy the option or command that requires a build lock file, if any. A missing
-  ///   file then causes an error that names this option or command
-  LocalProjectBuildPlan planBuild(
-      Path folder, PackageManagerBuildConfig installer, Optional<String> lockRequiredBy) {
-    return plan(folder, installer, lockRequiredBy, /* strict= */ false);
+  LocalProjectBuildPlan planBuild(Path folder, PackageManagerBuildConfig installer) {
+    return plan(folder, installer, /* strict= */ false);
   }
 
   /// Plans a rebuild for `asaman verify`. The project must have a build lock. The rebuild fails if
   /// a locked build tool cannot be verified, for example because the index is down.
   LocalProjectBuildPlan planVerification(Path folder, PackageManagerBuildConfig installer) {
-    return plan(folder, installer, Optional.of("asaman verify"), /* strict= */ true);
+    return plan(folder, installer, /* strict= */ true);
   }
 
   private LocalProjectBuildPlan plan(
-      Path folder,
-      PackageManagerBuildConfig installer,
-      Optional<String> lockRequiredBy,
-      boolean strict) {
+      Path folder, PackageManagerBuildConfig installer, boolean strict) {
+    Optional<String> lockRequiredBy =
+        strict ? Optional.of("asaman verify") : buildPlan.request().lockRequiredBy();
     BuildSettings settings = buildPlan.request().settings();
     PythonInterpreter python = buildPlan.python();
     ParsedProjectFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);
@@ -58,22 +54,17 @@ record LocalProjectBuildPlanner(
     Optional<ExcludeNewerCutoff> lockedCutoff = lock.projectEntry().cutoff();
     throwUsageIf(
         lockedCutoff.isPresent()
-            && settings
-                .cutoff()
-                .filter(cutoff -> !cutoff.instant().equals(lockedCutoff.get().instant()))
-                .isPresent(),
+            && settings.cutoff().isPresent()
+            && !settings.cutoff().get().instant().equals(lockedCutoff.get().instant()),
         "`--exclude-newer` has no effect on the versions locked in " + file,
         Hint.of("remove the option, or pass it to `asaman lock` instead"));
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
+      List<String> command = new ArrayList<>(List.of("asaman", "lock", folder.toString()));
+      command.addAll(settings.toolchain().toArguments());
       throw AsamanException.badFile(
           file,
           "the build lock does not have the requested toolchain (compilers)",
-          Hint.command(
-              "to lock it, run",
-              Stream.concat(
-                      Stream.of("asaman", "lock", folder.toString()),
-                      settings.toolchain().toArguments().stream())
-                  .toList()));
+          Hint.command("to lock it, run", command));
     }
     LocalProjectBuildPlan plan =
         new LocalProjectBuildPlan(

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedInterpreter;
@@ -126,56 +127,27 @@ public record LockfileUpdatePlan(
         /* isTarget= */ true);
   }
 
+  /// Plans the lock of a requirements file.
+  ///
+  /// @param buildPython present for a Python that is no target, and only builds these packages
   static LockfileUpdatePlan ofRequirements(
       BuildPlan plan,
-      ParsedProjectFileCache.LazyLock lockFile,
-      LockUpdateOptions updateOptions,
-      boolean fromSource) {
-    return of(
-        plan,
-        plan.inputs().getFirst(),
-        Optional.empty(),
-        oldContent(lockFile, updateOptions),
-        lockFile,
-        updateOptions,
-        fromSource);
-  }
-
-  /// Plans the lock of a Python that only builds these packages.
-  static LockfileUpdatePlan ofBuildPython(
-      BuildPlan plan,
-      BuildPythonPackages packages,
-      ParsedProjectFileCache.LazyLock lockFile,
-      LockUpdateOptions updateOptions,
-      boolean fromSource) {
-    Optional<MultiTargetBuildLock> oldContent =
-        oldContent(lockFile, updateOptions)
-            .map(MultiTargetBuildLock::buildPythons)
-            .filter(locks -> !locks.isEmpty())
-            .map(MultiTargetBuildLock::new);
-    return of(
-        plan,
-        plan.inputs().getFirst().withLines(packages.lines()),
-        Optional.of(packages),
-        oldContent,
-        lockFile,
-        updateOptions,
-        fromSource);
-  }
-
-  private static Optional<MultiTargetBuildLock> oldContent(
-      ParsedProjectFileCache.LazyLock lockFile, LockUpdateOptions updateOptions) {
-    return updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
-  }
-
-  private static LockfileUpdatePlan of(
-      BuildPlan plan,
-      InterpreterFilteredRequirements input,
       Optional<BuildPythonPackages> buildPython,
-      Optional<MultiTargetBuildLock> oldContent,
       ParsedProjectFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions,
       boolean fromSource) {
+    InterpreterFilteredRequirements allLines = plan.inputs().getFirst();
+    InterpreterFilteredRequirements input =
+        buildPython.map(packages -> allLines.withLines(packages.lines())).orElse(allLines);
+    Optional<MultiTargetBuildLock> oldContent =
+        updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
+    if (buildPython.isPresent()) {
+      oldContent =
+          oldContent
+              .map(MultiTargetBuildLock::buildPythons)
+              .filter(locks -> !locks.isEmpty())
+              .map(MultiTargetBuildLock::new);
+    }
     Optional<BuildLockStalenessReport> staleness =
         oldContent.map(lock ->
             BuildLockStalenessReport.of(
@@ -218,25 +190,21 @@ public record LockfileUpdatePlan(
       if (buildPython.isEmpty()
           && input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
         boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
-        publishedWheels.add(
-            new WheelDownloadPlan(
-                line,
-                isUpgraded
-                    ? Optional.empty()
-                    : stalenessIfReusable.map(report -> report.publishedWheels().get(line)),
-                Optional.of(lockFile.file())));
+        Optional<DistributionFile> oldWheel =
+            stalenessIfReusable
+                .filter(_ -> !isUpgraded)
+                .map(report -> report.publishedWheels().get(line));
+        publishedWheels.add(new WheelDownloadPlan(line, oldWheel, Optional.of(lockFile.file())));
       } else if (buildPython.isPresent()
           || BuildPythonPackages.pythonFor(plan, input, line).isEmpty()) {
         Optional<PinnedVersionsOrigin.Locked> pins =
             oldEntry.map(entry ->
                 new PinnedVersionsOrigin.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
         List<PackageBuildPlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
+        List<LockedInterpreter> targets =
+            buildPython.map(packages -> packages.wheelTargets().get(line)).orElse(List.of());
         plans.add(
-            PackageBuildPlan.of(line, config, pins, input.installer())
-                .withWheelTargets(
-                    buildPython
-                        .map(packages -> packages.wheelTargets().get(line))
-                        .orElse(List.of())));
+            PackageBuildPlan.of(line, config, pins, input.installer()).withWheelTargets(targets));
       }
     }
     return new LockfileUpdatePlan(

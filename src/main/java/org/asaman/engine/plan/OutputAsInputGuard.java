@@ -4,13 +4,14 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -31,18 +32,13 @@ public record OutputAsInputGuard(Path outputFolder, List<RequirementLine> lines)
   ///
   /// Throws if `--index-url` points into the output folder.
   PackageIndexOptions restrict(PackageIndexOptions options) {
-    List<URI> outputLocations =
-        Stream.concat(
-                options.findLinks().stream(),
-                Stream.of(
-                        options.index().stream(),
-                        options.extraIndexes().stream(),
-                        options.configuredIndexes().stream()
-                            .flatMap(source -> source.index().stream()))
-                    .flatMap(urls -> urls)
-                    .map(IndexUrl::url))
-            .filter(this::contains)
-            .toList();
+    List<URI> outputLocations = new ArrayList<>(options.findLinks());
+    options.index().ifPresent(index -> outputLocations.add(index.url()));
+    options.extraIndexes().forEach(index -> outputLocations.add(index.url()));
+    for (ConfiguredPackageIndex source : options.configuredIndexes()) {
+      source.index().ifPresent(index -> outputLocations.add(index.url()));
+    }
+    outputLocations.removeIf(location -> !contains(location));
     if (outputLocations.isEmpty()) {
       return options;
     }

@@ -55,14 +55,14 @@ public record PackageBuildPlan(
     SdistFetchRequest sdistRequest =
         new SdistFetchRequest.FromRequirement(
             line, config, lockedPins.map(pins -> pins.entry().sdist()));
+    List<LockedInterpreter> wheelTargets =
+        lockedPins.stream()
+            .filter(pins -> pins.lock().builders().containsKey(pins.entry().release()))
+            .map(pins -> pins.lock().interpreter())
+            .toList();
     return new PackageBuildPlan(
             sdistRequest, lockedPins.map(PinnedVersionsOrigin.Locked::inBuilder), installer)
-        .withWheelTargets(
-            lockedPins
-                .filter(pins -> pins.lock().builders().containsKey(pins.entry().release()))
-                .map(pins -> pins.lock().interpreter())
-                .stream()
-                .toList());
+        .withWheelTargets(wheelTargets);
   }
 
   PackageBuildPlan withWheelTargets(List<LockedInterpreter> targets) {
@@ -87,10 +87,19 @@ public record PackageBuildPlan(
         : Optional.empty();
   }
 
+  /// Returns the package's entry in the build lock, which must exist.
+  public LockedPackage lockEntry() {
+    return lockedPins().orElseThrow().entry();
+  }
+
   /// Returns true if the purpose of this build is to verify an existing wheel.
   public boolean isVerification() {
-    return pins instanceof PinnedVersionsOrigin.Recorded
-        || lockedPins().filter(lockedPins -> lockedPins.pinFile().strict()).isPresent();
+    return pins instanceof PinnedVersionsOrigin.Recorded || verifiesLock();
+  }
+
+  /// Returns true if this build verifies a wheel against a build lock.
+  public boolean verifiesLock() {
+    return lockedPins().filter(lockedPins -> lockedPins.pinFile().strict()).isPresent();
   }
 
   /// Returns a plan to build one of this package's build tools from source. The tool must have an

@@ -1,5 +1,6 @@
 package org.asaman.engine.plan;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -40,54 +41,46 @@ public record PackageIndexClients(
       SharedBuildResources resources,
       ProgressListener listener) {
     Function<PackageIndexOptions, PackageIndexClients> clientFactory =
-        options -> {
-          // `asaman serve` must not be its own upstream index. Its URL is allowed as the separate
-          // index for build dependencies, because that causes no loop.
-          OwnServerFilter ownServer =
-              new OwnServerFilter(
-                  options.equals(plan.indexOptions())
-                      ? plan.request().index().servePort()
-                      : OptionalInt.empty());
-          Lazy<IndexConfiguration> configuration =
-              new Lazy<>(
-                  () -> ownServer.apply(readConfiguration(python, options, resources, listener)));
-          PackageIndexClient index =
-              plan.request()
-                  .offlineSource()
-                  .map(PackageIndexClient::offline)
-                  .orElseGet(() ->
-                      new PackageIndexClient(options, configuration, resources.environment())
-                          .reportingTo(listener));
-          return new PackageIndexClients(
-              index,
-              index,
-              configuration,
-              UvRunner.of(
-                  resources.uv(), resources.store(), configuration, resources.environment()));
-        };
-    PackageIndexOptions toolIndexOptions =
+        options -> create(plan, options, python, resources, listener);
+    PackageIndexOptions toolOptions =
         plan.request().index().forBuildRequirements(plan.indexOptions());
-    PackageIndexClients toolClients = clientFactory.apply(toolIndexOptions);
-    return toolIndexOptions.equals(plan.indexOptions())
-        ? toolClients
-        : new PackageIndexClients(
-            clientFactory.apply(plan.indexOptions()).sdistIndex,
-            toolClients.toolIndex,
-            toolClients.configuration,
-            toolClients.uv);
+    PackageIndexClients tools = clientFactory.apply(toolOptions);
+    PackageIndexClients sdists =
+        toolOptions.equals(plan.indexOptions()) ? tools : clientFactory.apply(plan.indexOptions());
+    return new PackageIndexClients(
+        sdists.sdistIndex, tools.toolIndex, tools.configuration, tools.uv);
   }
 
-  /// Reads pip's configuration, and applies the user's index options on top. Prints a note for each
-  /// pip setting that asaman ignores.
-  private static IndexConfiguration readConfiguration(
-      Optional<PythonInterpreter> python,
+  /// Creates one client for both purposes. It applies `options` on top of pip's configuration, and
+  /// prints a note for each pip setting that asaman ignores.
+  private static PackageIndexClients create(
+      BuildPlan plan,
       PackageIndexOptions options,
+      Optional<PythonInterpreter> python,
       SharedBuildResources resources,
       ProgressListener listener) {
-    IndexConfiguration configuration =
-        PipConfiguration.of(python, resources.environment(), resources.fileCache())
-            .resolve(options, new DefaultIndexUrlSupplier(resources.uv(), resources.fileCache()));
-    configuration.ignoredSettingNotes().forEach(listener::note);
-    return configuration;
+    // `asaman serve` must not be its own upstream index. Its URL is allowed as the separate
+    // index for build dependencies, because that causes no loop.
+    OptionalInt ownPort =
+        options.equals(plan.indexOptions())
+            ? plan.request().index().servePort()
+            : OptionalInt.empty();
+    Map<String, String> environment = resources.environment();
+    Lazy<IndexConfiguration> configuration =
+        new Lazy<>(() -> {
+          IndexConfiguration resolved =
+              PipConfiguration.of(python, environment, resources.fileCache())
+                  .resolve(
+                      options, new DefaultIndexUrlSupplier(resources.uv(), resources.fileCache()));
+          resolved.ignoredSettingNotes().forEach(listener::note);
+          return new OwnServerFilter(ownPort).apply(resolved);
+        });
+    Optional<String> bundle = plan.request().offlineSource();
+    PackageIndexClient index =
+        bundle.isPresent()
+            ? PackageIndexClient.offline(bundle.get())
+            : new PackageIndexClient(options, configuration, environment).reportingTo(listener);
+    UvRunner uv = UvRunner.of(resources.uv(), resources.store(), configuration, environment);
+    return new PackageIndexClients(index, index, configuration, uv);
   }
 }

@@ -37,11 +37,13 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Caches parsed requirements files, lock files and settings, so that one command parses each file
@@ -88,27 +90,23 @@ public final class ParsedProjectFileCache {
   }
 
   public LazyLock lockOf(Path requirements) {
-    return cachedLock(
-        new PinnedBuildInputsFile(
-            BuildLockFile.pathFor(requirements), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
-        requirements);
+    Path file = BuildLockFile.pathFor(requirements);
+    return cachedLock(file, PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK, requirements);
   }
 
   LazyLock lockOfProject(Path folder) {
-    return cachedLock(
-        new PinnedBuildInputsFile(
-            BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK),
-        folder);
+    Path file = BuildLockFile.pathForProject(folder);
+    return cachedLock(file, PinnedBuildInputsFile.Kind.PROJECT_LOCK, folder);
   }
 
-  private LazyLock cachedLock(PinnedBuildInputsFile pinFile, Path input) {
+  private LazyLock cachedLock(Path file, PinnedBuildInputsFile.Kind kind, Path input) {
     return locks.computeIfAbsent(
-        pinFile.path(),
-        file -> {
+        file,
+        _ -> {
           Lazy<Optional<MultiTargetBuildLock>> content =
               new Lazy<>(() -> BuildLockFile.read(file, input));
           return new LazyLock(
-              pinFile,
+              new PinnedBuildInputsFile(file, kind),
               new Lazy<>(() -> BuildLockFile.readHeader(file, content)),
               content,
               new Lazy<>(() ->
@@ -149,19 +147,17 @@ public final class ParsedProjectFileCache {
     List<Problem> problems = new ArrayList<>();
     for (Path path : request.requirements()) {
       problems.addAll(parse(path).problems());
-      parse(path)
-          .requirements()
-          .ifPresent(file ->
-              problems.addAll(
-                  findUnbuildable(
-                      path,
-                      file.lines().stream()
-                          .filter(line ->
-                              line.target().marker().isEmpty()
-                                  && !(line.target() instanceof RequirementTarget.WorkspaceProject))
-                          .toList(),
-                      () -> findRequestedPython(request, path),
-                      !request.noHash() || file.options().requireHashes())));
+      RequirementsFile file = parse(path).requirements().orElse(null);
+      if (file != null) {
+        List<RequirementLine> lines =
+            file.lines().stream()
+                .filter(line -> line.target().marker().isEmpty())
+                .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
+                .toList();
+        boolean needsHashes = !request.noHash() || file.options().requireHashes();
+        problems.addAll(
+            findUnbuildable(path, lines, () -> findRequestedPython(request, path), needsHashes));
+      }
     }
     AsamanException.throwIfAny(problems);
   }
@@ -250,12 +246,10 @@ public final class ParsedProjectFileCache {
                 .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
                 .toList();
         if (!selection.forInstall()) {
+          boolean needsHashes = !noHash || file.options().requireHashes();
           problems.addAll(
               findUnbuildable(
-                  path,
-                  lines,
-                  () -> findPythonToResolveFor(path, markers),
-                  !noHash || file.options().requireHashes()));
+                  path, lines, () -> findPythonToResolveFor(path, markers), needsHashes));
         }
         // Register local archives as inputs, so that the next asaman run notices if they change.
         // Build threads read the archives later, but FileAccessTracker may miss reads on those
@@ -294,30 +288,25 @@ public final class ParsedProjectFileCache {
       boolean hashesRequired) {
     List<Problem> problems = new ArrayList<>();
     boolean isLockFile = parse(path).lock().isPresent();
-    long unhashedCount = lines.stream().filter(RequirementLine::lacksHash).count();
-    boolean summarizeMissingHashes = hashesRequired && unhashedCount > (isLockFile ? 0 : 1);
+    List<String> unhashed =
+        lines.stream()
+            .filter(RequirementLine::lacksHash)
+            .map(line -> line.target().toString())
+            .toList();
+    boolean summarizeMissingHashes = hashesRequired && unhashed.size() > (isLockFile ? 0 : 1);
     Supplier<List<Hint>> hashHints =
         new Lazy<>(() ->
             isLockFile
                 ? List.of(Hint.of("create the lock file again from an index that provides hashes"))
                 : new PipCompileCommand(path).hintsToAddHashes(python.get()));
     if (summarizeMissingHashes) {
-      problems.add(
-          new Problem.BadFile(
-              path.toString(),
-              Message.of(
-                      unhashedCount
-                          + (unhashedCount == 1 ? " requirement has" : " requirements have")
-                          + " no hash ("
-                          + ProblemFormatter.abbreviateList(
-                              lines.stream()
-                                  .filter(RequirementLine::lacksHash)
-                                  .map(line -> line.target().toString())
-                                  .toList(),
-                              3)
-                          + ")")
-                  .withHints(hashHints.get())
-                  .withHints(Hint.of("or pass `--no-hash` to trust the index"))));
+      String subject =
+          unhashed.size() == 1 ? "1 requirement has" : unhashed.size() + " requirements have";
+      Message message =
+          Message.of(subject + " no hash (" + ProblemFormatter.abbreviateList(unhashed, 3) + ")")
+              .withHints(hashHints.get())
+              .withHints(Hint.of("or pass `--no-hash` to trust the index"));
+      problems.add(new Problem.BadFile(path.toString(), message));
     }
     lines.forEach(line ->
         line.validateForBuild(hashesRequired && !summarizeMissingHashes, hashHints)
@@ -343,19 +332,16 @@ public final class ParsedProjectFileCache {
       if (earlierLine != null
           && !earlierLine.index().equals(line.index())
           && !earlierLine.hashes().equals(line.hashes())) {
-        problems.add(
-            line.origin()
-                .problem(
-                    Message.of(
-                            "cannot build " + line.target() + " from two indexes",
-                            Hint.of(
-                                "use one index for it, or select only one of the extras or groups that need it"))
-                        .withCause(
-                            "the indexes have different files, but both wheels would get the same name")
-                        .withDetail(
-                            "also required by %s:%s"
-                                .formatted(
-                                    earlierLine.origin().file(), earlierLine.origin().line()))));
+        LineLocation other = earlierLine.origin();
+        Message message =
+            Message.of("cannot build " + line.target() + " from two indexes")
+                .withCause(
+                    "the indexes have different files, but both wheels would get the same name")
+                .withDetail("also required by " + other.file() + ":" + other.line())
+                .withHints(
+                    Hint.of(
+                        "use one index for it, or select only one of the extras or groups that need it"));
+        problems.add(line.origin().problem(message));
       }
     }
     return problems;
@@ -368,24 +354,20 @@ public final class ParsedProjectFileCache {
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)) {
         RequirementLine earlierLine = firstByName.putIfAbsent(requirement.name(), line);
+        Optional<Version> pin = requirement.specifier().pinnedVersion();
         if (earlierLine != null
-            && earlierLine.target()
-                instanceof RequirementTarget.Named(Requirement earlierRequirement)
-            && earlierRequirement.specifier().pinnedVersion().isPresent()
-            && requirement
-                .specifier()
-                .pinnedVersion()
-                .filter(pin -> !earlierRequirement.specifier().contains(pin))
-                .isPresent()) {
+            && earlierLine.target() instanceof RequirementTarget.Named(Requirement earlier)
+            && earlier.specifier().pinnedVersion().isPresent()
+            && pin.isPresent()
+            && !earlier.specifier().contains(pin.get())) {
+          String summary =
+              requirement
+                  + " conflicts with "
+                  + earlier
+                  + " on line "
+                  + earlierLine.origin().line();
           problems.add(
-              line.origin()
-                  .problem(
-                      requirement
-                          + " conflicts with "
-                          + earlierRequirement
-                          + " on line "
-                          + earlierLine.origin().line(),
-                      Hint.of("remove one of the two requirements")));
+              line.origin().problem(summary, Hint.of("remove one of the two requirements")));
         }
       }
     }

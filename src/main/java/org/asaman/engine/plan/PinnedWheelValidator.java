@@ -3,6 +3,7 @@ package org.asaman.engine.plan;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
@@ -51,7 +52,6 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
       PinnedBuildInputsFile file,
       Supplier<List<PythonInterpreter>> pythons,
       Supplier<PackageIndexClient> index) {
-    Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors = createSelectors(pythons);
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.invalidPin(
@@ -61,17 +61,15 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
               "verify on the platform where this file was created"));
     }
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
-      requireFilenameMatchesIndex(file, release, index.get());
+      requireFilenameMatchesIndex(file, index.get());
     }
     Optional<String> better =
-        hasAlternatives()
-            ? findBetter(selectors, listFiles(release, index.get()))
-            : Optional.empty();
+        hasAlternatives() ? findBetter(selectors, listFiles(index.get())) : Optional.empty();
     if (better.isPresent()) {
       throw AsamanException.staleLock(
           file,
           "it locks %s, but %s is a better match".formatted(wheel.filename(), better.get()),
-          release.name().value());
+          release().name().value());
     }
   }
 
@@ -84,9 +82,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
     List<BestWheelSelector> selectors = createSelectors(pythons);
     return (line.files().isEmpty() || findBetter(selectors, listLockedFiles()).isPresent())
-        && findBetter(
-                selectors, listFiles(WheelName.parse(wheel.filename()).release(), index.get()))
-            .isPresent();
+        && findBetter(selectors, listFiles(index.get())).isPresent();
   }
 
   /// Like [#hasBetterMatch], but looks only at the files that the application's lock names.
@@ -106,24 +102,26 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   /// wheel.
   private Optional<String> findBetter(
       List<BestWheelSelector> selectors, List<DistributionFile> files) {
-    Release release = WheelName.parse(wheel.filename()).release();
+
     List<DistributionFile> candidates =
         Stream.concat(Stream.of(wheel), files.stream().filter(this::isAlternative)).toList();
-    Supplier<Stream<String>> best =
-        () ->
-            selectors.stream()
-                .flatMap(selector -> selector.select(release, candidates).stream())
-                .map(DistributionFile::filename);
-    return best.get().anyMatch(wheel.filename()::equals)
-        ? Optional.empty()
-        : best.get().findFirst();
+    List<String> best =
+        selectors.stream()
+            .flatMap(selector -> selector.select(release(), candidates).stream())
+            .map(DistributionFile::filename)
+            .toList();
+    return best.contains(wheel.filename()) ? Optional.empty() : best.stream().findFirst();
   }
 
-  /// Returns the files of a release. Offline, these are the ones that the application's lock names.
-  private List<DistributionFile> listFiles(Release release, PackageIndexClient index) {
+  private Release release() {
+    return WheelName.parse(wheel.filename()).release();
+  }
+
+  /// Returns the release's files. Offline, these are the ones that the application's lock names.
+  private List<DistributionFile> listFiles(PackageIndexClient index) {
     return index.isOffline()
         ? listLockedFiles()
-        : index.listFiles(release.name(), line.hashes(), this::isAlternative);
+        : index.listFiles(release().name(), line.hashes(), this::isAlternative);
   }
 
   private List<DistributionFile> listLockedFiles() {
@@ -138,16 +136,12 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   /// names.
   ///
   /// Does not search `--find-links` locations, because they may be the source of the renamed wheel.
-  private void requireFilenameMatchesIndex(
-      PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
-    List<DistributionFile> findLinksFiles = index.listFindLinksFiles(release);
+  private void requireFilenameMatchesIndex(PinnedBuildInputsFile file, PackageIndexClient index) {
+    List<DistributionFile> findLinksFiles = index.listFindLinksFiles(release());
+    Predicate<DistributionFile> isSameFile =
+        listed -> listed.hasAnyHash(wheel.hashes()) && !findLinksFiles.contains(listed);
     List<String> filenames =
-        index
-            .listFiles(
-                release.name(),
-                wheel.hashes(),
-                listed -> listed.hasAnyHash(wheel.hashes()) && !findLinksFiles.contains(listed))
-            .stream()
+        index.listFiles(release().name(), wheel.hashes(), isSameFile).stream()
             .map(DistributionFile::filename)
             .toList();
     if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {

@@ -35,6 +35,9 @@ record PythonDiscovery(
     FileDependentResultCache fileCache,
     Optional<RootfsProgramRunner> rootfs) {
 
+  private static final Comparator<PythonInterpreter> BY_MINOR_VERSION =
+      Comparator.comparing(python -> Version.parse(python.minorVersion()));
+
   /// Returns one working interpreter for each minor version.
   List<PythonInterpreter> findOnePerMinor() {
     return onePerMinor(findAll());
@@ -51,22 +54,14 @@ record PythonDiscovery(
       return Optional.of(python.replaceFirst("^python", ""))
           .filter(version -> OperatingSystem.isWindows() && version.matches("3(\\.\\d+t?)?"))
           .flatMap(version -> RequestedPythonVersion.parse(Path.of(""), version))
-          .flatMap(request ->
-              findAll().stream()
-                  .filter(request::accepts)
-                  .max(
-                      Comparator.comparing(
-                          interpreter -> Version.parse(interpreter.minorVersion()))))
+          .flatMap(request -> findAll().stream().filter(request::accepts).max(BY_MINOR_VERSION))
           .orElseThrow(() -> e);
     }
   }
 
   private PythonInterpreter probe(String python) {
-    return PythonInterpreter.probe(
-        python,
-        environment,
-        rootfs.<ProgramRunner>map(runner -> runner).orElse(ProgramRunner.HOST),
-        fileCache);
+    ProgramRunner runner = rootfs.isPresent() ? rootfs.get() : ProgramRunner.HOST;
+    return PythonInterpreter.probe(python, environment, runner, fileCache);
   }
 
   /// Like [#resolve], but returns the newest stable Python among `fallbacks` if `python` does not
@@ -77,7 +72,7 @@ record PythonDiscovery(
     } catch (AsamanException e) {
       return fallbacks.get().stream()
           .filter(fallback -> fallback.isStable() && !fallback.isFreeThreaded())
-          .max(Comparator.comparing(fallback -> Version.parse(fallback.minorVersion())))
+          .max(BY_MINOR_VERSION)
           .orElseThrow(() -> e);
     }
   }

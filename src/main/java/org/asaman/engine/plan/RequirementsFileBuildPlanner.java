@@ -85,9 +85,8 @@ record RequirementsFileBuildPlanner(
             request.bundle().get(),
             "the bundle is for several Pythons or platforms, and needs its project's build lock",
             Hint.of(
-                "copy "
-                    + BuildLockFile.pathFor(file)
-                    + " from the project that it was created in"));
+                "copy %s from the project that it was created in"
+                    .formatted(BuildLockFile.pathFor(file))));
       }
       if (request.lockRequiredBy().isPresent()) {
         throw AsamanException.badFile(
@@ -223,11 +222,10 @@ record RequirementsFileBuildPlanner(
   }
 
   private PinnedBuildInputsFile pinFile() {
-    return request
-        .bundle()
-        .filter(_ -> bundleLock.isPresent())
-        .map(bundle -> new PinnedBuildInputsFile(bundle, PinnedBuildInputsFile.Kind.BUNDLE))
-        .orElse(lockFile.file());
+    return bundleLock.isPresent()
+        ? new PinnedBuildInputsFile(
+            request.bundle().orElseThrow(), PinnedBuildInputsFile.Kind.BUNDLE)
+        : lockFile.file();
   }
 
   /// Returns true if the `--exclude-newer` date may be combined with an existing build lock file.

@@ -22,6 +22,7 @@ import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.RattlerCondaClient;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.rootfs.RootfsCache;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -87,15 +88,14 @@ public final class TargetSystemFactory {
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.SandboxUnavailable(Message message, _)
-          ? new AsamanException(
-              new Problem.SandboxUnavailable(
-                  message
-                      .withDetail("no sandbox works under emulation, as in Docker on Apple silicon")
-                      .withHints(LinuxTargetPlatform.BUILD_IN_CI_HINT),
-                  /* optional= */ false),
-              e)
-          : e;
+      if (!(e.problem() instanceof Problem.SandboxUnavailable(Message message, _))) {
+        throw e;
+      }
+      Message error =
+          message
+              .withDetail("no sandbox works under emulation, as in Docker on Apple silicon")
+              .withHints(LinuxTargetPlatform.BUILD_IN_CI_HINT);
+      throw new AsamanException(new Problem.SandboxUnavailable(error, /* optional= */ false), e);
     }
     return openHost(request);
   }
@@ -103,14 +103,9 @@ public final class TargetSystemFactory {
   /// Returns a [TargetSystem] for this machine, ignoring which Python the user requested. Use it
   /// only for tasks that build nothing.
   TargetSystem openHost(BuildRequest request) {
-    return TargetSystem.of(
-        hostDiscovery()
-            .resolve(
-                PythonInterpreter.launcher()
-                    .map(Path::toString)
-                    .orElse(BuildRequest.DEFAULT_PYTHON)),
-        resources,
-        request.sandbox());
+    String python =
+        PythonInterpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON);
+    return TargetSystem.of(hostDiscovery().resolve(python), resources, request.sandbox());
   }
 
   /// Returns an installed Python that has this minor version, such as `3.12`, and passes the
@@ -304,18 +299,16 @@ public final class TargetSystemFactory {
   }
 
   private Optional<RootfsProgramRunner> openRootfs(BuildRequest request) {
-    if (request.rootfs().isPresent()) {
-      requireSandbox(request); // Fail before downloading an image.
+    if (request.rootfs().isEmpty()) {
+      return Optional.empty();
     }
-    return request
-        .rootfs()
-        .map(location ->
-            RootfsProgramRunner.create(
-                resources.store(),
-                new RootfsCache(resources.store()).open(location, resources.environment()),
-                location,
-                request.sandbox(),
-                resources.environment()));
+    requireSandbox(request); // Fail before downloading an image.
+    String location = request.rootfs().get();
+    RootfsDirectory root =
+        new RootfsCache(resources.store()).open(location, resources.environment());
+    return Optional.of(
+        RootfsProgramRunner.create(
+            resources.store(), root, location, request.sandbox(), resources.environment()));
   }
 
   /// Returns the requested interpreters, without duplicates. If `python3` is requested but missing

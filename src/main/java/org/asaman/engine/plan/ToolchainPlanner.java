@@ -62,24 +62,22 @@ record ToolchainPlanner(
     ToolchainOptions options = request.settings().toolchain();
     List<ParsedProjectFileCache.LazyLock> hermeticLocks =
         locks.stream().filter(lock -> !lock.hermeticToolchains().isEmpty()).toList();
+    List<BuildLock> targets = bundleLock.stream().toList();
+    if (bundleLock.isEmpty() && !hermeticLocks.isEmpty()) {
+      Optional<MultiTargetBuildLock> lock = hermeticLocks.getFirst().content().get();
+      targets = lock.map(MultiTargetBuildLock::locks).orElse(List.of());
+    }
     List<PinnedToolchain> lockedToolchains =
-        bundleLock
-            .map(List::of)
-            .or(() ->
-                hermeticLocks.stream()
-                    .findFirst()
-                    .flatMap(lock -> lock.content().get())
-                    .map(MultiTargetBuildLock::locks))
-            .orElse(List.of())
-            .stream()
-            .flatMap(lock -> lock.hermeticToolchain().stream())
-            .toList();
+        targets.stream().flatMap(lock -> lock.hermeticToolchain().stream()).toList();
     if (lockedToolchains.isEmpty()) {
+      if (!options.hermetic()) {
+        return List.of();
+      }
       List<Path> nonHermeticLocks =
           Stream.concat(request.bundle().stream(), locks.stream().map(lock -> lock.file().path()))
               .filter(Files::exists)
               .toList();
-      if (options.hermetic() && !nonHermeticLocks.isEmpty()) {
+      if (!nonHermeticLocks.isEmpty()) {
         throw AsamanException.badFile(
             nonHermeticLocks.getFirst(),
             "the build lock was created without `--hermetic`",
@@ -88,13 +86,11 @@ record ToolchainPlanner(
                 locks.stream().filter(lock -> Files.exists(lock.file().path())).toList(),
                 List.of("--hermetic")));
       }
-      return options.hermetic()
-          ? BuildLockOptions.newHermetic(requestedMinorVersions(), options.platforms())
-              .targets()
-              .stream()
-              .map(target -> ToolchainRequest.of(hermeticSpec(options.spec(), target)))
-              .toList()
-          : List.of();
+      return BuildLockOptions.newHermetic(requestedMinorVersions(), options.platforms())
+          .targets()
+          .stream()
+          .map(target -> ToolchainRequest.of(hermeticSpec(options.spec(), target)))
+          .toList();
     }
     if (!options.hermetic()
         && bundleLock.isEmpty()
@@ -212,17 +208,14 @@ record ToolchainPlanner(
     Optional<MultiTargetBuildLock> oldLock = lockFile.tryRead();
     BuildLockOptions lockOptions = resolveLockOptions(updateOptions);
     if (!lockOptions.hermetic()) {
-      return oldLock
-          .flatMap(lock -> lock.first().toolchain())
-          .filter(oldToolchain ->
-              !oldToolchain.spec().isHermetic() && options.isSatisfiedBy(Optional.of(oldToolchain)))
-          .map(oldToolchain ->
-              updateOptions.upgradeAll()
-                  ? ToolchainRequest.of(oldToolchain.spec())
-                  : ToolchainRequest.exactly(oldToolchain))
-          .or(() -> options.spec().map(ToolchainRequest::of))
-          .stream()
-          .toList();
+      PinnedToolchain old = oldLock.flatMap(lock -> lock.first().toolchain()).orElse(null);
+      if (old == null || old.spec().isHermetic() || !options.isSatisfiedBy(Optional.of(old))) {
+        return options.spec().map(ToolchainRequest::of).stream().toList();
+      }
+      return List.of(
+          updateOptions.upgradeAll()
+              ? ToolchainRequest.of(old.spec())
+              : ToolchainRequest.exactly(old));
     }
     Optional<ToolchainSpec> headerSpec = lockFile.hermeticToolchains().stream().findFirst();
     HermeticBuildRules rules = lockOptions.rules();
@@ -242,14 +235,9 @@ record ToolchainPlanner(
         .map(target -> {
           Optional<PinnedToolchain> oldToolchain =
               updateOptions.findReusableToolchain(oldLock.map(lock -> lock.bestMatch(target)));
-          ToolchainSpec spec =
-              hermeticSpec(
-                      options
-                          .spec()
-                          .or(() -> headerSpec)
-                          .or(() -> oldToolchain.map(PinnedToolchain::spec)),
-                      target)
-                  .with(rules);
+          Optional<ToolchainSpec> compilers =
+              options.spec().or(() -> headerSpec).or(() -> oldToolchain.map(PinnedToolchain::spec));
+          ToolchainSpec spec = hermeticSpec(compilers, target).with(rules);
           return new ToolchainRequest(
               spec, oldToolchain.filter(toolchain -> toolchain.spec().equals(spec)));
         })
@@ -263,16 +251,13 @@ record ToolchainPlanner(
   ToolchainRequest selectForBuildPython(
       String python, List<PinnedToolchain> targets, LockUpdateOptions updateOptions) {
     ToolchainSpec spec = targets.getFirst().spec().forBuildPython(python);
+    Stream<PinnedToolchain> locked =
+        locks.getFirst().tryRead().stream()
+            .flatMap(lock -> lock.buildPythons().stream())
+            .flatMap(lock -> updateOptions.findReusableToolchain(Optional.of(lock)).stream());
     return new ToolchainRequest(
         spec,
-        Stream.concat(
-                locks.getFirst().tryRead().stream()
-                    .flatMap(lock -> lock.buildPythons().stream())
-                    .flatMap(
-                        lock -> updateOptions.findReusableToolchain(Optional.of(lock)).stream()),
-                targets.stream())
-            .filter(toolchain -> toolchain.spec().equals(spec))
-            .findFirst());
+        Stream.concat(locked, targets.stream()).filter(old -> old.spec().equals(spec)).findFirst());
   }
 
   /// Returns the options for writing a build lock file, such as the Python versions and platforms.

@@ -129,13 +129,10 @@ public record VerificationPythonFinder(
         request.pythons().isEmpty()
             ? projectFinder
             : new ProjectPythonFinder(List.of(), environment);
+    List<PythonInterpreter> candidates =
+        Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList();
     PythonInterpreter targetPython =
-        effectiveFinder
-            .choose(
-                Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList(),
-                rootfs.isEmpty(),
-                listener)
-            .orElse(defaultPython);
+        effectiveFinder.choose(candidates, rootfs.isEmpty(), listener).orElse(defaultPython);
     return Stream.concat(
             Stream.of(targetPython, defaultPython).distinct(),
             PythonDiscovery.onePerMinor(installedPythons).stream())

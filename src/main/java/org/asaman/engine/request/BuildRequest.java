@@ -48,7 +48,7 @@ public record BuildRequest(
   public BuildRequest withDefaultCutoff(ExcludeNewerCutoff cutoff) {
     return settings.cutoff().isPresent()
         ? this
-        : withRequirementsAndSettings(requirements, settings.withCutoff(cutoff));
+        : withSettings(settings.withCutoffAndToolchain(Optional.of(cutoff), settings.toolchain()));
   }
 
   /// Returns a request to build a requirements file with default options, like `asaman -r FILE -o
@@ -68,6 +68,10 @@ public record BuildRequest(
         CommandLineIndexOptions.DEFAULT,
         RemoteServerOptions.NONE,
         DependencySelectionOptions.DEFAULT);
+  }
+
+  public BuildRequest withSettings(BuildSettings newSettings) {
+    return withRequirementsAndSettings(requirements, newSettings);
   }
 
   public BuildRequest withRequirementsAndSettings(
@@ -95,8 +99,7 @@ public record BuildRequest(
   public BuildRequest withTargets(List<PythonBuildTarget> targets) {
     List<LinuxTargetPlatform> platforms =
         targets.stream().map(PythonBuildTarget::platform).distinct().toList();
-    return withRequirementsAndSettings(
-            requirements,
+    return withSettings(
             settings.withCutoffAndToolchain(
                 settings.cutoff(), settings.toolchain().withPlatforms(platforms)))
         .withPythons(targets.stream().map(PythonBuildTarget::python).distinct().toList());
@@ -104,13 +107,12 @@ public record BuildRequest(
 
   /// Returns the request that the same command line with `--hermetic` would give.
   public BuildRequest withHermetic() {
-    return withRequirementsAndSettings(
-        requirements,
+    return withSettings(
         settings.withCutoffAndToolchain(settings.cutoff(), settings.toolchain().withHermetic()));
   }
 
   public BuildRequest withFailedBuildPolicy(FailedBuildPolicy policy) {
-    return withRequirementsAndSettings(requirements, settings.withFailedBuildPolicy(policy));
+    return withSettings(settings.withFailedBuildPolicy(policy));
   }
 
   public BuildRequest withPackages(DependencySelectionOptions selection) {

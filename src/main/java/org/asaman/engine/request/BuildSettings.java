@@ -116,11 +116,6 @@ public record BuildSettings(
     return buildDeps == BuildDepsInstallMode.SOURCE;
   }
 
-  /// Returns a copy that ignores build tools published after `newCutoff`.
-  public BuildSettings withCutoff(ExcludeNewerCutoff newCutoff) {
-    return withCutoffAndToolchain(Optional.of(newCutoff), toolchain);
-  }
-
   BuildSettings withCutoffAndToolchain(
       Optional<ExcludeNewerCutoff> newCutoff, ToolchainOptions newToolchain) {
     return new BuildSettings(

@@ -67,14 +67,13 @@ public record LockUpdateOptions(
   /// toolchain. A plain `--upgrade` upgrades it. So does naming a program that all builds share, as
   /// in `--upgrade python`.
   public Optional<PinnedToolchain> findReusableToolchain(Optional<BuildLock> existingLock) {
-    return existingLock
-        .filter(_ -> !upgradeAll)
-        .flatMap(lock ->
-            lock.toolchain()
-                .filter(toolchain ->
-                    upgrades.stream()
-                        .noneMatch(name ->
-                            toolchain.spec().isBaseProgram(name) && !lock.hasProject(name))));
+    if (upgradeAll || existingLock.isEmpty()) {
+      return Optional.empty();
+    }
+    BuildLock lock = existingLock.get();
+    return lock.toolchain()
+        .filter(toolchain ->
+            upgrades.stream().filter(toolchain.spec()::isBaseProgram).allMatch(lock::hasProject));
   }
 
   /// Returns a warning for each `--upgrade NAME` option that has no effect. The causes are:
@@ -85,16 +84,11 @@ public record LockUpdateOptions(
     List<Message> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
       if (isCrate(name, lock)) {
+        String purpose = "in a project that uses `asaman sync`, run";
         warnings.add(
             Message.of("`asaman lock` does not upgrade the Rust crate " + name)
                 .withCause("that needs a patch of the package's Cargo.lock")
-                .withHints(
-                    Hint.command(
-                        "in a project that uses `asaman sync`, run",
-                        "asaman",
-                        "sync",
-                        "--upgrade",
-                        name)));
+                .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", name)));
       } else if (lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
             Message.of("`--upgrade " + name + "` has no effect")
@@ -131,15 +125,14 @@ public record LockUpdateOptions(
   }
 
   private boolean canUpgrade(ProjectName name, BuildLock lock) {
+    PinnedToolchain shared = lock.hermeticToolchain().orElse(null);
+    if (shared == null) {
+      return lock.hasProject(name) || lock.hasCondaPackage(name);
+    }
+    CondaPackageUpgradeFilter filter =
+        new CondaPackageUpgradeFilter(Set.of(name), bundledLibraries, shared);
     return lock.hasProject(name)
-        || lock.hermeticToolchain()
-            .map(sharedToolchain ->
-                sharedToolchain.spec().isBaseProgram(name)
-                    || lock.packages().values().stream()
-                        .anyMatch(
-                            new CondaPackageUpgradeFilter(
-                                    Set.of(name), bundledLibraries, sharedToolchain)
-                                ::mayChange))
-            .orElseGet(() -> lock.hasCondaPackage(name));
+        || shared.spec().isBaseProgram(name)
+        || lock.packages().values().stream().anyMatch(filter::mayChange);
   }
 }

@@ -3,6 +3,7 @@ package org.asaman.engine.service;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -59,6 +60,7 @@ import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.OfflinePinCheck;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.pinning.BuildRequirementPinner;
+import org.asaman.engine.pinning.BuildRequirementPinner.RequestedBuilds;
 import org.asaman.engine.pinning.LockAndBuildResult;
 import org.asaman.engine.pinning.LockEntryFactory;
 import org.asaman.engine.pinning.OfflineBundleDownloader;
@@ -79,6 +81,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -268,7 +271,7 @@ final class BuildComponentFactory {
             system,
             settings.raw(),
             listener);
-    sdistBuilder = new ReproducibleSdistBuilder(store, system, settings, frontend, logs);
+    sdistBuilder = new ReproducibleSdistBuilder(store, system, settings, frontend);
   }
 
   /// Lets [BuildToolWheelBuilder] call [WheelBuilder], which is constructed later. The two depend
@@ -291,7 +294,7 @@ final class BuildComponentFactory {
   /// Updates crates in the `Cargo.lock` files of a package that the build lock has.
   CrateUpdate updateCrates(PackageBuildPlan packagePlan, Set<ProjectName> names)
       throws InterruptedException {
-    LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
+    LockedPackage entry = packagePlan.lockEntry();
     return crateProvider.update(
         sourcePreparer.fetch(packagePlan).with(entry.pins()),
         entry.crates(),
@@ -348,7 +351,7 @@ final class BuildComponentFactory {
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
       BuildCompletionCallback<Optional<T>> guarded = newReleaseCheck().guard(callback);
       return HermeticReleaseCheck.requireAll(
-          new ParallelBuildRunner<>(prefetcher, settings, wheelBuilder, guarded, listener, packages)
+          new ParallelBuildRunner<>(prefetcher, settings, wheelBuilder, guarded, packages)
               .run(jobs));
     }
   }
@@ -376,49 +379,36 @@ final class BuildComponentFactory {
     ValidatingWheelWriter wheelWriter;
     switch (target.destination()) {
       case SingleTargetBuildPlan.ToVerifier verifier -> {
-        return new LockAndBuildResult(
-            Optional.empty(),
-            buildAll(
-                projects,
-                jobs,
-                verifier
-                    .callbackFactory()
-                    .apply(newReproducibilityTestRebuilder(projects, CachePolicy.USE))));
+        VariedConditionsWheelRebuilder rebuilder =
+            newReproducibilityTestRebuilder(projects, CachePolicy.USE);
+        return LockAndBuildResult.withoutLock(
+            buildAll(projects, jobs, verifier.callbackFactory().apply(rebuilder)));
       }
       case SingleTargetBuildPlan.ToComparison check -> {
-        return new LockAndBuildResult(
-            Optional.empty(),
-            buildAll(projects, jobs, new ComparisonCallback(wheelBuilder, check.task(), listener))
-                .stream()
-                .flatMap(Optional::stream)
-                .toList());
+        ComparisonCallback callback = new ComparisonCallback(wheelBuilder, check.task(), listener);
+        return LockAndBuildResult.withoutLock(
+            buildAll(projects, jobs, callback).stream().flatMap(Optional::stream).toList());
       }
       case SingleTargetBuildPlan.ToOutput destination -> {
         projects = destination.projectSdists();
         wheelWriter = newWheelWriter(checks, destination.reusableWheels());
       }
       case SingleTargetBuildPlan.ToCache cache -> {
+        Path folder = store.createTempFolder("wheels");
         wheelWriter =
-            newWheelWriter(
-                checks,
-                store.createTempFolder("wheels"),
-                new CrossPythonWheelCache(),
-                /* isAllOrNothing= */ true);
+            newWheelWriter(checks, folder, new CrossPythonWheelCache(), /* isAllOrNothing= */ true);
         wheelWriter.checker().dependencies().addAll(cache.existingWheels());
       }
     }
     DependencyWheelFinder dependencies = wheelWriter.checker().dependencies();
     earlierWheels.forEach(
         wheel -> dependencies.add(WheelName.of(wheel.file()).release(), wheel.digest()));
-    return target.lock().isPresent()
-        ? lockAndBuild(
-            target.lock().get(),
-            new BuildRequirementPinner.RequestedBuilds(target.buildPlan(), wheelWriter),
-            jobs)
-        : new LockAndBuildResult(
-            Optional.empty(),
-            wheelWriter.finish(
-                buildAll(projects, jobs, wheelWriter), plan.publishedWheels(), jobs));
+    if (target.lock().isPresent()) {
+      return lockAndBuild(
+          target.lock().get(), new RequestedBuilds(target.buildPlan(), wheelWriter, jobs));
+    }
+    return LockAndBuildResult.withoutLock(
+        wheelWriter.finish(buildAll(projects, jobs, wheelWriter), plan.publishedWheels(), jobs));
   }
 
   ValidatingWheelWriter newWheelWriter(
@@ -507,35 +497,32 @@ final class BuildComponentFactory {
                 .newPublishedWheelRebuilder(systemFactory));
   }
 
-  private LockAndBuildResult lockAndBuild(
-      LockfileUpdatePlan lockPlan, BuildRequirementPinner.RequestedBuilds builds, int jobs)
+  private LockAndBuildResult lockAndBuild(LockfileUpdatePlan lockPlan, RequestedBuilds builds)
       throws InterruptedException {
+    Path lockFolder = lockPlan.file().path().toAbsolutePath().resolveSibling("");
+    LockEntryFactory entryFactory =
+        new LockEntryFactory(
+            lockFolder,
+            sourceFetcher,
+            indexes.toolIndex(),
+            toolDownloader,
+            sourceToolBuilder,
+            system.toolPython());
     if (!plan.projects().isEmpty()) {
       ProjectLockfileGenerator locker =
           new ProjectLockfileGenerator(
-              system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
+              system, newProjectSdistBuilder(), frontend, entryFactory, listener);
       return new LockAndBuildResult(
           Optional.of(locker.lock(plan.projects().getFirst())), List.of());
     }
-    try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
+    try (BuildToolPrefetcher prefetcher = newPrefetcher(builds.jobs())) {
       BuildRequirementPinner pinner =
-          new BuildRequirementPinner(
-              wheelBuilder, prefetcher, newLockEntryFactory(lockPlan), lockPlan, listener);
-      return new RequirementsLockfileGenerator(lockPlan, pinner, wheelDownloader).run(builds, jobs);
+          new BuildRequirementPinner(wheelBuilder, prefetcher, entryFactory, lockPlan, builds);
+      return new RequirementsLockfileGenerator(lockPlan, pinner, wheelDownloader).run(builds);
     }
   }
 
-  private LockEntryFactory newLockEntryFactory(LockfileUpdatePlan lockPlan) {
-    return new LockEntryFactory(
-        lockPlan.file().path().toAbsolutePath().resolveSibling(""),
-        sourceFetcher,
-        indexes.toolIndex(),
-        toolDownloader,
-        sourceToolBuilder,
-        system.toolPython());
-  }
-
-  OfflineBundleDownloader newBundleDownloader() {
+  OfflineBundleDownloader newBundleDownloader(Map<String, Digest> files) {
     return new OfflineBundleDownloader(
         plan,
         sourcePreparer,
@@ -543,6 +530,7 @@ final class BuildComponentFactory {
         wheelDownloader,
         newAuditwheelDownloader(),
         crateProvider,
+        files,
         listener);
   }
 

@@ -79,8 +79,7 @@ record HermeticReleaseCheck(
 
       @Override
       public Optional<Optional<T>> findExisting(SourcePackage source) {
-        Optional<T> existing = callback.findExisting(source);
-        return existing.isPresent() ? Optional.of(existing) : Optional.empty();
+        return callback.findExisting(source).map(Optional::of);
       }
 
       @Override
@@ -149,7 +148,7 @@ record HermeticReleaseCheck(
     if (wheel.pure()) {
       return false;
     }
-    WheelName name = WheelName.parse(wheel.fileName());
+    WheelName name = wheel.wheelName();
     Path file = resources.store().verifiedPath(wheel.digest());
     try (ValidatedWheel content = ValidatedWheel.open(file, name, ArchiveLimits.DEFAULT)) {
       return content.nativeFiles().keySet().stream()
@@ -184,29 +183,22 @@ record HermeticReleaseCheck(
               Hint.command(
                   "to change that, run", "asaman", "lock", projectFolder(), "--hermetic")));
     }
-    return findConflictingOption()
-        .map(option -> Message.of("it uses `" + option + "`"))
-        .or(() ->
-            findUnsupportedPython()
-                .map(python -> Message.of("hermetic builds do not support " + python)));
+    Optional<String> option = findConflictingOption();
+    return option.isPresent()
+        ? Optional.of(Message.of("it uses `" + option.get() + "`"))
+        : findUnsupportedPython().map(name -> Message.of("hermetic builds do not support " + name));
   }
 
   private Optional<String> findConflictingOption() {
     BuildRequest request = plan.request();
+    Optional<String> platform = request.settings().repair().platformTag().map(Object::toString);
     return request
         .rootfs()
         .map(_ -> "--root")
         .or(() -> request.settings().toolchain().spec().map(_ -> "--toolchain"))
         .or(() -> Optional.of("--sandbox none").filter(_ -> request.sandbox() == SandboxKind.NONE))
         .or(() -> Optional.of("--no-index").filter(_ -> request.index().noIndex()))
-        .or(() ->
-            request
-                .settings()
-                .repair()
-                .platformTag()
-                .map(Object::toString)
-                .filter(tag -> tag.startsWith("musllinux"))
-                .map("--plat "::concat));
+        .or(() -> platform.filter(tag -> tag.startsWith("musllinux")).map("--plat "::concat));
   }
 
   /// Looks at all Pythons of the run, because the wheels of a release share one sdist.

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -151,7 +151,7 @@ public final class WheelBuildService implements AutoCloseable {
           Comparator.comparingInt(outcome ->
               order.contains(outcome.project()) ? order.indexOf(outcome.project()) : order.size()));
     }
-    return new LockAndBuildResult(Optional.empty(), outcomes);
+    return LockAndBuildResult.withoutLock(outcomes);
   }
 
   /// Runs the builds of one Python.
@@ -180,11 +180,10 @@ public final class WheelBuildService implements AutoCloseable {
       LockAndBuildResult result =
           newComponents(plan, planner, connections, cachePolicy)
               .build(target, PackageBuildOutcome.builtWheels(earlier), wheelChecks, jobs);
-      result
-          .lock()
-          .ifPresent(lock ->
-              new LockedSettingsTamperCheck(store(), target.lock().orElseThrow().file())
-                  .markTrusted(lock));
+      if (result.lock().isPresent()) {
+        PinnedBuildInputsFile file = target.lock().orElseThrow().file();
+        new LockedSettingsTamperCheck(store(), file).markTrusted(result.lock().get());
+      }
       return result;
     }
   }
@@ -265,25 +264,18 @@ public final class WheelBuildService implements AutoCloseable {
     Optional<List<PackageBuildOutcome>> cachedOutcomes =
         lastBuildCache.flatMap(LastBuildResultCache::restore);
     if (cachedOutcomes.isPresent()) {
+      PythonInterpreter python = draftPlans.getFirst().python();
       return new BuildResult(
-          List.of(
-              new BuildResult.InterpreterResult(
-                  draftPlans.getFirst().python(), cachedOutcomes.get())),
-          inputs);
+          List.of(new BuildResult.InterpreterResult(python, cachedOutcomes.get())), inputs);
     }
     // Store all further notes and warnings. A later run that reuses this run's result prints them
     // again.
     ProgressListener listener =
-        lastBuildCache
-            .<ProgressListener>map(LastBuildResultCache::runCache)
-            .orElse(planner.listener());
+        lastBuildCache.isPresent() ? lastBuildCache.get().runCache() : planner.listener();
     BuildPlanner cachingPlanner =
         new BuildPlanner(resources, planner.inputFiles(), planner.systemFactory(), listener);
-    BuildResult result =
-        new BuildResult(
-            buildPlans(
-                draftPlans.stream().map(cachingPlanner::completeDraft).toList(), cachingPlanner),
-            inputs);
+    List<BuildPlan> plans = draftPlans.stream().map(cachingPlanner::completeDraft).toList();
+    BuildResult result = new BuildResult(buildPlans(plans, cachingPlanner), inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageBuildOutcome.Failed.class::isInstance)) {
       result.interpreterResults().stream()
@@ -499,10 +491,10 @@ public final class WheelBuildService implements AutoCloseable {
     BuildLockCollector locks = new BuildLockCollector(previousLock.tryRead(), updateOptions);
     for (LockfileUpdatePlan plan : planner.planLock(request, updateOptions)) {
       BuildLockCollector.Step step = locks.next(plan, Map.of());
-      step.finish(
-          Optional.of(
-              build(SingleTargetBuildPlan.forLock(step.plan(), _ -> false, Map.of()), planner)
-                  .lockOrThrow()));
+      LockAndBuildResult result =
+          build(SingleTargetBuildPlan.forLock(step.plan(), _ -> false, Map.of()), planner);
+      PackageBuildOutcome.throwIfAnyFailed(result.outcomes());
+      locks.finish(step, result.lock());
     }
     MultiTargetBuildLock lock = locks.result().orElseThrow();
     planner.warnAboutUnusedNames(request, updateOptions, lock);
@@ -553,12 +545,11 @@ public final class WheelBuildService implements AutoCloseable {
   public SortedMap<String, Digest> fetchInputs(
       BuildPlan plan, BuildLock lock, PinnedBuildInputsFile lockFile, BuildPlanner planner)
       throws InterruptedException {
-    SortedMap<String, Digest> files = new TreeMap<>();
+    SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
     for (BuildPlan part : planner.splitByPython(plan)) {
-      files.putAll(
-          newLocalComponents(part, planner.listener())
-              .newBundleDownloader()
-              .fetchAll(lock, lockFile));
+      newLocalComponents(part, planner.listener())
+          .newBundleDownloader(files)
+          .fetchAll(lock, lockFile);
     }
     return files;
   }
@@ -581,11 +572,9 @@ public final class WheelBuildService implements AutoCloseable {
 
   /// Returns the client for the indexes in which this request looks up sdists.
   public PackageIndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
-    return PackageIndexClients.of(
-            newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)),
-            resources,
-            listener)
-        .sdistIndex();
+    BuildPlan plan =
+        newPlanner(request, listener).planWithoutPackages(requireSinglePython(request));
+    return PackageIndexClients.of(plan, resources, listener).sdistIndex();
   }
 
   /// The resources needed to rebuild published wheels. Closing the session disconnects from remote
@@ -608,10 +597,7 @@ public final class WheelBuildService implements AutoCloseable {
 
     /// Returns the settings of the first dependency file.
     public ProjectConfig config() {
-      return inputs.stream()
-          .map(InterpreterFilteredRequirements::config)
-          .findFirst()
-          .orElse(ProjectConfig.NONE);
+      return inputs.isEmpty() ? ProjectConfig.NONE : inputs.getFirst().config();
     }
 
     @Override
@@ -631,7 +617,8 @@ public final class WheelBuildService implements AutoCloseable {
       throws InterruptedException {
     warnAboutUnsafeSetup(request, listener);
     BuildPlanner planner = new BuildPlanner(resources, selection, deduplicateMessages(listener));
-    return openRebuildSession(planner, planner.planVerification(request, pythonScope));
+    return openRebuildSession(
+        planner, planner.planVerification(request, Optional.empty(), pythonScope));
   }
 
   /// Prepares to rebuild published wheels.
@@ -644,7 +631,8 @@ public final class WheelBuildService implements AutoCloseable {
       ProgressListener listener)
       throws InterruptedException {
     BuildPlanner planner = newPlanner(request, deduplicateMessages(listener));
-    return openRebuildSession(planner, planner.planVerification(request, input, pythonScope));
+    return openRebuildSession(
+        planner, planner.planVerification(request, Optional.of(input), pythonScope));
   }
 
   private RebuildSession openRebuildSession(BuildPlanner planner, List<BuildPlan> plans)
@@ -652,12 +640,9 @@ public final class WheelBuildService implements AutoCloseable {
     BuildPlan firstPlan = plans.getFirst();
     BuildRequest request = firstPlan.request();
     ProgressListener listener = planner.listener();
+    boolean isLocal = request.servers().equals(RemoteServerOptions.NONE);
     RemoteBuildConnections connections =
-        connect(
-            request.servers().equals(RemoteServerOptions.NONE)
-                ? Optional.empty()
-                : selectServer(firstPlan),
-            planner);
+        connect(isLocal ? Optional.empty() : selectServer(firstPlan), planner);
     return new RebuildSession(
         firstPlan.inputs(),
         plans.stream()
@@ -686,8 +671,7 @@ public final class WheelBuildService implements AutoCloseable {
   private void warnAboutUnsafeSetup(BuildRequest request, ProgressListener listener) {
     // Skip the cache permission warning in CI, where no other users share the machine.
     if (!cacheChecked.getAndSet(true) && !resources.environment().containsKey("CI")) {
-      resources
-          .store()
+      store()
           .unsafeAncestor()
           .ifPresent(folder ->
               listener.warn(
@@ -729,18 +713,17 @@ public final class WheelBuildService implements AutoCloseable {
   private static BuildPlan requireSinglePlan(BuildPlanner planner, BuildRequest request) {
     List<BuildPlan> plans = planner.planBuild(requireSinglePython(request));
     PythonBuildTarget firstTarget = plans.getFirst().python().target();
+    boolean hasOnePlatform =
+        plans.stream()
+            .allMatch(plan -> plan.python().target().platform() == firstTarget.platform());
+    String options =
+        "--python "
+            + firstTarget.python()
+            + (hasOnePlatform ? "" : " --platform " + firstTarget.platform());
     throwUsageIf(
         plans.size() > 1,
         "several Pythons or platforms are locked, but this command supports only one",
-        Hint.of(
-            "choose one, for example with `--python "
-                + firstTarget.python()
-                + (plans.stream()
-                        .allMatch(
-                            plan -> plan.python().target().platform() == firstTarget.platform())
-                    ? ""
-                    : " --platform " + firstTarget.platform())
-                + "`"));
+        Hint.of("choose one, for example with `" + options + "`"));
     return plans.getFirst();
   }
 
@@ -788,13 +771,11 @@ public final class WheelBuildService implements AutoCloseable {
   /// `asaman verify` checks that the wheel was built with those inputs.
   public ExpectedBuildInputsFinder newExpectedInputsFinder(
       BuildRequest request, ProgressListener listener) {
-    return new ExpectedBuildInputsFinder(
-        request,
+    BuildRequest withoutInputs = request.withRequirementsAndSettings(List.of(), request.settings());
+    List<PythonInterpreter> pythons =
         new TargetSystemFactory(resources, listener)
-            .findVerificationPythons(
-                request.withRequirementsAndSettings(List.of(), request.settings()),
-                VerificationPythonFinder.Scope.ALL),
-        resources.environment());
+            .findVerificationPythons(withoutInputs, VerificationPythonFinder.Scope.ALL);
+    return new ExpectedBuildInputsFinder(request, pythons, resources.environment());
   }
 
   public List<PythonInterpreter> installedPythons() {

@@ -24,7 +24,6 @@ import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SavedOptions;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verifiedfile.VerifiedComments;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 
@@ -56,18 +55,14 @@ final class FolderHashes implements HashSource {
     this.host = host;
     this.listener = listener;
     // A synced project gets here after `[tool.asaman.sync]` was deleted, and then has no plan.
-    this.plan =
-        lock.hermeticToolchains().size() < 2 || layout.isSynced()
-            ? Optional.empty()
-            : Optional.of(
-                SyncPlan.of(
-                    ProjectReader.read(
-                        SavedOptions.of(
-                            layout,
-                            BuildRequest.of(layout.input(), wheels),
-                            SyncRequest.Mode.VERIFY,
-                            variables,
-                            host))));
+    if (lock.hermeticToolchains().size() < 2 || layout.isSynced()) {
+      this.plan = Optional.empty();
+    } else {
+      BuildRequest build = BuildRequest.of(layout.input(), wheels);
+      SavedOptions options =
+          SavedOptions.of(layout, build, SyncRequest.Mode.VERIFY, variables, host);
+      this.plan = Optional.of(SyncPlan.of(ProjectReader.read(options)));
+    }
     this.folder = new Lazy<>(() -> open(wheels, layout));
   }
 
@@ -110,13 +105,7 @@ final class FolderHashes implements HashSource {
 
   @Override
   public AvailableWheelInventory wheels(MarkerEnvironment environment) {
-    return plan.isEmpty() || environment.target().isEmpty()
-        ? folder.get()
-        : folder
-            .get()
-            .filter((release, wheel) ->
-                GeneratedFiles.isForTarget(
-                    plan.get(), environment.target().get(), release, wheel.hash()));
+    return plan.isEmpty() ? folder.get() : environment.select(folder.get(), plan.get());
   }
 
   @Override

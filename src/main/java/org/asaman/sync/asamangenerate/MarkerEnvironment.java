@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.render.GeneratedFiles;
 import org.asaman.sync.verifiedfile.VerifiedFileCheck;
 
 /// A Python that `asaman-generate` selects requirements for.
@@ -16,6 +18,14 @@ record MarkerEnvironment(
     Supplier<Map<String, String>> markers, Optional<PythonBuildTarget> target) {
   static MarkerEnvironment of(Supplier<PythonInterpreter> python) {
     return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
+  }
+
+  /// Returns those of `wheels` that `plan` has for this Python.
+  AvailableWheelInventory select(AvailableWheelInventory wheels, SyncPlan plan) {
+    return target.isEmpty()
+        ? wheels
+        : wheels.filter((release, wheel) ->
+            GeneratedFiles.isForTarget(plan, target.get(), release, wheel.hash()));
   }
 
   /// Returns the wheels that a verified file lists for this Python, without reading any of them.

@@ -63,18 +63,11 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
             .map(planned ->
                 planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease))
             .collect(Collectors.toSet());
-    return GeneratedFiles.wheels(
-            plan,
-            Hint.of(
-                "run `asaman sync` to get the wheels whose hashes "
-                    + plan.request().verifiedFile()
-                    + " lists"))
-        .without(absent::contains)
-        .filter((release, wheel) ->
-            environment
-                .target()
-                .map(target -> GeneratedFiles.isForTarget(plan, target, release, wheel.hash()))
-                .orElse(true));
+    Hint hint =
+        Hint.of(
+            "run `asaman sync` to get the wheels whose hashes %s lists"
+                .formatted(plan.request().verifiedFile()));
+    return environment.select(GeneratedFiles.wheels(plan, hint).without(absent::contains), plan);
   }
 
   @Override

@@ -227,11 +227,8 @@ public record VerifiedFileWriter(
                     "`--quorum` needs trusted builders, but none is configured", addBuilderHint()));
     throwUsageIf(
         count < 1 || count > trust.builders().size(),
-        "`--quorum "
-            + count
-            + "` cannot be met: you trust "
-            + ProblemFormatter.pluralize(trust.builders().size(), "builder")
-            + ", and local builds do not count",
+        "`--quorum %s` cannot be met: you trust %s, and local builds do not count"
+            .formatted(count, ProblemFormatter.pluralize(trust.builders().size(), "builder")),
         Hint.of("pass a number from 1 to " + trust.builders().size()),
         addBuilderHint());
     return new TrustedAttestationFetcher(

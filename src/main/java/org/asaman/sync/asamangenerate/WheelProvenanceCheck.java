@@ -109,16 +109,14 @@ public final class WheelProvenanceCheck {
               List.of(),
               Hint.command("delete the wheel, then run", "asaman", "build", "-r", input.path())));
     }
-    return expected
-        .toProblem(wheel, expected.findMismatches(record.inputs()))
-        .map(Problem.class::cast)
-        .or(() ->
-            builders.flatMap(trusted ->
-                checkQuorum(
-                    name,
-                    trusted.collectBuilderResults(
-                        TrustedAttestationFetcher.WheelQuery.of(record, expected)),
-                    listener)));
+    Optional<Problem.Outdated> mismatch =
+        expected.toProblem(wheel, expected.findMismatches(record.inputs()));
+    if (mismatch.isPresent() || builders.isEmpty()) {
+      return mismatch.map(Problem.class::cast);
+    }
+    TrustedAttestationFetcher.WheelQuery query =
+        TrustedAttestationFetcher.WheelQuery.of(record, expected);
+    return checkQuorum(name, builders.get().collectBuilderResults(query), listener);
   }
 
   static Optional<Problem> checkQuorum(

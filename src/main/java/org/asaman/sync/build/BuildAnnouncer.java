@@ -108,13 +108,9 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
             .map(PlannedWheel::subject)
             .distinct()
             .count();
+    BinaryOperator<Work> later = BinaryOperator.maxBy(Comparator.naturalOrder());
     Map<String, Work> workByPackage =
-        plan.wheels().stream()
-            .collect(
-                Collectors.toMap(
-                    PlannedWheel::subject,
-                    work::get,
-                    BinaryOperator.maxBy(Comparator.<Work>naturalOrder())));
+        plan.wheels().stream().collect(Collectors.toMap(PlannedWheel::subject, work::get, later));
     BuildEffortEstimator efforts =
         new BuildEffortEstimator(
             plan, builds, publishedWheels, store, DownloadPolicy.REUSED_BY_BUILDS);

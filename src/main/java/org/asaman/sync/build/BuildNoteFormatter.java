@@ -24,14 +24,10 @@ record BuildNoteFormatter(
 
   /// Returns the note without hints.
   static Message describe(SortedMap<ProjectName, Duration> longBuilds) {
+    String names =
+        longBuilds.keySet().stream().map(ProjectName::toString).collect(Collectors.joining(", "));
     Message note =
-        Message.of(
-            "compiling "
-                + longBuilds.keySet().stream()
-                    .map(ProjectName::toString)
-                    .collect(Collectors.joining(", "))
-                + " may take "
-                + formatTime(sum(longBuilds.values())));
+        Message.of("compiling " + names + " may take " + formatTime(sum(longBuilds.values())));
     return longBuilds.size() == 1
         ? note
         : note.withDetails(

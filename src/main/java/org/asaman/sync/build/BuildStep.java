@@ -25,9 +25,10 @@ import org.asaman.sync.read.SyncTarget;
 /// memory, and then builds the missing wheels of a plan. The new wheels stay in the cache.
 public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPurpose purpose) {
   public BuildResults run(BuildResults start) throws InterruptedException {
-    try (Prefetch prefetch = new Prefetch(start.plan(), planner)) {
+    Optional<Prefetch> prefetch = Prefetch.begin(start.plan(), planner);
+    try {
       purpose.beforeDownloads();
-      prefetch.start();
+      prefetch.ifPresent(Prefetch::start);
       BuildResults results = lock(start);
       SyncProject project = results.plan().project();
       if (!project.needsNewLock()) {
@@ -37,6 +38,8 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
         }
       }
       return results;
+    } finally {
+      prefetch.ifPresent(Prefetch::close);
     }
   }
 

@@ -3,6 +3,7 @@ package org.asaman.sync.build;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.bundle.OfflineBundle;
@@ -38,13 +39,10 @@ public final class BundleCheck {
       planned.entry().ifPresent(entry -> check.requireBuild(planned.buildLock(), entry.release()));
     }
     if (!check.missing.isEmpty()) {
+      String files = ProblemFormatter.pluralize(check.missing.size(), "file");
       throw AsamanException.badFile(
           bundle.file(),
-          Message.of(
-                  "the bundle lacks "
-                      + ProblemFormatter.pluralize(check.missing.size(), "file")
-                      + " of "
-                      + request.lockFile())
+          Message.of("the bundle lacks " + files + " of " + request.lockFile())
               .withCause("it was created for another project, commit or target")
               .withDetail(
                   "missing: " + ProblemFormatter.abbreviateList(List.copyOf(check.missing), 3))
@@ -77,14 +75,13 @@ public final class BundleCheck {
       entry.source().ifPresent(this::require);
       entry.pins().packages().forEach(this::require);
       entry.crates().crates().forEach(crate -> require(crate.fileName(), List.of(crate.sha256())));
-      entry.buildRequirements().stream()
-          .filter(tool -> !builtReleases.contains(tool))
-          .forEach(tool ->
-              require(
-                  "a wheel of " + tool.displayName(),
-                  lock.requirement(tool).files().stream()
-                      .flatMap(file -> file.sha256().stream())
-                      .toList()));
+      for (Release tool : entry.buildRequirements()) {
+        if (!builtReleases.contains(tool)) {
+          Stream<String> hashes =
+              lock.requirement(tool).files().stream().flatMap(file -> file.sha256().stream());
+          require("a wheel of " + tool.displayName(), hashes.toList());
+        }
+      }
     }
   }
 

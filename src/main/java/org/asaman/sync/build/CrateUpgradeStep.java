@@ -64,14 +64,12 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
       CrateUpdate update =
           engine.updateCrates(buildPlan(lockedPlan, planned, planner), names, planner);
       Consumer<Message> printer = update.patch().isEmpty() ? listener::warn : listener::note;
-      update
-          .heldBack()
-          .forEach(message -> printer.accept(message.at(planned.lockedRelease().displayName())));
+      Release release = planned.lockedRelease();
+      update.heldBack().forEach(message -> printer.accept(message.at(release.displayName())));
       if (!update.patch().isEmpty()) {
-        patches.add(createPatch(plan.request(), planned.lockedRelease(), update));
+        patches.add(createPatch(plan.request(), release, update));
       } else if (update.heldBack().isEmpty()) {
-        listener.note(
-            planned.lockedRelease().displayName() + " already has the newest release of the crate");
+        listener.note(release.displayName() + " already has the newest release of the crate");
       }
     }
     return List.copyOf(patches);
@@ -124,9 +122,8 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
                     .withCause("you use the published wheel of this package")
                     .withHints(
                         Hint.of(
-                            "to build it from source, run this command again with `--no-binary "
-                                + planned.lockedRelease().name()
-                                + "`"))));
+                            "to build it from source, run this command again with `--no-binary %s`"
+                                .formatted(planned.lockedRelease().name())))));
   }
 
   /// Returns the plan that builds only this package, as its Rust must be the one of that build.

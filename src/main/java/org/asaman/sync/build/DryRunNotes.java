@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -56,13 +55,12 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
             .toList(),
         planner.listener());
     List<Message> notes = new ArrayList<>();
-    Set<ProjectName> unknown = estimator.find(Effort.UNKNOWN).keySet();
+    List<String> unknown =
+        estimator.find(Effort.UNKNOWN).keySet().stream().map(ProjectName::value).toList();
     if (!unknown.isEmpty()) {
+      String names = ProblemFormatter.abbreviateList(unknown, MAX_NAMED_PACKAGES);
       notes.add(
-          Message.of(
-                  "cannot tell how long these builds take: "
-                      + ProblemFormatter.abbreviateList(
-                          unknown.stream().map(ProjectName::value).toList(), MAX_NAMED_PACKAGES))
+          Message.of("cannot tell how long these builds take: " + names)
               .withCause("their source is in git, or could not be downloaded or read"));
     }
     SortedMap<ProjectName, Duration> longBuilds = estimator.find(Effort.LONG);

@@ -64,14 +64,14 @@ final class FailedBuildFixer {
   }
 
   private static Optional<SuggestedBuildSettings> suggestionFor(PackageBuildOutcome.Failed failed) {
-    return failed
-        .project()
-        .flatMap(_ ->
-            switch (failed.problem().rootCause()) {
-              case Problem.BuildFailed build -> build.suggestedSettings();
-              case Problem.IncompletePatch patch -> patch.suggestedSettings();
-              default -> Optional.empty();
-            });
+    if (failed.project().isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (failed.problem().rootCause()) {
+      case Problem.BuildFailed build -> build.suggestedSettings();
+      case Problem.IncompletePatch patch -> patch.suggestedSettings();
+      default -> Optional.empty();
+    };
   }
 
   /// Retries the failed builds until no suggested fix is left. Returns the last results.
@@ -134,11 +134,9 @@ final class FailedBuildFixer {
   /// Queues the suggested fix of each failure for the next attempt, or gives up on the package.
   private void follow(List<PackageBuildOutcome.Failed> failures) {
     Map<ProjectName, PackageBuildOutcome.Failed> pending = new TreeMap<>();
-    failures.forEach(failed ->
-        failed
-            .project()
-            .filter(name -> !givenUp.containsKey(name))
-            .ifPresent(name -> pending.putIfAbsent(name, failed)));
+    failures.forEach(
+        failed -> failed.project().ifPresent(name -> pending.putIfAbsent(name, failed)));
+    pending.keySet().removeAll(givenUp.keySet());
     pending.forEach((name, failed) -> {
       List<SuggestedBuildSettings> adviceSoFar =
           tried.computeIfAbsent(name, _ -> new ArrayList<>());

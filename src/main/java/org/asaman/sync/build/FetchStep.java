@@ -82,9 +82,9 @@ public final class FetchStep {
       return plan;
     }
     Map<WheelhouseClient.WheelRequest, PlannedWheel> wanted = new LinkedHashMap<>();
-    plan.wheels()
-        .forEach(
-            planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
+    for (PlannedWheel planned : plan.wheels()) {
+      plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned));
+    }
     listener.onEvent(new ProgressEvent.Stage("fetching wheels"));
     List<Download> downloads =
         ParallelTasks.mapIo(
@@ -171,20 +171,17 @@ public final class FetchStep {
   private static List<Message> reasons(List<Download> downloads) {
     Map<Miss, Set<String>> subjects = new LinkedHashMap<>();
     for (Download download : downloads) {
-      download
-          .misses()
-          .forEach(miss ->
-              subjects
-                  .computeIfAbsent(miss, _ -> new TreeSet<>())
-                  .add(download.planned().subject()));
+      for (Miss miss : download.misses()) {
+        subjects.computeIfAbsent(miss, _ -> new TreeSet<>()).add(download.planned().subject());
+      }
     }
-    return subjects.entrySet().stream()
-        .map(entry ->
-            describe(entry.getKey())
-                .at(
-                    ProblemFormatter.abbreviateList(
-                        List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)))
-        .toList();
+    List<Message> messages = new ArrayList<>();
+    subjects.forEach((miss, names) -> {
+      String list =
+          ProblemFormatter.abbreviateList(List.copyOf(names), PlanRestrictions.MOST_NAMED);
+      messages.add(describe(miss).at(list));
+    });
+    return messages;
   }
 
   private static Message describe(Miss miss) {

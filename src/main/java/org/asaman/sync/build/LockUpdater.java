@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
@@ -17,6 +18,7 @@ import org.asaman.engine.pinning.LockAndBuildResult;
 import org.asaman.engine.plan.BuildLockCollector;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.LockfileUpdatePlan;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.WheelBuildService;
@@ -82,13 +84,11 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
                   ? target(step.plan(), python, results)
                   : SingleTargetBuildPlan.forLock(step.plan(), _ -> false, Map.of()),
               planner);
-      step.finish(result.lock());
+      locks.finish(step, result.lock());
       // The wheels of a `build-python` count for the first target, and the others share them.
-      results =
-          results.with(
-              plan.isTarget() ? python.target() : project.targets().getFirst().key(),
-              result.outcomes(),
-              engine.store());
+      PythonBuildTarget key =
+          plan.isTarget() ? python.target() : project.targets().getFirst().key();
+      results = results.with(key, result.outcomes(), engine.store());
     }
     if (locks.result().isEmpty()) {
       return results;
@@ -149,11 +149,8 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
     // The load test must not see the wheel of a package that has left the application's lock.
     List<RequirementLine> lines = lock.unlockedPlan().inputs().getFirst().lines();
     existing.keySet().removeIf(release -> lines.stream().noneMatch(line -> line.allows(release)));
-    return SingleTargetBuildPlan.forLock(
-        lock,
-        line ->
-            !results.hasFailed(line)
-                && existing.keySet().stream().noneMatch(release -> line.allows(release)),
-        existing);
+    Predicate<RequirementLine> needsBuild =
+        line -> !results.hasFailed(line) && existing.keySet().stream().noneMatch(line::allows);
+    return SingleTargetBuildPlan.forLock(lock, needsBuild, existing);
   }
 }

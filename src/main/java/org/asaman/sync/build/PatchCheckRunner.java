@@ -29,14 +29,10 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
   }
 
   public Optional<PatchCheckResult> findCached(PlannedWheel planned) {
-    return planned
-        .entry()
-        .orElseThrow()
-        .sdist()
-        .sha256()
-        .flatMap(sdist ->
-            PatchCheck.findCached(
-                planned.chosenWheel().digest(), sdist, planned.config(), engine.store()));
+    Optional<String> sdist = planned.entry().orElseThrow().sdist().sha256();
+    return sdist.flatMap(sha256 ->
+        PatchCheck.findCached(
+            planned.chosenWheel().digest(), sha256, planned.config(), engine.store()));
   }
 
   /// Checks that the wheel contains its patches. Returns the result, or the error that prevented
@@ -51,7 +47,14 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
           if (result.isEmpty() && SdistPrefetcher.hasArchive(planned.line())) {
             result = compareWithSdist(planned);
           }
-          return result.isPresent() ? result.get() : compareWithBuilds(planned, mayBuild);
+          if (result.isPresent()) {
+            return result.get();
+          }
+          if (!mayBuild) {
+            throw ComparisonBuildRunner.cannotBuildError();
+          }
+          return new ComparisonBuildRunner(engine, planner, plan)
+              .runWithBuilder(planned, WheelBuilder::checkPatches);
         });
   }
 
@@ -89,14 +92,5 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
             wheel.file(),
             wheel.digest())
         .run(Optional.empty());
-  }
-
-  private PatchCheckResult compareWithBuilds(PlannedWheel planned, boolean mayBuild)
-      throws InterruptedException {
-    if (!mayBuild) {
-      throw ComparisonBuildRunner.cannotBuildError();
-    }
-    return new ComparisonBuildRunner(engine, planner, plan)
-        .runWithBuilder(planned, WheelBuilder::checkPatches);
   }
 }

@@ -60,10 +60,7 @@ public final class PlannedWheelChecker {
         try {
           for (PlannedWheel planned : plan().wheels(target)) {
             if (!planned.isMissing()) {
-              check
-                  .check(planned)
-                  .map(problem -> reject(planned, stage, problem))
-                  .ifPresent(failures::add);
+              check.check(planned).ifPresent(found -> failures.add(reject(planned, stage, found)));
             }
           }
         } finally {

@@ -33,6 +33,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
@@ -91,15 +92,15 @@ final class PublishedWheelFinder {
                 : WheelName.tryParse(file.filename())
                     .filter(planned.target().python()::canInstall)
                     .isPresent();
-    return planned
-        .expectedRelease()
-        .filter(_ -> planned.isFromIndex())
-        .flatMap(release ->
-            YankedRelease.find(
-                release,
-                listFiles(release.name()).stream()
-                    .filter(file -> file.belongsTo(release) && file.isPermittedBy(planned.line()))
-                    .filter(isUsed)));
+    Release release = planned.expectedRelease().orElse(null);
+    if (release == null || !planned.isFromIndex()) {
+      return Optional.empty();
+    }
+    return YankedRelease.find(
+        release,
+        listFiles(release.name()).stream()
+            .filter(file -> file.belongsTo(release) && file.isPermittedBy(planned.line()))
+            .filter(isUsed));
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinaryOptionValue name) {
@@ -146,11 +147,9 @@ final class PublishedWheelFinder {
 
   /// Returns the narrowest entry of `only-binary` that avoids a build that failed for this target.
   OnlyBinaryOptionValue toAvoid(ProjectName name, PythonBuildTarget failed) {
+    List<PlannedWheel> planned = wheelsOf(OnlyBinaryOptionValue.of(name));
     boolean builtElsewhere =
-        wheelsOf(OnlyBinaryOptionValue.of(name)).stream()
-            .findFirst()
-            .filter(first -> !first.target().key().equals(failed))
-            .isPresent();
+        !planned.isEmpty() && !planned.getFirst().target().key().equals(failed);
     return widened(
         builtElsewhere && failed.platform() == LinuxTargetPlatform.BUILD_HOST
             ? new OnlyBinaryOptionValue(name, Optional.of(failed.python()))
@@ -205,16 +204,14 @@ final class PublishedWheelFinder {
             .toList();
     boolean isRequirementsFile =
         line.files().isEmpty() && plan.request().installer() == PackageManager.PIP;
-    return isRequirementsFile && hashes.size() == files.size()
-        ? Hint.snippet(
-            purpose + "add to its requirement at " + line.origin(),
-            List.of(String.join(" ", hashes)))
-        : Hint.of(
-            purpose
-                + "lock it again, so that "
-                + plan.request().input()
-                + " lists "
-                + files.stream().map(DistributionFile::filename).collect(Collectors.joining(", ")));
+    if (isRequirementsFile && hashes.size() == files.size()) {
+      return Hint.snippet(
+          purpose + "add to its requirement at " + line.origin(),
+          List.of(String.join(" ", hashes)));
+    }
+    String names = files.stream().map(DistributionFile::filename).collect(Collectors.joining(", "));
+    return Hint.of(
+        purpose + "lock it again, so that " + plan.request().input() + " lists " + names);
   }
 
   /// Throws if an `only-binary` package has no compatible published wheel. Call this before
@@ -225,10 +222,8 @@ final class PublishedWheelFinder {
         new TreeSet<>(plan.request().build().packages().onlyBinary())) {
       throwUsageIf(
           !stored.contains(name) && !widened(name).equals(name),
-          "cannot limit `--only-binary` to '"
-              + name
-              + "', as the wheel also matches other "
-              + (name.python().isPresent() ? "Pythons" : "platforms"),
+          "cannot limit `--only-binary` to '%s', as the wheel also matches other %s"
+              .formatted(name, name.python().isPresent() ? "Pythons" : "platforms"),
           Hint.of(
               "to use the published wheel everywhere, pass `--only-binary " + name.name() + "`"));
       for (PlannedWheel planned : wheelsOf(name)) {
@@ -263,10 +258,7 @@ final class PublishedWheelFinder {
     platform.ifPresent(tag -> hints.add(tag.noWheelHint(planned.target().python().platform())));
     Hint[] all = hints.toArray(Hint[]::new);
     return AsamanException.notFound(
-        "a published wheel of "
-            + planned.subject()
-            + " for Python "
-            + planned.target().key()
+        "a published wheel of %s for Python %s".formatted(planned.subject(), planned.target().key())
             + platform.map(tag -> " that fits " + tag).orElse(""),
         "among the files that " + plan.request().input() + " allows",
         indexFailed || !planned.isFromIndex()

@@ -79,16 +79,11 @@ record RepositoryHintFinder(
         repository.isEmpty()
             ? "fill in URL and " + placeholder
             : "check the URL" + (commit.isPresent() ? "" : ", fill in " + placeholder);
+    String purpose = "to build " + requirement.name() + " from git (" + steps + ")";
+    String url =
+        "git+" + repository.map(Repository::url).orElse("URL") + "@" + commit.orElse(placeholder);
     return Optional.of(
-        tool.lockAdapter()
-            .lockFromGitHint(
-                "to build " + requirement.name() + " from git (" + steps + ")",
-                plan.request().input(),
-                line,
-                "git+"
-                    + repository.map(Repository::url).orElse("URL")
-                    + "@"
-                    + commit.orElse(placeholder)));
+        tool.lockAdapter().lockFromGitHint(purpose, plan.request().input(), line, url));
   }
 
   private Optional<Repository> findRepository(ProjectName name, List<DistributionFile> files) {

@@ -71,23 +71,17 @@ public record SyncBuilder(
 
     results = checkWheels(results, planner);
     if (request.fixesBuilds()) {
-      results =
-          new FailedBuildFixer(
-                  request.settingsPath(),
-                  (settings, failedOn) ->
-                      retry(
-                          new BuildResults(replanner.plan(settings), List.of(), failedOn),
-                          announcer),
-                  log)
-              .run(results);
+      FailedBuildFixer.Attempts attempts =
+          (settings, failedOn) ->
+              retry(new BuildResults(replanner.plan(settings), List.of(), failedOn), announcer);
+      results = new FailedBuildFixer(request.settingsPath(), attempts, log).run(results);
     }
     new BuildForecast(results.plan(), engine.store()).markNewWheelsCached();
-    List<CratePatch> patches =
-        request.fixesBuilds()
-            ? new CrateUpgradeStep(engine, log).completeLocks(results)
-            : List.of();
-    if (!patches.isEmpty()) {
-      return buildAgain(SettingsWriter.saveAndRead(patches, log), replanner);
+    if (request.fixesBuilds()) {
+      List<CratePatch> patches = new CrateUpgradeStep(engine, log).completeLocks(results);
+      if (!patches.isEmpty()) {
+        return buildAgain(SettingsWriter.saveAndRead(patches, log), replanner);
+      }
     }
     SyncProject project = results.plan().project();
     PlannedWheelChecker checker =

@@ -59,11 +59,9 @@ record SyncCommandLine(List<String> arguments) {
   ///
   /// @param instruction the words that introduce the command, such as `run`
   Hint onlyBinaryHint(List<OnlyBinaryOptionValue> entries, String instruction) {
+    String wheels = entries.size() == 1 ? "wheel" : "wheels";
     return Hint.command(
-        "to use the published wheel"
-            + (entries.size() == 1 ? "" : "s")
-            + " instead, "
-            + instruction,
+        "to use the published " + wheels + " instead, " + instruction,
         unlocked().withOnlyBinary(entries).arguments());
   }
 }

@@ -2,16 +2,12 @@ package org.asaman.engine.build.check;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.problem.AsamanException;
 
 /// Finds the text files of a wheel that point into its build directory, which is gone after the
 /// build. It reads the first 4 MiB of each file.
@@ -28,25 +24,18 @@ final class BuildPathFinder {
 
   /// Returns the paths of the files that have `directory` outside a comment line.
   static List<String> findIn(Path wheel, String directory) {
-    List<String> files = new ArrayList<>();
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
-      for (ZipMember member : archive.members()) {
-        if (!UNUSED_FILE_PATTERN.matcher(member.name()).matches()) {
-          try (InputStream content = archive.read(member)) {
-            if (mentions(new String(content.readNBytes(MAX_FILE_BYTES), ISO_8859_1), directory)) {
-              files.add(member.name());
-            }
-          }
-        }
-      }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(wheel, e);
+      return archive.members().stream()
+          .filter(member -> !UNUSED_FILE_PATTERN.matcher(member.name()).matches())
+          .filter(member -> mentions(archive.readFirstBytes(member, MAX_FILE_BYTES), directory))
+          .map(ZipMember::name)
+          .toList();
     }
-    return files;
   }
 
   /// Binary files do not count, as their debug information names the files that they came from.
-  private static boolean mentions(String text, String directory) {
+  private static boolean mentions(byte[] content, String directory) {
+    String text = new String(content, ISO_8859_1);
     return text.contains(directory)
         && text.indexOf('\0') < 0
         && text.lines()

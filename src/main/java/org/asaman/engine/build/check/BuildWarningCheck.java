@@ -11,7 +11,6 @@ import org.asaman.engine.build.frontend.UnoptimizedBuildDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.BuildEnvironmentVariables;
-import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.event.ProgressEvent;
@@ -80,7 +79,7 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
               .withDetail(
                   "they need conda-forge's compilers (a hermetic build) and a recent build lock"));
     }
-    WheelName name = WheelName.parse(wheel.fileName());
+    WheelName name = wheel.wheelName();
     if (settings.autoBuildTag()
         ? !name.hasAutoBuildTag()
         : settings.get(PackageSettings.BUILD_TAG).isPresent()
@@ -90,46 +89,46 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
               "the `build-tag` setting is ignored for raw (unmodified) wheels",
               Hint.of("remove `build-tag`, or build without the `raw` option of `asaman build`")));
     }
-    bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isGpl)
-        .ifPresent(names ->
-            warnings.add(
-                Message.of("the wheel bundles code under the GPL")
-                    .withDetail(names)
-                    .withHints(Hint.of("check the license terms before you distribute the wheel"))
-                    .withHints(lgplVariantHints(wheel))));
+    String gplLibraries = bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isGpl);
+    if (!gplLibraries.isEmpty()) {
+      warnings.add(
+          Message.of("the wheel bundles code under the GPL")
+              .withDetail(gplLibraries)
+              .withHints(Hint.of("check the license terms before you distribute the wheel"))
+              .withHints(lgplVariantHints(wheel)));
+    }
     warnings.forEach(warning -> context.listener().warn(warning.at(wheel.subject())));
-    bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText)
-        .map(names ->
-            new ProgressEvent.Warning(
-                Message.of("the wheel bundles libraries without their license text")
-                    .at(wheel.subject())
-                    .withCause("conda-forge provides none for " + names)
-                    .withHints(Hint.of("include the license text if you distribute the wheel"))))
-        .ifPresent(
-            warning -> context.listener().onEvent(new ProgressEvent.VerboseMessage(warning)));
+    String unlicensed =
+        bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText);
+    if (!unlicensed.isEmpty()) {
+      Message warning =
+          Message.of("the wheel bundles libraries without their license text")
+              .at(wheel.subject())
+              .withCause("conda-forge provides none for " + unlicensed)
+              .withHints(Hint.of("include the license text if you distribute the wheel"));
+      context
+          .listener()
+          .onEvent(new ProgressEvent.VerboseMessage(new ProgressEvent.Warning(warning)));
+    }
     return Optional.empty();
   }
 
   private Optional<Message> findBuildPathWarning(BuiltWheel wheel) {
-    String directory =
-        "/"
-            + BuildEnvironmentVariables.workingDirectory(
-                wheel.source().release(), BuildVariant.NONE);
+    String directory = BuildEnvironmentVariables.buildDirectory(wheel.release());
     List<String> files =
-        BuildPathFinder.findIn(context.logs().store().verifiedPath(wheel.digest()), directory);
-    return files.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Message.of("the wheel points into the build directory, which no longer exists")
-                .withCause(
-                    directory
-                        + " is in "
-                        + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES))
-                .withHints(
-                    wheel.source().isLocalProject()
-                        ? Hint.of("write no absolute path into installed files")
-                        : Hint.of(
-                            "if a program follows that path, correct the build with the `patches` setting")));
+        BuildPathFinder.findIn(context.store().verifiedPath(wheel.digest()), directory);
+    if (files.isEmpty()) {
+      return Optional.empty();
+    }
+    String advice =
+        wheel.source().isLocalProject()
+            ? "write no absolute path into installed files"
+            : "if a program follows that path, correct the build with the `patches` setting";
+    return Optional.of(
+        Message.of("the wheel points into the build directory, which no longer exists")
+            .withCause(
+                directory + " is in " + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES))
+            .withHints(Hint.of(advice)));
   }
 
   private static Message latestToolsWarning(
@@ -159,25 +158,19 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
             .flatMap(pin -> pin.lgplVariant().stream())
             .distinct()
             .toList();
+    String purpose = "to use conda-forge's build without GPL code";
     return requirements.isEmpty()
         ? List.of()
         : List.of(
-            BuildHints.librariesHint(
-                wheel.source(),
-                context.system(),
-                "to use conda-forge's build without GPL code",
-                requirements));
+            BuildHints.librariesHint(wheel.source(), context.system(), purpose, requirements));
   }
 
-  private static Optional<String> bundledLibraryNames(
+  private static String bundledLibraryNames(
       BuiltWheel wheel, Predicate<RepairedWheel.BundledPackage> filter) {
-    return wheel
-        .repaired()
-        .map(repairedWheel ->
-            repairedWheel.bundledPackages().stream()
-                .filter(filter)
-                .map(RepairedWheel.BundledPackage::displayName)
-                .collect(Collectors.joining(", ")))
-        .filter(names -> !names.isEmpty());
+    return wheel.repaired().stream()
+        .flatMap(repairedWheel -> repairedWheel.bundledPackages().stream())
+        .filter(filter)
+        .map(RepairedWheel.BundledPackage::displayName)
+        .collect(Collectors.joining(", "));
   }
 }

@@ -28,13 +28,7 @@ public final class NewWheel {
   NewWheel(BuiltWheel built, NewWheelChecker.Context context) {
     this.built = built;
     this.context = context;
-    this.results =
-        new WheelCheckResults(
-            Optional.empty(),
-            List.of(),
-            built.prebuiltBinaries(),
-            Optional.empty(),
-            Optional.empty());
+    this.results = WheelCheckResults.beforeChecks(built.prebuiltBinaries());
   }
 
   public BuiltWheel built() {

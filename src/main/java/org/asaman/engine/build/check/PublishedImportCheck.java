@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Optional;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -16,22 +17,19 @@ public record PublishedImportCheck(NewWheelChecker.Context context)
   @Override
   public Optional<Problem> check(PackageBuildOutcome.Published wheel) throws InterruptedException {
     WheelName name = WheelName.of(wheel.file());
+    ProgressListener listener = context.listener();
     if (Collections.disjoint(name.tags(), context.system().python().tags())) {
-      context
-          .listener()
-          .note(
-              WheelLoadChecker.untestedNote(
-                  wheel.subject(), "its wheel needs another C library than the build has"));
+      listener.note(
+          WheelLoadChecker.untestedNote(
+              wheel.subject(), "its wheel needs another C library than the build has"));
       return Optional.empty();
     }
     try {
       context.loadChecker().testPublished(name, wheel.digest());
     } catch (AsamanException e) {
-      context
-          .listener()
-          .warn(
-              WheelLoadChecker.untestedWarning(wheel.subject())
-                  .withCause(ProblemFormatter.message(e.problem())));
+      listener.warn(
+          WheelLoadChecker.untestedWarning(wheel.subject())
+              .withCause(ProblemFormatter.message(e.problem())));
     }
     return Optional.empty();
   }

@@ -9,8 +9,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.Hint;
@@ -28,12 +26,10 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
   private static final int MAX_LISTED_LIBRARIES = 3;
 
   private final SortedMap<ProjectName, Finding> findings = new ConcurrentSkipListMap<>();
-  private final DiskCacheStore store;
-  private final TargetSystem system;
+  private final NewWheelChecker.Context context;
 
   public WheelSizeCheck(NewWheelChecker.Context context) {
-    this.store = context.store();
-    this.system = context.system();
+    this.context = context;
   }
 
   /// The lines about one large wheel.
@@ -52,7 +48,7 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
 
   private void collect(BuiltWheel wheel, WheelContents published) {
     try (ZipArchive archive =
-        ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
+        ZipArchive.open(context.store().verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> sizesByPath = new TreeMap<>();
       archive.members().forEach(member -> sizesByPath.put(member.name(), member.compressedSize()));
       findings.put(
@@ -118,7 +114,7 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
             count == 1
                 ? "a built wheel is much larger than the published wheel"
                 : count + " built wheels are much larger than the published wheels");
-    if (system.bundlesLibraries()
+    if (context.system().bundlesLibraries()
         && findings.values().stream().anyMatch(Finding::isDueToLibraries)) {
       message =
           message.withCause(
@@ -132,7 +128,7 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
                 Hint.onlyIf(
                     !findings.values().stream().allMatch(Finding::isDueToLibraries),
                     "if it has debug information, pass `--strip` to remove that"))
-            .withHints(system.buildStrategy().onlyBinaryHint(findings.firstKey()))
+            .withHints(context.system().buildStrategy().onlyBinaryHint(findings.firstKey()))
             .withHints(Hint.onlyIf(count > 1, "do the same for the other packages, if needed")));
   }
 }

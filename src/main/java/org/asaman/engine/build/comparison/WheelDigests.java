@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -60,25 +61,17 @@ public record WheelDigests(
       throws IOException {
     try (InputStream in = wheel.read(member)) {
       byte[] content = in.readAllBytes();
-      Digest sections =
-          Digest.ofLines(
-              ElfSectionReader.readSections(content).entrySet().stream()
-                  .filter(section ->
-                      (section.getValue().flags & SHF_ALLOC) != 0
-                          && !section.getKey().equals(".note.gnu.build-id"))
-                  .map(section ->
-                      section.getKey()
-                          + " "
-                          + section.getValue().offset
-                          + " "
-                          + section.getValue().flags
-                          + " "
-                          + section.getValue().size
-                          + " "
-                          + Digest.of(section.getValue().content))
-                  .toArray(String[]::new));
+      StringJoiner sections = new StringJoiner("\n");
+      ElfSectionReader.readSections(content)
+          .forEach((name, section) -> {
+            if ((section.flags & SHF_ALLOC) != 0 && !name.equals(".note.gnu.build-id")) {
+              String layout = section.offset + " " + section.flags + " " + section.size;
+              sections.add(name + " " + layout + " " + Digest.of(section.content));
+            }
+          });
       return Digest.ofLines(
-          sections.hash(), Digest.of(ElfSectionReader.readLoaderHeaders(content)).hash());
+          Digest.ofUtf8(sections.toString()).hash(),
+          Digest.of(ElfSectionReader.readLoaderHeaders(content)).hash());
     }
   }
 

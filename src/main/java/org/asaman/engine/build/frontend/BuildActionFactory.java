@@ -3,15 +3,18 @@ package org.asaman.engine.build.frontend;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
+import org.asaman.engine.conda.MesonWrapArchive;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
@@ -44,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class BuildActionFactory {
   public static final String OUTPUT_DIRECTORY = "out";
   private static final String ENVIRONMENT_DIRECTORY = "env";
-  private static final SortedMap<String, Digest> NO_CARGO_LOCKS = new TreeMap<>();
+
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final DiskCacheStore store;
@@ -129,57 +132,36 @@ public final class BuildActionFactory {
       inputRoot.addFile(workingDirectory + "/.cargo/config.toml", vendoredCrates.configuration());
     });
     inputRoot.addFile(workingDirectory + "/runner.py", store.putText(runnerScript));
-    if (!variant.runnerOptions().isEmpty()) {
-      addScript(inputRoot, workingDirectory, "variant.py");
-    }
-    if (variant.usesFreshProcesses()) {
-      addScript(inputRoot, workingDirectory, "hooks.py");
-    }
-    if (variant.usesParallelCompilers()) {
-      for (String scriptName : List.of("processors.py", "lookahead.py", "parallel_cython.py")) {
-        addScript(inputRoot, workingDirectory, scriptName);
-      }
-    }
-    for (String scriptName : List.of("compiler", "with_mypyc")) {
-      if (variant.runnerOptions().containsKey(scriptName)) {
-        addScript(inputRoot, workingDirectory, scriptName + ".py");
-      }
+    for (String name : listExtraScripts(source, variant)) {
+      inputRoot.addFile(
+          workingDirectory + "/" + name,
+          store.putText(ClasspathResources.text("engine/frontend/" + name)));
     }
     if (source.regeneratesCythonFiles()) {
-      addScript(inputRoot, workingDirectory, "run_cython.py");
-      source
-          .cythonFiles()
-          .unpatchedSources()
-          .forEach((path, content) ->
-              inputRoot.addFile(workingDirectory + "/unpatched/" + path, content));
+      for (var file : source.cythonFiles().unpatchedSources().entrySet()) {
+        inputRoot.addFile(workingDirectory + "/unpatched/" + file.getKey(), file.getValue());
+      }
     }
     inputRoot.addFile(
         workingDirectory + "/request.json",
         store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
-    venvDigest.ifPresent(
-        tree -> inputRoot.addDirectory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
+    String venv = workingDirectory + "/" + ENVIRONMENT_DIRECTORY;
+    venvDigest.ifPresent(tree -> inputRoot.addDirectory(venv, tree));
+
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
-    if (OperatingSystem.isWindows()) {
-      addScript(inputRoot, workingDirectory, script);
-    }
     String python =
         venvDigest.isPresent()
-            ? "/"
-                + workingDirectory
-                + "/"
-                + ENVIRONMENT_DIRECTORY
-                + "/"
-                + OperatingSystem.current().scriptPath("python")
+            ? "/" + venv + "/" + OperatingSystem.current().scriptPath("python")
             : interpreter.executable().toString();
+    SandboxExecutionSettings properties = executionProperties(source.pins(), variant);
     return new BuildAction(
         storeCommand(
             List.of(python, script), variables.forBuild(source, variant), workingDirectory),
         inputRoot.store(store),
         interpreterCacheKey,
         source.config().allowsNetwork()
-            ? executionProperties(source.pins(), variant)
-                .with(SandboxExecutionSettings.NETWORK, "host")
-            : executionProperties(source.pins(), variant),
+            ? properties.with(SandboxExecutionSettings.NETWORK, "host")
+            : properties,
         source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
   }
 
@@ -240,33 +222,28 @@ public final class BuildActionFactory {
   private Digest createSourceTree(SourcePackage source, Optional<VendoredCrates> crates) {
     Digest tree = source.tree();
     for (var cargoLock :
-        crates.map(VendoredCrates::generatedLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
+        crates.map(VendoredCrates::generatedLocks).orElseGet(TreeMap::new).entrySet()) {
       tree = new MerkleTreeStore(store).withFile(tree, cargoLock.getKey(), cargoLock.getValue());
     }
     if (source.pins().wraps().isEmpty()) {
       return tree;
     }
     MerkleTreeBuilder mesonCache = new MerkleTreeBuilder();
-    source
-        .pins()
-        .wraps()
-        .forEach(wrap ->
-            mesonCache.addFile(
-                source.resolveProjectPath(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()),
-                wrap.content()));
+    for (MesonWrapArchive wrap : source.pins().wraps()) {
+      String path = source.resolveProjectPath(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name());
+      mesonCache.addFile(path, wrap.content());
+    }
     return new MerkleTreeStore(store).merge(tree, mesonCache.store(store));
   }
 
   /// Returns the sandbox settings for a build, such as its clock and CPU count. If the build runs
   /// in a custom root file system, the settings include that file system's digest.
   public SandboxExecutionSettings executionProperties(PackagePins pins, BuildVariant variant) {
+    SandboxExecutionSettings properties = variant.executionProperties();
     return system
         .rootfsDigest(pins)
-        .map(digest ->
-            variant
-                .executionProperties()
-                .with(SandboxExecutionSettings.ROOTFS_DIGEST, digest.toString()))
-        .orElse(variant.executionProperties());
+        .map(digest -> properties.with(SandboxExecutionSettings.ROOTFS_DIGEST, digest.toString()))
+        .orElse(properties);
   }
 
   public boolean isSandboxed() {
@@ -329,9 +306,27 @@ public final class BuildActionFactory {
             .replace(", \"base_prefix\": sys.base_prefix", "");
   }
 
-  private void addScript(MerkleTreeBuilder inputRoot, String workingDirectory, String name) {
-    inputRoot.addFile(
-        workingDirectory + "/" + name,
-        store.putText(ClasspathResources.text("engine/frontend/" + name)));
+  /// Returns the scripts that a build needs beside `runner.py`.
+  private static List<String> listExtraScripts(SourcePackage source, BuildVariant variant) {
+    List<String> scripts = new ArrayList<>();
+    if (!variant.runnerOptions().isEmpty()) {
+      scripts.add("variant.py");
+    }
+    if (variant.usesFreshProcesses()) {
+      scripts.add("hooks.py");
+    }
+    if (variant.usesParallelCompilers()) {
+      scripts.addAll(List.of("processors.py", "lookahead.py", "parallel_cython.py"));
+    }
+    Stream.of("compiler", "with_mypyc")
+        .filter(variant.runnerOptions()::containsKey)
+        .forEach(option -> scripts.add(option + ".py"));
+    if (source.regeneratesCythonFiles()) {
+      scripts.add("run_cython.py");
+    }
+    if (OperatingSystem.isWindows()) {
+      scripts.add("windows.py");
+    }
+    return scripts;
   }
 }

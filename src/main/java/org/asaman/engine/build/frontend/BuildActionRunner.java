@@ -92,48 +92,35 @@ public final class BuildActionRunner {
         source, action, environment, progressObserver(source.subject(), phase, Optional.empty()));
   }
 
-  /// Runs a package's build and saves how long it took. The progress display uses the saved
-  /// duration as an estimate for the next build.
-  BuildActionResult executeBuild(
-      SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
+  /// Calls a package's build backend, which meanwhile holds a share of the processors. Saves how
+  /// long a build took, which the progress display uses as an estimate for the next one.
+  BuildActionResult callBackend(
+      SourcePackage source,
+      BuildAction action,
+      Optional<PreparedEnvironment> environment,
+      BuildActionFactory.Goal goal)
       throws InterruptedException {
+    String subject = source.subject();
+    boolean isBuild = goal == BuildActionFactory.Goal.BUILD;
     ExpectedBuildTime buildTimes = new ExpectedBuildTime(sourceFetcher.store());
-    listener.onEvent(new ProgressEvent.Phase(source.subject(), BuildActionExecutor.BUILD_PHASE));
-    buildTimes
-        .findLastBuild(source.name())
-        .ifPresent(duration ->
-            listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
-    BuildActionResult result = executeBackend(source, action, environment);
-    if (result.exitCode() == 0) {
-      buildTimes.storeLastBuild(source.name(), Duration.ofSeconds(result.seconds()));
+    listener.onEvent(new ProgressEvent.Phase(subject, BuildActionExecutor.BUILD_PHASE));
+    if (isBuild) {
+      buildTimes
+          .findLastBuild(source.name())
+          .ifPresent(time -> listener.onEvent(new ProgressEvent.DurationEstimate(subject, time)));
     }
-    return result;
-  }
-
-  /// Asks a package's build backend for its requirements.
-  BuildActionResult executeQuery(
-      SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
-      throws InterruptedException {
-    listener.onEvent(new ProgressEvent.Phase(source.subject(), BuildActionExecutor.BUILD_PHASE));
-    return executeBackend(source, action, environment);
-  }
-
-  /// Calls a build backend, which meanwhile holds a share of the processors.
-  private BuildActionResult executeBackend(
-      SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
-      throws InterruptedException {
+    // Only the scripts for parallel compilers read the share, and those run only on Linux.
+    boolean readsShare =
+        system.usesParallelCompilers() && OperatingSystem.current() == OperatingSystem.LINUX;
     try (ProcessorBudget.Share share = processors.join()) {
-      // Only the scripts for parallel compilers read the share, and those run only on Linux.
-      boolean readsShare =
-          system.usesParallelCompilers() && OperatingSystem.current() == OperatingSystem.LINUX;
-      return executeBackend(
-          source,
-          action,
-          environment,
+      BuildActionExecutor.Observer observer =
           progressObserver(
-              source.subject(),
-              BuildActionExecutor.BUILD_PHASE,
-              Optional.of(share).filter(_ -> readsShare)));
+              subject, BuildActionExecutor.BUILD_PHASE, Optional.of(share).filter(_ -> readsShare));
+      BuildActionResult result = executeBackend(source, action, environment, observer);
+      if (isBuild && result.exitCode() == 0) {
+        buildTimes.storeLastBuild(source.name(), Duration.ofSeconds(result.seconds()));
+      }
+      return result;
     }
   }
 

@@ -133,20 +133,16 @@ public sealed interface BuildBackendResponse {
 
   static Optional<JsonNode> readJson(
       BuildActionResult result, String fileName, DiskCacheStore store) {
-    return findOutput(result, fileName)
-        .filter(digest -> digest.size() <= MAX_RESPONSE_BYTES)
-        .map(digest -> {
-          try {
-            return JSON.readTree(store.readText(digest));
-          } catch (JacksonException e) {
-            throw new AsamanException(
-                new Problem.BadFile(
-                    fileName,
-                    "a build wrote invalid JSON to this file, which reports its result to asaman",
-                    BuildHints.REPORT_UPSTREAM),
-                e);
-          }
-        });
+    try {
+      return findOutput(result, fileName)
+          .filter(digest -> digest.size() <= MAX_RESPONSE_BYTES)
+          .map(digest -> JSON.readTree(store.readText(digest)));
+    } catch (JacksonException e) {
+      String summary =
+          "a build wrote invalid JSON to this file, which reports its result to asaman";
+      throw new AsamanException(
+          new Problem.BadFile(fileName, summary, BuildHints.REPORT_UPSTREAM), e);
+    }
   }
 
   /// Parses a requirement string from a build backend.

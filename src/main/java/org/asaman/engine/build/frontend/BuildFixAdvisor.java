@@ -1,5 +1,6 @@
 package org.asaman.engine.build.frontend;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,10 +114,8 @@ record BuildFixAdvisor(
   /// Whether this build runs to find the version of an archive or a git commit.
   private boolean isVersionUnknown() {
     // Compare strings, as a real version 0.0.0 equals the placeholder.
-    return release
-        .version()
-        .toString()
-        .equals(SourcePackage.PLACEHOLDER_RELEASE.version().toString());
+    String placeholder = SourcePackage.PLACEHOLDER_RELEASE.version().toString();
+    return release.version().toString().equals(placeholder);
   }
 
   BuildFailureHint suggestCompilerFlags(String reason, String flags, String... variableNames) {
@@ -130,14 +129,14 @@ record BuildFixAdvisor(
   /// @param defaultValue the value to append to if a variable is not set
   Map<String, String> appendMissingFlags(
       String defaultValue, String flags, String... variableNames) {
-    return Stream.of(variableNames)
-        .filter(name -> !environment.getOrDefault(name, "").contains(flags))
-        .collect(
-            Collectors.toMap(
-                name -> name,
-                name ->
-                    (environment.containsKey(name) ? environment.get(name) + " " : defaultValue)
-                        + flags));
+    Map<String, String> newValues = new HashMap<>();
+    for (String name : variableNames) {
+      String value = environment.get(name);
+      if (value == null || !value.contains(flags)) {
+        newValues.put(name, (value == null ? defaultValue : value + " ") + flags);
+      }
+    }
+    return newValues;
   }
 
   BuildFailureHint suggestVariable(String reason, String name, String value) {
@@ -145,27 +144,33 @@ record BuildFixAdvisor(
   }
 
   BuildFailureHint suggestVariables(String reason, Map<String, String> variables) {
-    return toHint(new SuggestedBuildSettings(projectName(), reason, Map.of(), variables));
+    return suggestSettings(reason, Map.of(), variables);
+  }
+
+  /// Suggests entries for list settings and variables, for all versions of the package.
+  BuildFailureHint suggestSettings(
+      String reason, Map<Setting, List<String>> lists, Map<String, String> variables) {
+    return toHint(reason, new SuggestedBuildSettings(projectName(), reason, lists, variables));
   }
 
   /// Suggests adding `entries` to a list setting, only for the package version that failed.
   BuildFailureHint suggestForRelease(String reason, Setting setting, List<String> entries) {
     return toHint(
+        reason,
         new SuggestedBuildSettings(releaseTable(), reason, Map.of(setting, entries), Map.of()));
   }
 
   /// Returns the hint for a source file that is missing from the sdist.
   BuildFailureHint explainMissingFile(String name) {
+    Object sources =
+        ConfigReader.isSafeRelativePath(name)
+            ? BuildHints.sourcesWith("to", name)
+            : BuildHints.SOURCES_TEMPLATE;
     return BuildFailureHint.of(
         "the source distribution is missing " + name,
         toolSource == BuildToolSource.PROJECT
             ? Hint.of("include the file in your sdist, for example with MANIFEST.in")
-            : settingHint(
-                "to supply the file yourself",
-                "sources",
-                ConfigReader.isSafeRelativePath(name)
-                    ? BuildHints.sourcesWith("to", name)
-                    : BuildHints.SOURCES_TEMPLATE));
+            : settingHint("to supply the file yourself", "sources", sources));
   }
 
   /// Returns the hint for a `Cargo.lock` that lacks a crate, or the version that a manifest needs.
@@ -206,15 +211,12 @@ record BuildFixAdvisor(
 
   /// Returns the hint for an environment variable that the build requires.
   BuildFailureHint explainUnsetVariable(String name, Message diagnosis) {
-    return environment.containsKey(name)
-        ? new BuildFailureHint(Optional.empty(), Optional.empty(), /* isAlreadyApplied= */ true)
-        : BuildFailureHint.of(
-            diagnosis.withHints(
-                settingHint(
-                    "to set the variable (builds ignore those of your shell)",
-                    "environment",
-                    Map.of(name, "VALUE"))),
-            Optional.empty());
+    if (environment.containsKey(name)) {
+      return new BuildFailureHint(Optional.empty(), Optional.empty(), /* isAlreadyApplied= */ true);
+    }
+    String purpose = "to set the variable (builds ignore those of your shell)";
+    Hint hint = settingHint(purpose, "environment", Map.of(name, "VALUE"));
+    return BuildFailureHint.of(diagnosis.withHints(hint), Optional.empty());
   }
 
   /// Suggests setting the version explicitly, for a backend that failed to read it from git.
@@ -235,16 +237,12 @@ record BuildFixAdvisor(
         environment.containsKey(PRETEND_VERSION_VARIABLE)
             ? Map.of()
             : Map.of(PRETEND_VERSION_VARIABLE, release.version().toString());
-    return toHint(new SuggestedBuildSettings(releaseTable(), reason, Map.of(), variables));
+    return toHint(reason, new SuggestedBuildSettings(releaseTable(), reason, Map.of(), variables));
   }
 
   Stream<ProjectName> knownProjects() {
     return Stream.concat(
         PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
-  }
-
-  BuildFailureHint toHint(SuggestedBuildSettings suggestion) {
-    return toHint(suggestion.reason(), suggestion);
   }
 
   /// Creates a hint that tells the user which settings to add. If the suggestion is empty, the hint

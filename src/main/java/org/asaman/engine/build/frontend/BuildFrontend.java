@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildActionFactory.Goal;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -49,12 +50,9 @@ public record BuildFrontend(
   private static final Version SETUPTOOLS_WITH_BDIST_WHEEL = Version.parse("70.1");
 
   private record Request(
-      SourcePackage source,
-      BuildRequirementProvider provider,
-      BuildActionFactory.Goal goal,
-      BuildVariant variant) {
+      SourcePackage source, BuildRequirementProvider provider, Goal goal, BuildVariant variant) {
     boolean isQueryOnly() {
-      return goal == BuildActionFactory.Goal.QUERY_REQUIREMENTS;
+      return goal == Goal.QUERY_REQUIREMENTS;
     }
   }
 
@@ -93,7 +91,7 @@ public record BuildFrontend(
   public Attempt build(
       SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
-    return run(new Request(source, provider, BuildActionFactory.Goal.BUILD, variant));
+    return run(new Request(source, provider, Goal.BUILD, variant));
   }
 
   /// Discovers a package's build requirements without building a wheel. Installs what the backend
@@ -101,20 +99,16 @@ public record BuildFrontend(
   public Attempt queryRequirements(SourcePackage source, BuildRequirementProvider provider)
       throws InterruptedException {
     Attempt attempt =
-        run(
-            new Request(
-                source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
+        run(new Request(source, provider, Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
     return switch (BuildBackendResponse.fromResult(attempt.result(), store)) {
       case BuildBackendResponse.Requires _ -> attempt;
       case BuildBackendResponse.Failed(Message message) ->
           throw logs.buildError(source, attempt.result(), message);
-      case BuildBackendResponse.Built _ ->
-          throw logs.buildError(
-              source,
-              attempt.result(),
-              Message.of(
-                  "its build backend built a wheel when asked only for its requirements",
-                  BuildHints.REPORT_UPSTREAM));
+      case BuildBackendResponse.Built _ -> {
+        String summary = "its build backend built a wheel when asked only for its requirements";
+        throw logs.buildError(
+            source, attempt.result(), Message.of(summary, BuildHints.REPORT_UPSTREAM));
+      }
     };
   }
 
@@ -158,8 +152,7 @@ public record BuildFrontend(
               installedTools.stream().map(BuildToolWheel::name).collect(Collectors.toSet());
           Attempt attempt =
               runAttempt(
-                  new Request(
-                      source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, queryVariant),
+                  new Request(source, provider, Goal.QUERY_REQUIREMENTS, queryVariant),
                   ResolvedBuildRequirements.of(
                       pins.stream().filter(pin -> installedNames.contains(pin.name())).toList()),
                   Optional.of(List.of()),
@@ -208,12 +201,10 @@ public record BuildFrontend(
   /// The backend may request more later.
   public List<BuildToolWheel> fetchInitialTools(
       SourcePackage source, BuildRequirementProvider provider) {
-    return provider
-        .wheelProvider()
-        .fetchAll(
-            source.subject(),
-            resolveRequirements(source, predictDynamicRequirements(source, provider), provider)
-                .pins());
+    List<String> predictedRequirements = predictDynamicRequirements(source, provider);
+    List<PinnedBuildRequirement> pins =
+        resolveRequirements(source, predictedRequirements, provider).pins();
+    return provider.wheelProvider().fetchAll(source.subject(), pins);
   }
 
   /// Runs the build backend. Each time the backend asks for more build requirements, installs them
@@ -344,16 +335,17 @@ public record BuildFrontend(
       List<Attempt> previousAttempts)
       throws InterruptedException {
     SourcePackage source = request.source();
-    Optional<PreparedEnvironment> environment =
-        request.provider() instanceof BuildRequirementProvider.Preinstalled
-            ? Optional.empty()
-            : Optional.of(prepareEnvironment(request, requirements));
+    BuildRequirementProvider provider = request.provider();
+    Optional<PreparedEnvironment> environment = Optional.empty();
+    if (!(provider instanceof BuildRequirementProvider.Preinstalled)) {
+      listener.onEvent(new ProgressEvent.Phase(source.subject(), "environment"));
+      List<BuildToolWheel> tools =
+          provider.wheelProvider().fetchAll(source.subject(), requirements.pins());
+      environment = Optional.of(environmentFactory.prepare(source.subject(), tools));
+    }
     Optional<VendoredCrates> crates =
         crateProvider.vendorIfNeeded(
-            source,
-            request.provider(),
-            environment.map(PreparedEnvironment::wheels),
-            request.variant());
+            source, provider, environment.map(PreparedEnvironment::wheels), request.variant());
     BuildAction pureAction =
         actionFactory.create(
             source,
@@ -369,19 +361,17 @@ public record BuildFrontend(
       cachedResult = runner.cache().get(action);
     }
     if (cachedResult.isEmpty() && !request.isQueryOnly()) {
-      CompileTimeEstimator estimator = new CompileTimeEstimator(source, store);
+
       listener.onEvent(
           new ProgressEvent.BuildStarting(
               source.release(),
-              estimator::declaresExtensions,
+              new CompileTimeEstimator(source, store)::declaresExtensions,
               () -> new ExpectedBuildTime(store).ofCompiling(source)));
     }
     BuildActionResult result =
         cachedResult.isPresent()
             ? cachedResult.get()
-            : request.isQueryOnly()
-                ? runner.executeQuery(source, action, environment)
-                : runner.executeBuild(source, action, environment);
+            : runner.callBackend(source, action, environment, request.goal());
     return new Attempt(
         pureAction,
         action,
@@ -395,27 +385,15 @@ public record BuildFrontend(
         previousAttempts);
   }
 
-  private PreparedEnvironment prepareEnvironment(
-      Request request, ResolvedBuildRequirements requirements) {
-    String subject = request.source().subject();
-    listener.onEvent(new ProgressEvent.Phase(subject, "environment"));
-    return environmentFactory.prepare(
-        subject, request.provider().wheelProvider().fetchAll(subject, requirements.pins()));
-  }
-
   static List<Requirement> parseRequirements(SourcePackage source, List<String> texts) {
-    List<Requirement> requirements = new ArrayList<>();
-    for (String text : texts) {
-      try {
-        requirements.add(
-            source.installer().withRuntimeVersion(BuildBackendResponse.parseRequirement(text)));
-      } catch (IllegalArgumentException e) {
-        throw backendError(
-            source,
-            "its build backend returned an invalid requirement: "
-                + BuildBackendResponse.abbreviate(String.valueOf(e.getMessage())));
-      }
+    try {
+      return texts.stream()
+          .map(BuildBackendResponse::parseRequirement)
+          .map(source.installer()::withRuntimeVersion)
+          .toList();
+    } catch (IllegalArgumentException e) {
+      String reason = BuildBackendResponse.abbreviate(String.valueOf(e.getMessage()));
+      throw backendError(source, "its build backend returned an invalid requirement: " + reason);
     }
-    return requirements;
   }
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
@@ -84,6 +85,8 @@ public record BuildLogReporter(
   /// Searches error output for a known cause of failure. The text may be a build log, or an error
   /// from loading the built extension modules.
   public BuildFailureExplanation explain(SourcePackage source, String log) {
+    Set<String> condaPackages =
+        source.pins().packages().stream().map(CondaPackage::name).collect(Collectors.toSet());
     return BuildFailureExplanation.fromLog(
         log,
         new BuildFixAdvisor(
@@ -92,18 +95,13 @@ public record BuildLogReporter(
             source.environment(),
             source.buildSystem().requires(),
             !isolation
-                ? BuildFixAdvisor.BuildToolSource.INTERPRETER
-                : source.isFolder()
-                    ? BuildFixAdvisor.BuildToolSource.PROJECT
-                    : BuildFixAdvisor.BuildToolSource.PACKAGE,
+                ? BuildToolSource.INTERPRETER
+                : source.isFolder() ? BuildToolSource.PROJECT : BuildToolSource.PACKAGE,
             distro.get(),
             applicationPackages.get(),
             olderPythons(source),
             new InstalledCondaPackages(
-                source.pins().packages().stream()
-                    .map(CondaPackage::name)
-                    .collect(Collectors.toSet()),
-                () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs)),
+                condaPackages, () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs)),
             new Lazy<>(() -> listCythonModules(source))));
   }
 
@@ -120,13 +118,12 @@ public record BuildLogReporter(
   /// Returns the package's release. For a project directory, replaces the placeholder name with the
   /// name that the project declares.
   private Release namedRelease(SourcePackage source) {
-    return source.isFolder()
-        ? new Release(
-            ExceptionTranslator.tryGet(new NativeDependencyScanner(source, store)::declaredName)
-                .flatMap(name -> name)
-                .orElse(source.name()),
-            source.version())
-        : source.release();
+    if (!source.isFolder()) {
+      return source.release();
+    }
+    NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
+    ProjectName name = ExceptionTranslator.tryFind(scanner::declaredName).orElse(source.name());
+    return new Release(name, source.version());
   }
 
   /// Returns the Pythons that `build-python` may name for this package, oldest first. A package
@@ -143,11 +140,8 @@ public record BuildLogReporter(
     return PythonVersionName.HERMETIC_VERSIONS.stream()
         .takeWhile(python -> PythonVersionName.OLDEST_FIRST.compare(python, current) < 0)
         .filter(python ->
-            source
-                .requiresPython()
-                .map(
-                    specifier -> SdistFinder.allowsPython(specifier, Version.parse(python + ".99")))
-                .orElse(true))
+            source.requiresPython().stream()
+                .allMatch(range -> SdistFinder.allowsPython(range, Version.parse(python + ".99"))))
         .toList();
   }
 

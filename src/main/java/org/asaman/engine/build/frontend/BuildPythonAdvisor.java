@@ -24,14 +24,11 @@ record BuildPythonAdvisor(BuildFixAdvisor build) {
         build.olderPythons().stream()
             .filter(python -> PythonVersionName.OLDEST_FIRST.compare(python, lastPython) <= 0)
             .toList();
-    return preferredPython(pythons)
-        .or(() -> pythons.stream().findFirst())
-        .map(python -> suggestBuildPython(message, python))
-        .orElseGet(() ->
-            BuildFailureHint.of(
-                message,
-                Hint.of(
-                    "use a newer version of the package, or pass an older Python with `--python`")));
+    Hint hint =
+        Hint.of("use a newer version of the package, or pass an older Python with `--python`");
+    return pythons.isEmpty()
+        ? BuildFailureHint.of(message, hint)
+        : suggestBuildPython(message, preferredPython(pythons).orElse(pythons.getFirst()));
   }
 
   /// Suggests `build-python` for an exception in the build script that has no known cause.
@@ -53,23 +50,17 @@ record BuildPythonAdvisor(BuildFixAdvisor build) {
   }
 
   private BuildFailureHint suggestBuildPython(String message, String python) {
+    String table = hasExactVersion() ? build.releaseTable() : build.projectName();
+    String reason = "the build script needs an older Python";
     return build.toHint(
         message,
-        new SuggestedBuildSettings(
-            hasExactVersion() ? build.releaseTable() : build.projectName(),
-            "the build script needs an older Python",
-            Map.of(),
-            Map.of(),
-            Optional.of(python)));
+        new SuggestedBuildSettings(table, reason, Map.of(), Map.of(), Optional.of(python)));
   }
 
   /// Whether the application requires one version, so that a table for it applies before the
   /// download.
   private boolean hasExactVersion() {
-    return build
-        .applicationPackages()
-        .getOrDefault(build.release().name(), VersionSpecifierSet.ANY)
-        .pinnedVersion()
-        .isPresent();
+    VersionSpecifierSet versions = build.applicationPackages().get(build.release().name());
+    return versions != null && versions.pinnedVersion().isPresent();
   }
 }

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.problem.SuggestedBuildSettings.Setting;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -20,24 +19,17 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   /// @param name the missing module or package
   BuildFailureHint suggestBuildRequirement(String name) {
     String message = "the build needs " + name;
-    Optional<BuildFailureHint> manualHint = findManualFixHint(message);
-    if (manualHint.isPresent()) {
-      return manualHint.get();
+    if (build.toolSource() != BuildFixAdvisor.BuildToolSource.PACKAGE) {
+      return manualFixHint(message);
     }
     if (isDeclared(name)) {
       // A tool can resolve to an ancient version if the dependencies of its newer ones have no
       // wheel for this Python.
       String cause = "the selected version of " + name + " lacks a module that the build needs";
-      return build
-          .pythons()
-          .suggestOlderPython(cause)
-          .orElseGet(() ->
-              BuildFailureHint.of(
-                  cause,
-                  build.settingHint(
-                      "to select another version",
-                      "extra-build-requires",
-                      List.of(ProjectName.normalize(name) + ">=VERSION"))));
+      List<String> requirement = List.of(ProjectName.normalize(name) + ">=VERSION");
+      Hint hint =
+          build.settingHint("to select another version", "extra-build-requires", requirement);
+      return build.pythons().suggestOlderPython(cause).orElse(BuildFailureHint.of(cause, hint));
     }
     ProjectName tool =
         findProjectForModule(name)
@@ -55,12 +47,10 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
         ? BuildFailureHint.alreadyApplied(
             message + ", which this version of " + tool + " does not provide",
             build.checkSettingsHint("the version of " + tool))
-        : build.toHint(
-            new SuggestedBuildSettings(
-                build.projectName(),
-                "the build needs " + tool + ", which the package does not declare",
-                toSetting(tool),
-                Map.of()));
+        : build.suggestSettings(
+            "the build needs " + tool + ", which the package does not declare",
+            toSetting(tool),
+            Map.of());
   }
 
   /// Returns the setting that adds `tool` to the build. If the application pins one version of the
@@ -83,18 +73,13 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   }
 
   private Optional<ProjectName> findProjectForModule(String module) {
-    String normalizedName = ProjectName.normalize(module);
+    String name = ProjectName.normalize(module);
     return Optional.ofNullable(BuildFixAdvisor.PROJECTS_BY_MODULE.get(module))
         .or(() ->
-            Stream.of(
-                    normalizedName,
-                    "python-" + normalizedName,
-                    "py" + normalizedName,
-                    normalizedName + "-python",
-                    normalizedName + "-py",
-                    "django-" + normalizedName)
+            Stream.of("%s", "python-%s", "py%s", "%s-python", "%s-py", "django-%s")
+                .map(format -> format.formatted(name))
                 .flatMap(
-                    name -> build.knownProjects().filter(project -> project.value().equals(name)))
+                    guess -> build.knownProjects().filter(known -> known.value().equals(guess)))
                 .findFirst());
   }
 
@@ -105,9 +90,8 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   ///   it must not come from the untrusted build log
   BuildFailureHint suggestVersionBound(Requirement bound) {
     String message = "the build needs " + bound;
-    Optional<BuildFailureHint> manualHint = findManualFixHint(message);
-    if (manualHint.isPresent()) {
-      return manualHint.get();
+    if (build.toolSource() != BuildFixAdvisor.BuildToolSource.PACKAGE) {
+      return manualFixHint(message);
     }
     List<Requirement> requirements =
         build.config().buildRequires().orElse(build.declaredRequirements()).stream()
@@ -172,21 +156,15 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   }
 
   /// Returns a hint on how to add a missing build tool by hand. This applies to the user's own
-  /// project and to builds with `--no-isolation`. Returns empty for other builds, because the
-  /// `extra-build-requires` setting can add the tool there.
-  private Optional<BuildFailureHint> findManualFixHint(String message) {
-    return switch (build.toolSource()) {
-      case PACKAGE -> Optional.empty();
-      case PROJECT ->
-          Optional.of(
-              BuildFailureHint.of(
-                  message + ", which the project does not declare",
-                  Hint.of("add it to `requires` in [build-system] of pyproject.toml")));
-      case INTERPRETER ->
-          Optional.of(
-              BuildFailureHint.of(
-                  message + ", but `--no-isolation` installs no build dependencies",
-                  Hint.of("install it yourself, or remove `--no-isolation`")));
-    };
+  /// project and to builds with `--no-isolation`. In other builds, the `extra-build-requires`
+  /// setting can add the tool.
+  private BuildFailureHint manualFixHint(String message) {
+    return build.toolSource() == BuildFixAdvisor.BuildToolSource.PROJECT
+        ? BuildFailureHint.of(
+            message + ", which the project does not declare",
+            Hint.of("add it to `requires` in [build-system] of pyproject.toml"))
+        : BuildFailureHint.of(
+            message + ", but `--no-isolation` installs no build dependencies",
+            Hint.of("install it yourself, or remove `--no-isolation`"));
   }
 }

@@ -18,6 +18,8 @@ public final class MarchNativeDetector {
   private static final Hint PATCH_HINT =
       Hint.of("use the wheel only on this machine, or remove that flag from the package's build");
 
+  private static final Hint SETTING_HINT = Hint.of("to get a portable wheel, remove that flag");
+
   private MarchNativeDetector() {}
 
   /// Returns a warning if the environment or a compiler command in the log has a flag such as
@@ -26,16 +28,22 @@ public final class MarchNativeDetector {
   /// @param environment the variables that the user's settings pass to the build
   public static Optional<RecordedBuildWarning> findWarning(
       String log, Map<String, String> environment) {
-    return environment.entrySet().stream()
-        .flatMap(variable ->
-            findNativeFlag(variable.getValue())
-                .map(flag -> settingWarning(flag + " in " + variable.getKey()))
-                .stream())
-        .findFirst()
-        .or(() ->
-            CompilerCommands.findIn(log)
-                .flatMap(line -> findInCompilerCommand(line).stream())
-                .findFirst());
+    for (Map.Entry<String, String> variable : environment.entrySet()) {
+      Optional<String> flag = findNativeFlag(variable.getValue());
+      if (flag.isPresent()) {
+        String setting = flag.get() + " in " + variable.getKey();
+        return Optional.of(
+            createWarning(
+                setting + ", as its settings say",
+                "its build settings have " + setting,
+                SETTING_HINT));
+      }
+    }
+    return CompilerCommands.findIn(log)
+        .flatMap(line -> findNativeFlag(line).stream())
+        .map(flag -> "its compiler is called with " + flag)
+        .map(cause -> createWarning(cause, cause, PATCH_HINT))
+        .findFirst();
   }
 
   /// Returns a warning if the package's Cargo configuration sets `target-cpu=native`.
@@ -49,13 +57,6 @@ public final class MarchNativeDetector {
         : Optional.empty();
   }
 
-  private static RecordedBuildWarning settingWarning(String setting) {
-    return createWarning(
-        setting + ", as its settings say",
-        "its build settings have " + setting,
-        Hint.of("to get a portable wheel, remove that flag"));
-  }
-
   private static RecordedBuildWarning createWarning(String evidence, String cause, Hint hint) {
     return new RecordedBuildWarning(
         "it is compiled for the processor of this machine ("
@@ -63,12 +64,6 @@ public final class MarchNativeDetector {
             + "): it may crash on other machines",
         Message.of("the wheel is compiled for this machine's CPU, and may crash on others", hint)
             .withCause(cause));
-  }
-
-  private static Optional<RecordedBuildWarning> findInCompilerCommand(String line) {
-    return findNativeFlag(line)
-        .map(flag -> "its compiler is called with " + flag)
-        .map(cause -> createWarning(cause, cause, PATCH_HINT));
   }
 
   private static Optional<String> findNativeFlag(String text) {

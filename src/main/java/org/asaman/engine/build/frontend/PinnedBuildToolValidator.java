@@ -58,6 +58,7 @@ public final class PinnedBuildToolValidator {
       BuildVariant variant,
       RequirementQuery backend)
       throws InterruptedException {
+    PinnedBuildInputsFile pinFile = provider.pinFile();
     BuildToolDependencyGraph graph =
         new BuildToolDependencyGraph(pinnedTools, this::readDependencies, markers);
     graph.addRequired(BuildFrontend.parseRequirements(source, source.buildRequirements()));
@@ -88,32 +89,27 @@ public final class PinnedBuildToolValidator {
           graph.unreachableTools().stream()
               .map(tool -> tool.toPin().release().displayName())
               .toList();
-      throw provider
-          .pinFile()
-          .invalidPin(
-              Message.of(
-                      source.subject()
-                          + " does not need its locked build dependency "
-                          + BuildBackendResponse.abbreviate(extraTools))
-                  .withDetail(
-                      "this may be tampering: an extra build dependency can alter the wheel"));
+      throw pinFile.invalidPin(
+          Message.of(
+                  source.subject()
+                      + " does not need its locked build dependency "
+                      + BuildBackendResponse.abbreviate(extraTools))
+              .withDetail("this may be tampering: an extra build dependency can alter the wheel"));
     }
     graph.addRequired(BuildFrontend.parseRequirements(source, provider.dynamicRequirements()));
-    if (provider.pinFile().strict()) {
-      requireSameMarkerResults(source, provider.pinFile(), graph);
+    if (pinFile.strict()) {
+      requireSameMarkerResults(source, pinFile, graph);
     }
     List<Requirement> unmetRequirements = new ArrayList<>(graph.unsatisfiedRequirements());
     source.installer().constraints(markers).stream()
         .filter(constraint -> pinnedTools.stream().anyMatch(tool -> forbids(constraint, tool)))
         .forEach(constraint -> unmetRequirements.add(constraint.requirement()));
     if (!unmetRequirements.isEmpty()) {
-      throw provider
-          .pinFile()
-          .invalidPin(
-              source.subject()
-                  + ": its locked build dependencies do not satisfy "
-                  + BuildBackendResponse.abbreviate(
-                      unmetRequirements.stream().map(Requirement::toString).toList()));
+      throw pinFile.invalidPin(
+          source.subject()
+              + ": its locked build dependencies do not satisfy "
+              + BuildBackendResponse.abbreviate(
+                  unmetRequirements.stream().map(Requirement::toString).toList()));
     }
   }
 
@@ -130,14 +126,12 @@ public final class PinnedBuildToolValidator {
             .map(version -> findMarkerDifferences(version, source, graph))
             .toList();
     if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
+      String tools = BuildBackendResponse.abbreviate(differences.getFirst());
       String pinnedVersion = markers.getOrDefault("python_full_version", "");
       throw pinFile.invalidPin(
           Message.of("Python " + pinnedVersion + " is locked, but your settings do not require it")
               .withCause(
-                  "this patch version decides whether %s needs %s"
-                      .formatted(
-                          source.subject(),
-                          BuildBackendResponse.abbreviate(differences.getFirst())))
+                  "this patch version decides whether " + source.subject() + " needs " + tools)
               .withHints(
                   Hint.snippet(
                       "if you want this version, change `python` in your asaman settings",

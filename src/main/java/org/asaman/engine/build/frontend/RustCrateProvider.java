@@ -73,9 +73,7 @@ public final class RustCrateProvider {
   }
 
   private static boolean hasRustBuildTool(List<BuildToolWheel> toolWheels) {
-    return toolWheels.stream()
-        .map(BuildToolWheel::name)
-        .anyMatch(RustCrateProvider::isRustBuildTool);
+    return toolWheels.stream().anyMatch(tool -> isRustBuildTool(tool.name()));
   }
 
   public static boolean isRustBuildTool(ProjectName name) {
@@ -100,10 +98,8 @@ public final class RustCrateProvider {
     // The crates pinned in the build lock file appear in the wheel's SBOM. So validate them even if
     // this build needs no crates.
     if (provider instanceof BuildRequirementProvider.Locked locked
-        && locked
-            .crates()
-            .filter(lockedCrates -> needsCrates || !lockedCrates.isEmpty())
-            .isPresent()) {
+        && locked.crates().isPresent()
+        && (needsCrates || !locked.crates().get().isEmpty())) {
       return Optional.of(vendorLocked(source, locked.crates().get(), locked.pinFile()))
           .filter(_ -> needsCrates);
     }
@@ -178,13 +174,12 @@ public final class RustCrateProvider {
     vendoredCrates
         .crates()
         .forEach(crate -> files.put(crate, store.findBySha256(crate.sha256()).orElseThrow()));
-    return new CrateArchives(
-        files,
-        vendoredCrates.usesGit()
-            ? vendorerFactory
-                .apply(source)
-                .packGitCrates(createRequest(source, lockedCrates, CrateVersionConstraints.NEWEST))
-            : Map.of());
+    if (!vendoredCrates.usesGit()) {
+      return new CrateArchives(files, Map.of());
+    }
+    CrateVendorer.Request request =
+        createRequest(source, lockedCrates, CrateVersionConstraints.NEWEST);
+    return new CrateArchives(files, vendorerFactory.apply(source).packGitCrates(request));
   }
 
   private VendoredCrates vendorLocked(
@@ -215,15 +210,13 @@ public final class RustCrateProvider {
                   SyncedProjectHints.syncOrLock(
                       "to list them, run", "--upgrade", source.name().value())));
     }
-    if (!vendoredCrates.crates().equals(lockedCrates.crates())
+    boolean hasSameCrates = vendoredCrates.crates().equals(lockedCrates.crates());
+    if (!hasSameCrates
         || !(omitsOtherCrates || vendoredCrates.otherCrates().equals(lockedCrates.otherCrates()))) {
       throw AsamanException.staleLock(
           pinFile,
-          source.subject()
-              + (vendoredCrates.crates().equals(lockedCrates.crates())
-                  ? ": its source does not match"
-                  : ": its Cargo.lock does not match")
-              + " the locked Rust crates",
+          "%s: its %s does not match the locked Rust crates"
+              .formatted(source.subject(), hasSameCrates ? "source" : "Cargo.lock"),
           source.name().value());
     }
     return vendoredCrates;

@@ -43,11 +43,8 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
     boolean isInstalled = build.installed().has(provider);
     if (isInstalled) {
       message =
-          "the build does not find "
-              + kind.describe(name)
-              + ", although conda-forge's "
-              + provider
-              + " is installed";
+          "the build does not find %s, although conda-forge's %s is installed"
+              .formatted(kind.describe(name), provider);
     }
     if (isLibraryConfigured(provider)) {
       return isInstalled
@@ -84,10 +81,10 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
   /// inject text into it.
   private Optional<BuildFailureHint> suggestInstalledFile(
       DistroPackageLookup.Kind kind, String name) {
+    InstalledCondaPackages installed = build.installed();
     return switch (kind) {
       case LIBRARY ->
-          build
-              .installed()
+          installed
               .findVersionedLibrary(name)
               .map(library ->
                   build.suggestVariables(
@@ -96,18 +93,14 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
                       build.appendMissingFlags(
                           "", "-Wl,--remap-inputs=" + name + "=" + library, "LDFLAGS")));
       case HEADER ->
-          build
-              .installed()
+          installed
               .findHeaderFolder(name)
               .filter(_ ->
-                  DistroPackageLookup.findCondaPackage(kind, name)
-                      .map(build.installed()::has)
-                      .orElse(true))
+                  DistroPackageLookup.findCondaPackage(kind, name).map(installed::has).orElse(true))
               .map(folder ->
                   build.suggestVariables(
-                      "the build does not search /usr/include/"
-                          + folder
-                          + ", which has a header that it needs",
+                      "the build does not search /usr/include/%s, which has a header that it needs"
+                          .formatted(folder),
                       build.appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS")));
       case DEPENDENCY, PROGRAM -> Optional.empty();
     };
@@ -134,15 +127,10 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
   /// Returns true if the user's `libraries` setting explicitly includes (`zlib`) or excludes
   /// (`!zlib`) a library. An empty list excludes all libraries.
   private boolean isLibraryConfigured(String library) {
-    return build
-        .config()
-        .libraries()
-        .filter(libraries ->
-            libraries.isEmpty()
-                || libraries.stream()
-                    .map(PackageBuildConfig::libraryName)
-                    .anyMatch(library::equals))
-        .isPresent();
+    List<String> libraries = build.config().libraries().orElse(null);
+    return libraries != null
+        && (libraries.isEmpty()
+            || libraries.stream().map(PackageBuildConfig::libraryName).anyMatch(library::equals));
   }
 
   /// Suggests downgrading a program that is too new for the build.
@@ -178,12 +166,8 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
                     && !variables.isEmpty())
             .map(condaPackage -> Map.of(Setting.LIBRARIES, List.of(condaPackage)))
             .orElse(Map.of());
-    return build.toHint(
-        new SuggestedBuildSettings(
-            build.projectName(),
-            "the build calls lib" + library + ", and does not link it",
-            libraries,
-            variables));
+    return build.suggestSettings(
+        "the build calls lib" + library + ", and does not link it", libraries, variables);
   }
 
   /// Suggests an `-I` flag for a subfolder of `/usr/include`, which the compiler does not search by
@@ -194,11 +178,9 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
     BuildFailureHint libraryHint = suggestSystemPackage(DistroPackageLookup.Kind.HEADER, header);
     return variables.isEmpty() || !build.usesCondaForge()
         ? libraryHint
-        : build.toHint(
-            new SuggestedBuildSettings(
-                build.projectName(),
-                "the build needs the headers in " + folder,
-                libraryHint.suggestedSettings().map(SuggestedBuildSettings::lists).orElse(Map.of()),
-                variables));
+        : build.suggestSettings(
+            "the build needs the headers in " + folder,
+            libraryHint.suggestedSettings().map(SuggestedBuildSettings::lists).orElse(Map.of()),
+            variables);
   }
 }

@@ -86,11 +86,9 @@ public final class OutputFolder {
     }
     Path recordFile = write(recordFolder.resolve(fileName + BuildRecord.SUFFIX), record);
     if (!recordFolder.equals(folder)) {
-      deleteQuietly(
-          folder.resolve(
-              // Delete this wheel's old .build.json. The folder must hold only files that can be
-              // uploaded to a package index.
-              fileName + BuildRecord.SUFFIX));
+      // Delete this wheel's old .build.json. The folder must hold only files that can be
+      // uploaded to a package index.
+      deleteQuietly(folder.resolve(fileName + BuildRecord.SUFFIX));
     }
     try {
       return write(fileName, wheel);

@@ -28,6 +28,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 
 /// Runs the checks on each built wheel, and writes the wheels that pass to the output folder.
@@ -77,8 +78,7 @@ public record ValidatingWheelWriter(
     // Discarded wheels are checked again by the retry, which then reports what they are missing.
     boolean areWheelsDiscarded = isAllOrNothing;
     try {
-      downloadPublished(publishedPlans)
-          .forEach(outcome -> outcomes.add(() -> checkDownloaded(outcome)));
+      outcomes.addAll(ParallelTasks.mapIo(publishedPlans, this::download));
       List<PackageBuildOutcome> results = ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
       areWheelsDiscarded &= results.stream().anyMatch(PackageBuildOutcome.Failed.class::isInstance);
       return results;
@@ -90,37 +90,28 @@ public record ValidatingWheelWriter(
     }
   }
 
-  private PackageBuildOutcome checkDownloaded(PackageBuildOutcome outcome)
-      throws InterruptedException {
-    return outcome instanceof PackageBuildOutcome.Published wheel
-        ? checker
-            .checkDownloaded(wheel)
-            .<PackageBuildOutcome>map(
-                problem -> PackageBuildOutcome.Failed.rejected(wheel.release(), problem))
-            .orElse(wheel)
-        : outcome;
-  }
-
-  private List<PackageBuildOutcome> downloadPublished(List<WheelDownloadPlan> publishedPlans)
-      throws InterruptedException {
-    return ParallelTasks.mapIo(
-        publishedPlans,
-        plan -> {
-          long startNanos = System.nanoTime();
-          try {
-            DistributionFile wheel = wheelDownloader.fetch(plan);
-            Digest content = wheel.digest().orElseThrow();
-            checker.dependencies().add(WheelName.parse(wheel.filename()).release(), content);
-            output.replacementEvent(wheel.filename(), content).ifPresent(listener::onEvent);
-            return new PackageBuildOutcome.Published(
-                WheelName.parse(wheel.filename()).release(),
-                output.writeWithoutRecord(wheel.filename(), content),
-                content,
-                Duration.ofNanos(System.nanoTime() - startNanos));
-          } catch (AsamanException e) {
-            return downloadFailure(plan, e.problem());
-          }
-        });
+  /// Downloads a published wheel now, and leaves its checks to the result.
+  private PendingOutcome download(WheelDownloadPlan plan) {
+    long startNanos = System.nanoTime();
+    try {
+      DistributionFile file = wheelDownloader.fetch(plan);
+      Release release = WheelName.parse(file.filename()).release();
+      Digest content = file.digest().orElseThrow();
+      checker.dependencies().add(release, content);
+      output.replacementEvent(file.filename(), content).ifPresent(listener::onEvent);
+      Path path = output.writeWithoutRecord(file.filename(), content);
+      Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+      PackageBuildOutcome.Published wheel =
+          new PackageBuildOutcome.Published(release, path, content, time);
+      return () -> {
+        Optional<Problem> problem = checker.checkDownloaded(wheel);
+        return problem.isPresent()
+            ? PackageBuildOutcome.Failed.rejected(release, problem.get())
+            : wheel;
+      };
+    } catch (AsamanException e) {
+      return () -> downloadFailure(plan, e.problem());
+    }
   }
 
   public static PackageBuildOutcome downloadFailure(WheelDownloadPlan plan, Problem problem) {
@@ -160,8 +151,7 @@ public record ValidatingWheelWriter(
 
   @Override
   public PendingOutcome onBuilt(BuiltWheel builtWheel) throws InterruptedException {
-    listener.onEvent(
-        new ProgressEvent.WheelCached(WheelName.parse(builtWheel.fileName()), builtWheel.digest()));
+    listener.onEvent(new ProgressEvent.WheelCached(builtWheel.wheelName(), builtWheel.digest()));
     NewWheel wheel = checker.checkBuilt(builtWheel);
     checker.dependencies().add(builtWheel.release(), builtWheel.digest());
     try {

@@ -79,13 +79,10 @@ final class CopyMatcher {
       // The file has no distinctive code besides its imports. Treat an identical file as a copy
       // only if it has an absolute import, because a relative import refers to other modules in
       // another directory.
-      return Optional.of(Version.OLD)
-          .filter(_ ->
-              other.text().equals(oldContent.text())
-                  && oldContent
-                      .text()
-                      .lines()
-                      .anyMatch(line -> line.matches("(import|from) +\\w.*")));
+      boolean isCopy =
+          other.text().equals(oldContent.text())
+              && other.text().lines().anyMatch(line -> line.matches("(import|from) +\\w.*"));
+      return isCopy ? Optional.of(Version.OLD) : Optional.empty();
     }
     // A patched copy can contain the old code too, as when the patch only appends lines. Such a
     // copy is not reported as old.

@@ -1,10 +1,11 @@
 package org.asaman.engine.build.patch;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.asaman.engine.build.patch.CopyMatcher.Version;
@@ -27,19 +28,17 @@ record DerivedFileFinder(
   List<DerivedFile> find(List<PatchedFile> files) {
     Map<String, CopyMatcher> matchers = new TreeMap<>();
     files.forEach(file -> matchers.put(file.path(), new CopyMatcher(file)));
-    Map<String, Map<String, Version>> matches = new HashMap<>();
+    Map<String, Map<String, Version>> matches = new TreeMap<>();
+    matchers.keySet().forEach(path -> matches.put(path, new TreeMap<>()));
+    BinaryOperator<Version> worst = BinaryOperator.maxBy(Comparator.naturalOrder());
     texts.forEach((wheelPath, content) ->
-        matchers.forEach((path, matcher) ->
-            matcher
+        matches.forEach((path, versions) ->
+            Objects.requireNonNull(matchers.get(path))
                 .match(content)
-                .ifPresent(version ->
-                    matches
-                        .computeIfAbsent(path, _ -> new HashMap<>())
-                        .merge(
-                            wheelPath, version, BinaryOperator.maxBy(Comparator.naturalOrder())))));
-    return matchers.keySet().stream()
-        .flatMap(path -> findFor(path, matches.getOrDefault(path, Map.of())).stream())
-        .toList();
+                .ifPresent(version -> versions.merge(wheelPath, version, worst))));
+    List<DerivedFile> derivedFiles = new ArrayList<>();
+    matches.forEach((path, versions) -> derivedFiles.addAll(findFor(path, versions)));
+    return derivedFiles;
   }
 
   /// Returns the files in the wheel that derive from the source file `path` and may lack its patch.
@@ -61,12 +60,9 @@ record DerivedFileFinder(
     List<DerivedFile> files = new ArrayList<>();
     versions.forEach((wheelPath, version) -> {
       if (version != Version.PATCHED && !isUpdatedByPatch(wheelPath, version)) {
-        files.add(
-            new DerivedFile(
-                path,
-                wheelPath,
-                version == Version.OLD
-                    || wheel.isCopyOfAny(wheelPath, tree.entries().keySet(), tree)));
+        boolean isOutdated =
+            version == Version.OLD || wheel.isCopyOfAny(wheelPath, tree.entries().keySet(), tree);
+        files.add(new DerivedFile(path, wheelPath, isOutdated));
       }
     });
     return files;
@@ -76,13 +72,12 @@ record DerivedFileFinder(
   /// stale. If it contains the old code, it counts only if this patch created the file, as when the
   /// patch moves code to a new file.
   private boolean isUpdatedByPatch(String wheelPath, Version version) {
-    return version == Version.OLD
-        ? wheel.isCopyOfAny(
-            wheelPath,
-            step.changedPaths().stream()
-                .filter(changed -> step.before().findFile(changed).isEmpty())
-                .toList(),
-            tree)
-        : wheel.isCopyOfAny(wheelPath, tree.changesFrom(step.before()), tree);
+    Collection<String> paths =
+        version == Version.OLD
+            ? step.changedPaths().stream()
+                .filter(path -> step.before().findFile(path).isEmpty())
+                .toList()
+            : tree.changesFrom(step.before());
+    return wheel.isCopyOfAny(wheelPath, paths, tree);
   }
 }

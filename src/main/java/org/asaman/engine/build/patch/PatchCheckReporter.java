@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.patch.PatchCheckResult.Finding;
 import org.asaman.engine.build.patch.PatchCheckResult.Reason;
@@ -88,17 +89,10 @@ public record PatchCheckReporter(
   ///
   /// @param wheels the directory of the project's wheels
   public void noteUnchecked(Path wheels) {
-    listener.note(
-        Message.of(
-                UNCHECKED,
-                Hint.command("to check them, run", "asaman", "verify", wheels),
-                Hint.command(
-                    "to also record that in the build lock, run",
-                    "asaman",
-                    "sync",
-                    "--upgrade",
-                    release.name()))
-            .at(release.displayName()));
+    String purpose = "to also record that in the build lock, run";
+    Hint check = Hint.command("to check them, run", "asaman", "verify", wheels);
+    Hint upgrade = Hint.command(purpose, "asaman", "sync", "--upgrade", release.name());
+    listener.note(Message.of(UNCHECKED, check, upgrade).at(release.displayName()));
   }
 
   /// Prints the warnings, and returns the error for the first patch that fails.
@@ -110,9 +104,8 @@ public record PatchCheckReporter(
         if (!findings.isEmpty()) {
           listener.note(
               Message.of(
-                      "'"
-                          + patch.name()
-                          + "' changes nothing in this wheel, so no VEX statement calls it fixed")
+                      "'%s' changes nothing in this wheel, so no VEX statement calls it fixed"
+                          .formatted(patch.name()))
                   .at(release.displayName()));
         }
         continue;
@@ -218,12 +211,9 @@ public record PatchCheckReporter(
   }
 
   private Hint hint(SuggestedBuildSettings suggestion, boolean namesCommand) {
+    String purpose = "to add Cython to the build, which then generates that file, run";
     return namesCommand
-        ? Hint.command(
-            "to add Cython to the build, which then generates that file, run",
-            "asaman",
-            "sync",
-            "--fix")
+        ? Hint.command(purpose, "asaman", "sync", "--fix")
         : PackageSettingsFile.withoutTable(config.file().path())
             .suggestionHint("to generate that file again", suggestion);
   }
@@ -239,12 +229,9 @@ public record PatchCheckReporter(
     }
     List<Hint> hints = new ArrayList<>();
     outdatedFiles(findings)
-        .forEach(file ->
-            hints.add(
-                Hint.of(
-                    "generate "
-                        + file.path()
-                        + " as the package's authors do, and add its change to the patch")));
+        .map(OutdatedCythonFiles.Output::path)
+        .map("generate %s as the package's authors do, and add its change to the patch"::formatted)
+        .forEach(advice -> hints.add(Hint.of(advice)));
     if (!hasOutdatedFile) {
       findings.stream()
           .map(finding -> advise(finding.reason()))
@@ -252,12 +239,11 @@ public record PatchCheckReporter(
           .map(Hint::of)
           .forEach(hints::add);
     }
+    Set<Reason> waivable = Set.of(Reason.UNUSED, Reason.TOO_MANY, Reason.UNSAFE);
     List<String> unusedPaths =
         findings.stream()
-            .filter(finding ->
-                finding.outdatedFile().isEmpty()
-                    && List.of(Reason.UNUSED, Reason.TOO_MANY, Reason.UNSAFE)
-                        .contains(finding.reason()))
+            .filter(
+                finding -> finding.outdatedFile().isEmpty() && waivable.contains(finding.reason()))
             .map(Finding::path)
             .toList();
     if (!unusedPaths.isEmpty()) {

@@ -44,11 +44,8 @@ final class SinglePatchCheck {
   /// empty.
   boolean run(Optional<ComparisonBuild> comparison) throws InterruptedException {
     step.misreading()
-        .ifPresent(message ->
-            add(
-                Reason.MISREAD,
-                "",
-                Stream.concat(Stream.of(message.oneLine()), message.details().stream()).toList()));
+        .map(message -> Stream.concat(Stream.of(message.oneLine()), message.details().stream()))
+        .ifPresent(details -> add(Reason.MISREAD, "", details.toList()));
     requiredPaths(Kind.REVERTED).forEach(path -> add(Reason.REVERTED, path, List.of()));
     Optional<RevertedBuildCheck> builds =
         comparison.map(build -> new RevertedBuildCheck(build, evidence));
@@ -77,13 +74,10 @@ final class SinglePatchCheck {
     if (comparison.isEmpty()) {
       return paths.isEmpty();
     }
-    new SkippedFileCheck(comparison.get(), evidence.store())
-        .findUsed(paths)
-        .forEach(path ->
-            add(
-                revertedPaths.contains(path) ? Reason.REVERTED : Reason.SKIPPED,
-                path,
-                List.of("a build without the file does not give the same wheel")));
+    for (String path : new SkippedFileCheck(comparison.get(), evidence.store()).findUsed(paths)) {
+      Reason reason = revertedPaths.contains(path) ? Reason.REVERTED : Reason.SKIPPED;
+      add(reason, path, List.of("a build without the file does not give the same wheel"));
+    }
     return true;
   }
 
@@ -147,11 +141,10 @@ final class SinglePatchCheck {
         oldCopies.computeIfAbsent(file.sourcePath(), _ -> new ArrayList<>()).add(file.wheelPath());
       }
     }
-    oldCopies.forEach((path, copies) ->
-        add(
-            step.patch().allowsUnused(path) ? Reason.ALLOWED_OLD_COPY : Reason.OLD_COPY,
-            path,
-            copies));
+    oldCopies.forEach((path, copies) -> {
+      boolean isAllowed = step.patch().allowsUnused(path);
+      add(isAllowed ? Reason.ALLOWED_OLD_COPY : Reason.OLD_COPY, path, copies);
+    });
     return true;
   }
 

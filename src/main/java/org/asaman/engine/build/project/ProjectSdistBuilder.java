@@ -37,6 +37,7 @@ import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -76,13 +77,10 @@ public record ProjectSdistBuilder(
 
   private ProjectSnapshot createSnapshot(
       Path projectFolder, LocalProjectCheckout checkout, SourceTree files) {
-    return new ProjectSnapshot(
-        checkout,
-        sourceFetcher.readFolder(
-            files,
-            projectFolder,
-            SdistBuildSettingsReader.read(
-                projectFolder, checkout.subdirectory(), resources.environment())));
+    PackageBuildConfig config =
+        SdistBuildSettingsReader.read(
+            projectFolder, checkout.subdirectory(), resources.environment());
+    return new ProjectSnapshot(checkout, sourceFetcher.readFolder(files, projectFolder, config));
   }
 
   /// Builds the project's sdist, or reuses `existingSdist`. A run for several Python versions needs
@@ -143,12 +141,8 @@ public record ProjectSdistBuilder(
     inputs.keySet().removeAll(hidden);
     LocalProjectSdist second;
     try {
-      second =
-          build(
-              plan,
-              createSnapshot(
-                  plan.folder(), snapshot.checkout(), snapshot.checkout().filesWithout(hidden)),
-              cutoff);
+      SourceTree files = snapshot.checkout().filesWithout(hidden);
+      second = build(plan, createSnapshot(plan.folder(), snapshot.checkout(), files), cutoff);
     } catch (AsamanException _) {
       // The build needs the files, so it does not write them.
       throw check.get().refuse(fileName, packed);
@@ -219,24 +213,18 @@ public record ProjectSdistBuilder(
                     projectFolder, resources.environment(), python.markers())));
     ProjectSnapshot snapshot = readProject(projectFolder);
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
-    return wheelBuilder.build(
-        source,
-        selectTools(
-            new PinnedVersionsOrigin.Project(
-                plan, chooseCutoff(plan, snapshot, Optional.empty()), source.pins()),
-            source),
-        WheelRepairSettings.NONE);
+    ExcludeNewerCutoff cutoff = chooseCutoff(plan, snapshot, Optional.empty());
+    PinnedVersionsOrigin.Project pins =
+        new PinnedVersionsOrigin.Project(plan, cutoff, source.pins());
+    return wheelBuilder.build(source, selectTools(pins, source), WheelRepairSettings.NONE);
   }
 
   private BuildRequirementProvider selectTools(
       PinnedVersionsOrigin.Project pins, SourcePackage source) {
     LocalProjectBuildPlan plan = pins.plan();
-    return toolSelector.select(
-        new PackageBuildPlan(
-            new SdistFetchRequest.LocalFile(plan.folder(), ProjectConfig.NONE, source.kind()),
-            pins,
-            plan.installer()),
-        source);
+    SdistFetchRequest folder =
+        new SdistFetchRequest.LocalFile(plan.folder(), ProjectConfig.NONE, source.kind());
+    return toolSelector.select(new PackageBuildPlan(folder, pins, plan.installer()), source);
   }
 
   private boolean isRelease() {
@@ -249,17 +237,15 @@ public record ProjectSdistBuilder(
       LocalProjectBuildPlan plan,
       ProjectSnapshot snapshot,
       Optional<LocalProjectSdist> existingSdist) {
-    ExcludeNewerCutoff cutoff =
-        settings
-            .cutoff()
-            .or(() ->
-                isRelease()
-                    ? snapshot
-                        .checkout()
-                        .readCommitTime()
-                        .map(commitTime -> ExcludeNewerCutoff.ofCommit(commitTime, python))
-                    : Optional.empty())
-            .orElse(ExcludeNewerCutoff.today(Instant.now()));
+    Optional<ExcludeNewerCutoff> chosen = settings.cutoff();
+    if (chosen.isEmpty() && isRelease()) {
+      chosen =
+          snapshot
+              .checkout()
+              .readCommitTime()
+              .map(time -> ExcludeNewerCutoff.ofCommit(time, python));
+    }
+    ExcludeNewerCutoff cutoff = chosen.orElse(ExcludeNewerCutoff.today(Instant.now()));
     // If the sdist was already built with a later `--exclude-newer` date, use that date for the
     // wheels too. `asaman verify` will rebuild the wheels with that date, and must get the same
     // build tools.
@@ -280,10 +266,7 @@ public record ProjectSdistBuilder(
 
   private void warnAboutUnverifiableSettings(SourcePackage source) {
     List<String> ignoredSettings = new ArrayList<>(source.config().wheelLockLines());
-    source
-        .environment()
-        .keySet()
-        .forEach(name -> ignoredSettings.add("environment variable " + name));
+    source.environment().forEach((name, _) -> ignoredSettings.add("environment variable " + name));
     if (!source.configSettings().isEmpty()) {
       ignoredSettings.add("`config-settings`");
     }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildHints;
-import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -18,6 +17,7 @@ import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -33,11 +33,7 @@ import org.asaman.formats.problem.Problem;
 /// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
 /// canonical, reproducible form.
 public record ReproducibleSdistBuilder(
-    DiskCacheStore store,
-    TargetSystem system,
-    BuildSettings settings,
-    BuildFrontend frontend,
-    BuildLogReporter logs) {
+    DiskCacheStore store, TargetSystem system, BuildSettings settings, BuildFrontend frontend) {
   private static final String SDIST = "sdist";
 
   /// A built sdist in the cache.
@@ -80,9 +76,9 @@ public record ReproducibleSdistBuilder(
             .orElse("");
     Digest rawDigest =
         BuildBackendResponse.findOutput(result, fileName)
-            .orElseThrow(() -> logs.buildError(source, result, describeFailure(result)));
-    Path folder = store.createTempFolder(SDIST);
-    try {
+            .orElseThrow(() -> frontend.logs().buildError(source, result, describeFailure(result)));
+    ScratchFolder folder = store.createScratchFolder(SDIST);
+    try (folder) {
       store.materialize(rawDigest, folder.resolve(fileName));
       Path canonicalFile =
           CanonicalSdist.write(
@@ -98,12 +94,10 @@ public record ReproducibleSdistBuilder(
           : e;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          folder,
+          folder.path(),
           "failed to write the source distribution to asaman's cache",
           e,
           BuildHints.CHECK_CACHE);
-    } finally {
-      store.deleteTempFolder(folder);
     }
   }
 

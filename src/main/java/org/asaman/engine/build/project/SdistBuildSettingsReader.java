@@ -14,6 +14,7 @@ import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the user's `[packages.NAME]` settings for building an sdist from a project folder.
@@ -28,17 +29,14 @@ public final class SdistBuildSettingsReader {
       Path projectFolder, String directory, Map<String, String> hostEnvironment) {
     Path pyproject = projectFolder.resolve("pyproject.toml");
     ProjectConfig config = UnixFileOwnership.readConfigBeside(pyproject);
+    Release placeholder = SourcePackage.PLACEHOLDER_RELEASE;
+    Optional<ProjectName> declaredName = Optional.empty();
+    if (!config.packageEntries().isEmpty() && Files.isRegularFile(pyproject)) {
+      TomlTableReader project = TomlTableReader.read(pyproject, 1L << 20).tableOrEmpty("project");
+      declaredName = project.parseOptional("name", ProjectName::of);
+    }
     PackageBuildConfig packageConfig =
-        config.forPackage(
-            Optional.of(pyproject)
-                .filter(_ -> !config.packageEntries().isEmpty())
-                .filter(Files::isRegularFile)
-                .flatMap(_ ->
-                    TomlTableReader.read(pyproject, 1L << 20)
-                        .tableOrEmpty("project")
-                        .parseOptional("name", ProjectName::of))
-                .orElse(SourcePackage.PLACEHOLDER_RELEASE.name()),
-            SourcePackage.PLACEHOLDER_RELEASE.version());
+        config.forPackage(declaredName.orElse(placeholder.name()), placeholder.version());
     SortedMap<String, String> variables = new TreeMap<>(hostEnvironment);
     variables
         .keySet()

@@ -24,6 +24,7 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.conda.CondaToolchainProvider;
+import org.asaman.engine.conda.MesonWrapArchive;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -138,9 +139,7 @@ public record PublishedWheelRebuilder(
 
   /// Returns the absolute path of a package's source inside the sandbox.
   public static String sourceFolder(SourcePackage source) {
-    return "/"
-        + BuildEnvironmentVariables.workingDirectory(source.release(), BuildVariant.NONE)
-        + "/src";
+    return BuildEnvironmentVariables.buildDirectory(source.release()) + "/src";
   }
 
   public SourcePackage fetchSdist(SdistFetchRequest request) {
@@ -151,13 +150,11 @@ public record PublishedWheelRebuilder(
   /// Temporary files go to `workDirectory`.
   public SourcePackage readFolder(
       Path projectFolder, Release release, PackageBuildConfig config, Path workDirectory) {
-    String archiveName = "repository.tar.gz";
-    return sourceFetcher.readArchive(
+    GitCommitArchiver archiver =
         new GitCommitArchiver(
-                plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated)
-            .pack(projectFolder, workDirectory, archiveName),
-        release,
-        config);
+            plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated);
+    return sourceFetcher.readArchive(
+        archiver.pack(projectFolder, workDirectory, "repository.tar.gz"), release, config);
   }
 
   /// Packs a git commit into an archive that can be built in place of the sdist of `release`. The
@@ -203,13 +200,11 @@ public record PublishedWheelRebuilder(
       SourcePackage source, ToolSelection.Resolved tools, BuildVariant variant, Path workDirectory)
       throws InterruptedException {
     SourcePackage pinnedSource = applyToolSelection(source, tools);
+    Instant today = Instant.now().truncatedTo(ChronoUnit.DAYS);
+    BuildRequirementProvider provider =
+        toolSelector.selectAsOf(pinnedSource, tools.cutoff(), today);
     return sdistBuilder.materialize(
-        sdistBuilder.build(
-            pinnedSource,
-            toolSelector.selectAsOf(
-                pinnedSource, tools.cutoff(), Instant.now().truncatedTo(ChronoUnit.DAYS)),
-            variant),
-        workDirectory);
+        sdistBuilder.build(pinnedSource, provider, variant), workDirectory);
   }
 
   public DiskCacheStore store() {
@@ -229,8 +224,11 @@ public record PublishedWheelRebuilder(
       throws InterruptedException {
     frontend.checkPinnedTools(
         source,
-        toolSelector.fromUntrustedRecipe(
-            tools.recipeFile(), tools.pins(), List.copyOf(allowedRequirements)),
+        toolSelector.fromRecipe(
+            tools.recipeFile(),
+            tools.pins(),
+            List.copyOf(allowedRequirements),
+            /* isTrusted= */ false),
         new BuildVariant(
             variant.buildRoot(),
             variant.variables(),
@@ -247,35 +245,29 @@ public record PublishedWheelRebuilder(
     BuildBackendResponse.Built response = frontend.logs().requireWheel(source, attempt.result());
     BuildAction action = frontend.cacheResult(attempt, response.isForAnyPlatform());
     RebuiltWheel rebuiltWheel = toRebuiltWheel(response, attempt, action, List.of());
-    return source.buildSystem().canonical()
-        ? canonicalize(
-            source,
-            rebuiltWheel,
-            variant
-                .variable("SOURCE_DATE_EPOCH")
-                .map(Long::valueOf)
-                .orElse(BuildSettings.DEFAULT_EPOCH))
-        : rebuiltWheel;
+    if (!source.buildSystem().canonical()) {
+      return rebuiltWheel;
+    }
+    Optional<Long> epoch = variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf);
+    return canonicalize(source, rebuiltWheel, epoch.orElse(BuildSettings.DEFAULT_EPOCH));
   }
 
   /// Builds, canonicalizes and repairs a wheel with the same steps as `asaman build`.
   public RebuiltWheel buildAndRepair(
       SourcePackage source, ToolSelection tools, WheelRepairSettings repairSettings)
       throws InterruptedException {
+    SourcePackage sourceWithTools = applyToolSelection(source, tools);
+    PinnedBuildInputsFile pinFile =
+        new PinnedBuildInputsFile(
+            Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
+    List<MesonWrapArchive> wraps =
+        new NativeDependencyScanner(source, store())
+            .readProjectLock()
+            .map(lock -> lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
+            .orElse(List.of());
     SourcePackage pinnedSource =
-        new MesonWrapFetcher(
-                sourceFetcher,
-                applyToolSelection(source, tools),
-                MesonWrapFetcher.AllowedHosts.PUBLIC)
-            .fetchPinned(
-                new PinnedBuildInputsFile(
-                    Path.of(BuildLockFile.PROJECT_LOCK_NAME),
-                    PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
-                new NativeDependencyScanner(source, store())
-                    .readProjectLock()
-                    .map(lock ->
-                        lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
-                    .orElse(List.of()));
+        new MesonWrapFetcher(sourceFetcher, sourceWithTools, MesonWrapFetcher.AllowedHosts.PUBLIC)
+            .fetchPinned(pinFile, wraps);
     BuiltWheel wheel =
         wheelBuilder.buildExclusively(
             pinnedSource, requirementProvider(pinnedSource, tools), repairSettings);
@@ -305,9 +297,10 @@ public record PublishedWheelRebuilder(
   private BuildRequirementProvider requirementProvider(SourcePackage source, ToolSelection tools) {
     return switch (tools) {
       case ToolSelection.Resolved resolved -> toolSelector.selectAsOf(source, resolved.cutoff());
-      case ToolSelection.Exact(List<PinnedBuildRequirement> pins, Path recipeFile) ->
-          toolSelector.fromTrustedRecipe(
-              recipeFile, pins, pins.stream().map(pin -> pin.name().value()).toList());
+      case ToolSelection.Exact(List<PinnedBuildRequirement> pins, Path recipeFile) -> {
+        List<String> names = pins.stream().map(pin -> pin.name().value()).toList();
+        yield toolSelector.fromRecipe(recipeFile, pins, names, /* isTrusted= */ true);
+      }
     };
   }
 
@@ -337,12 +330,9 @@ public record PublishedWheelRebuilder(
 
   /// Rewrites a rebuilt wheel in canonical form, with `epoch` as the timestamp of its files.
   public RebuiltWheel canonicalize(SourcePackage source, RebuiltWheel rebuiltWheel, long epoch) {
-    Digest digest =
-        new CachingWheelCanonicalizer(store(), epoch)
-            .canonicalize(
-                source,
-                new BuildBackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
-            .digest();
-    return rebuiltWheel.withDigest(digest);
+    BuildBackendResponse.Built wheel =
+        new BuildBackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest());
+    return rebuiltWheel.withDigest(
+        new CachingWheelCanonicalizer(store(), epoch).canonicalize(source, wheel).digest());
   }
 }

@@ -12,6 +12,7 @@ import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.execution.action.BuildAction;
@@ -239,15 +240,11 @@ public record VariedConditionsWheelRebuilder(
     try {
       WheelRepairSettings repairSettings =
           original.repaired().map(RepairedWheel::settings).orElse(WheelRepairSettings.NONE);
+      CachingWheelCanonicalizer.CanonicalForm form =
+          wheelBuilder.canonicalizer().canonicalize(source, rawWheel);
       BuildBackendResponse.Built finalWheel =
           wheelBuilder
-              .postProcess(
-                  source,
-                  rawWheel,
-                  wheelBuilder.canonicalizer().canonicalize(source, rawWheel),
-                  repairSettings,
-                  variant,
-                  cachePolicy)
+              .postProcess(source, rawWheel, form, repairSettings, variant, cachePolicy)
               .wheel();
       return new RebuildResult.Wheel(finalWheel.fileName(), finalWheel.digest(), rawWheel.digest());
     } catch (AsamanException e) {

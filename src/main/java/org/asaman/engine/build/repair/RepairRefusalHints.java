@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
@@ -32,27 +31,9 @@ record RepairRefusalHints(
           "to let asaman choose the tag, run `asaman build` without `--plat`",
           "to let asaman choose the tag, remove `plat` from your settings");
 
-  /// The refusals that need other advice in a hermetic build. The script reports no code for them,
-  /// so its fixed advice serves as one.
-  private enum Refusal {
-    NEW_SYMBOLS("build on an older system"),
-    UNKNOWN_TAG("name one of them"),
-    MISSING_LIBRARY("install the package"),
-    OTHER("");
-
-    private final String advicePrefix;
-
-    Refusal(String advicePrefix) {
-      this.advicePrefix = advicePrefix;
-    }
-
-    static Refusal of(String scriptAdvice) {
-      return Stream.of(values())
-          .filter(refusal -> scriptAdvice.startsWith(refusal.advicePrefix))
-          .findFirst()
-          .orElseThrow();
-    }
-  }
+  private static final String NEW_SYMBOLS_ADVICE = "build on an older system";
+  private static final String UNKNOWN_TAG_ADVICE = "name one of them";
+  private static final String MISSING_LIBRARY_ADVICE = "install the package";
 
   /// Returns the hints for a refusal.
   ///
@@ -72,22 +53,25 @@ record RepairRefusalHints(
     if (machineHint.isPresent()) {
       return List.of(machineHint.get());
     }
-    return switch (Refusal.of(scriptAdvice)) {
-      case NEW_SYMBOLS ->
-          platform
-              .map(tag -> olderGlibcHints(toolchain, tag))
-              .orElse(List.of(BuildHints.REPORT_UPSTREAM));
-      case UNKNOWN_TAG -> List.of(USUAL_TAG.suggest("to use a known tag"));
-      case MISSING_LIBRARY ->
-          List.of(
-              source.settingsHint(
-                  "to copy the library into the wheel",
-                  Map.of("libraries", List.of("CONDA-PACKAGE"))),
-              source.settingsHint(
-                  "to load it from the system at run time",
-                  Map.of("system-libraries", List.of("LIBRARY"))));
-      case OTHER -> scriptHints;
-    };
+    // Three refusals need other advice in a hermetic build. The script reports no code for them,
+    // so its fixed advice serves as one.
+    if (scriptAdvice.startsWith(NEW_SYMBOLS_ADVICE)) {
+      return platform
+          .map(tag -> olderGlibcHints(toolchain, tag))
+          .orElse(List.of(BuildHints.REPORT_UPSTREAM));
+    }
+    if (scriptAdvice.startsWith(UNKNOWN_TAG_ADVICE)) {
+      return List.of(USUAL_TAG.suggest("to use a known tag"));
+    }
+    if (scriptAdvice.startsWith(MISSING_LIBRARY_ADVICE)) {
+      return List.of(
+          source.settingsHint(
+              "to copy the library into the wheel", Map.of("libraries", List.of("CONDA-PACKAGE"))),
+          source.settingsHint(
+              "to load it from the system at run time",
+              Map.of("system-libraries", List.of("LIBRARY"))));
+    }
+    return scriptHints;
   }
 
   /// Suggests the newest glibc that the tag allows, unless the build already links with it. Then a

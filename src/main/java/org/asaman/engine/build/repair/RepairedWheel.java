@@ -61,12 +61,8 @@ public record RepairedWheel(
     }
 
     public String displayName() {
-      return owner.name()
-          + " "
-          + owner.version()
-          + " ("
-          + owner.license().orElse("no licence stated")
-          + ")";
+      String license = owner.license().orElse("no licence stated");
+      return owner.name() + " " + owner.version() + " (" + license + ")";
     }
   }
 }

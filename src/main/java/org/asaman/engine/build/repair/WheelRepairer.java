@@ -31,6 +31,7 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.wheel.MachineCode;
@@ -89,6 +90,9 @@ public record WheelRepairer(
   /// A wheel with the platform tag `any` is repaired only if both conditions hold:
   /// - The wheel has compiled code, or the user's `include` setting adds files to it.
   /// - The build is `--hermetic`, and uses version 2 or later of asaman's build rules.
+  ///
+  /// @param wheel a wheel that asaman has already validated and repacked reproducibly
+  /// @throws AsamanException if the wheel cannot be repaired
   public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -102,23 +106,9 @@ public record WheelRepairer(
     boolean contentNeedsRepair =
         system.rules().bundlesExtraFiles()
             && (hasCompiledCode || !source.config().includedPaths().isEmpty());
-    return settings.isNone() || (wheel.isForAnyPlatform() && !contentNeedsRepair)
-        ? Optional.empty()
-        : Optional.of(repair(source, wheel, settings, variant, cachePolicy));
-  }
-
-  /// Bundles shared libraries into a wheel and strips its binaries. Each step runs only if the
-  /// settings enable it.
-  ///
-  /// @param wheel a wheel that asaman has already validated and repacked reproducibly
-  /// @throws AsamanException if the wheel cannot be repaired
-  private RepairedWheel repair(
-      SourcePackage source,
-      BuildBackendResponse.Built wheel,
-      WheelRepairSettings settings,
-      BuildVariant variant,
-      CachePolicy cachePolicy)
-      throws InterruptedException {
+    if (settings.isNone() || (wheel.isForAnyPlatform() && !contentNeedsRepair)) {
+      return Optional.empty();
+    }
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "bundle libraries"));
     boolean bundlesLibraries = settings.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
@@ -164,15 +154,16 @@ public record WheelRepairer(
             .orElseThrow(() -> runner.repairError(source, "produced no wheel", response.result()));
     List<RepairedWheel.BundledPackage> bundledPackages =
         response.json().path("packages").valueStream().map(WheelRepairer::parsePackage).toList();
-    return new RepairedWheel(
-        settings,
-        wheel.fileName(),
-        repairedWheel,
-        environment.wheels(),
-        toStrings(response.json().path("stripped")),
-        collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
-        bundledPackages,
-        response.cached() && inspection.cached() && !hasRepairedEarly.get());
+    return Optional.of(
+        new RepairedWheel(
+            settings,
+            wheel.fileName(),
+            repairedWheel,
+            environment.wheels(),
+            toStrings(response.json().path("stripped")),
+            collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
+            bundledPackages,
+            response.cached() && inspection.cached() && !hasRepairedEarly.get()));
   }
 
   private static Map<String, Object> createRepairRequest(
@@ -253,20 +244,18 @@ public record WheelRepairer(
     List<Library> libraries = new ArrayList<>();
     for (JsonNode library : json.path("libraries")) {
       String path = library.path("path").asString("");
-      libraries.add(
-          new Library(
-              path,
-              library.path("sha256").asString(""),
-              toStrings(library.path("sonames")),
-              systemLibraries
-                  .findOwner(path)
-                  .map(owner ->
-                      new BuildRecord.Owner(
-                          owner.type(),
-                          owner.distribution(),
-                          owner.name(),
-                          owner.version(),
-                          Optional.empty()))));
+      Optional<BuildRecord.Owner> owner =
+          systemLibraries
+              .findOwner(path)
+              .map(found ->
+                  new BuildRecord.Owner(
+                      found.type(),
+                      found.distribution(),
+                      found.name(),
+                      found.version(),
+                      Optional.empty()));
+      String sha256 = library.path("sha256").asString("");
+      libraries.add(new Library(path, sha256, toStrings(library.path("sonames")), owner));
     }
     return new Inspection(
         Optional.of(json.path("asked").asString("")).filter(tag -> !tag.isEmpty()),
@@ -278,23 +267,20 @@ public record WheelRepairer(
   /// valid. The cached run must have succeeded, and each listed library must be unchanged on disk.
   private boolean isInspectionUpToDate(
       BuildActionResult cachedResult, SystemLibraryInspector systemLibraries) {
-    return BuildBackendResponse.readJson(cachedResult, "found.json", runner.store())
-        .filter(json -> !json.has("refused"))
-        .filter(json ->
-            json.path("libraries")
-                .valueStream()
-                .allMatch(library -> isLibraryUnchanged(library, systemLibraries)))
-        .isPresent();
-  }
-
-  private static boolean isLibraryUnchanged(
-      JsonNode library, SystemLibraryInspector systemLibraries) {
-    String sha256 = library.path("sha256").asString("");
-    return library
-        .path("found")
-        .valueStream()
-        .map(path -> systemLibraries.digest(path.asString("")))
-        .allMatch(digest -> digest.isPresent() && digest.get().hash().equals(sha256));
+    JsonNode json =
+        BuildBackendResponse.readJson(cachedResult, "found.json", runner.store()).orElse(null);
+    if (json == null || json.has("refused")) {
+      return false;
+    }
+    for (JsonNode library : json.path("libraries")) {
+      Optional<String> sha256 = Optional.of(library.path("sha256").asString(""));
+      for (String path : toStrings(library.path("found"))) {
+        if (!systemLibraries.digest(path).map(Digest::hash).equals(sha256)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /// Returns the native files that were copied ("grafted") into the wheel. The libraries that
@@ -324,18 +310,14 @@ public record WheelRepairer(
     }
     for (JsonNode file : json.path("included")) {
       String path = file.path("path").asString("");
-      system
-          .libraryInspector(source.pins())
-          .digest(path)
-          .ifPresent(digest ->
-              grafts.add(
-                  new BuildRecord.Graft(
-                      file.path("file").asString(""),
-                      List.of(),
-                      path,
-                      digest.hash(),
-                      Optional.ofNullable(
-                          ownersWithLicense.get(file.path("package").asString(""))))));
+      Optional<Digest> digest = system.libraryInspector(source.pins()).digest(path);
+      if (digest.isPresent()) {
+        Optional<BuildRecord.Owner> owner =
+            Optional.ofNullable(ownersWithLicense.get(file.path("package").asString("")));
+        grafts.add(
+            new BuildRecord.Graft(
+                file.path("file").asString(""), List.of(), path, digest.get().hash(), owner));
+      }
     }
     return List.copyOf(grafts);
   }

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.build.frontend.ExpectedBuildTime;
 import org.asaman.engine.build.wheel.SourceCodePreparer;
+import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -27,6 +28,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
 
 /// Processes packages concurrently. For each one, downloads the sdist, chooses compilers and
 /// libraries, and then builds the wheel or pins the build tools. A failure stops only the affected
@@ -77,20 +79,18 @@ public final class PackageBuildPipeline {
   ///
   /// @param prerequisites for each plan, the list positions of the plans that must finish before
   ///   it. Cycles are not allowed
-  /// @param isRemote true if the builds run on other machines
   public PackageBuildPipeline(
-      SourceCodePreparer sourcePreparer,
+      WheelBuilder builder,
       List<PackageBuildPlan> plans,
       List<Set<Integer>> prerequisites,
-      Steps steps,
-      boolean isRemote,
-      ProgressListener listener) {
-    this.sourcePreparer = sourcePreparer;
+      Steps steps) {
+    this.sourcePreparer = builder.sourcePreparer();
     this.plans = plans;
     this.steps = steps;
-    this.listener = listener;
+    this.listener = builder.listener();
     this.scheduler =
-        new TaskScheduler(prerequisites, isRemote ? Integer.MAX_VALUE : maxMultiCoreBuilds());
+        new TaskScheduler(
+            prerequisites, builder.executesRemotely() ? Integer.MAX_VALUE : maxMultiCoreBuilds());
     this.pendingSources = new CountDownLatch(plans.size());
   }
 
@@ -137,9 +137,7 @@ public final class PackageBuildPipeline {
           source.ifPresent(fetched -> scheduler.setEstimate(task, estimate(fetched)));
           pinningPermits.acquire();
           try {
-            source
-                .filter(_ -> !stopped)
-                .ifPresent(unpinnedSource -> pinAndSchedule(task, unpinnedSource));
+            source.filter(_ -> !stopped).ifPresent(fetched -> pinAndSchedule(task, fetched));
           } finally {
             pinningPermits.release();
           }
@@ -226,10 +224,9 @@ public final class PackageBuildPipeline {
       listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       Problem reportedProblem = addContext ? sdistRequest.addContext(problem) : problem;
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+      Optional<ProjectName> project = sdistRequest.project();
       steps.onFailure(
-          task,
-          new PackageBuildOutcome.Failed(
-              subject, sdistRequest.project(), reportedProblem, elapsed));
+          task, new PackageBuildOutcome.Failed(subject, project, reportedProblem, elapsed));
     }
   }
 

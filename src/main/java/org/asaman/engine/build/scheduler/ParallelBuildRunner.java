@@ -2,25 +2,23 @@ package org.asaman.engine.build.scheduler;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.lock.file.BuildDependencyGraph;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -33,74 +31,53 @@ import org.asaman.formats.problem.Message;
 public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps {
 
   private final BuildTaskGraph taskGraph;
-  private final Map<Integer, TaskResult<T>> resultsByTask = new ConcurrentHashMap<>();
+  private final Map<Integer, BuiltWheel> wheels = new ConcurrentSkipListMap<>();
+  private final Map<Integer, PackageBuildOutcome.Failed> failures = new ConcurrentHashMap<>();
+
+  /// What the callback returned for each task. A package that is built only for use as a build tool
+  /// has no entry.
+  private final Map<Integer, T> outcomes = new ConcurrentHashMap<>();
 
   private final BuildToolPrefetcher prefetcher;
   private final BuildSettings settings;
   private final WheelBuilder builder;
   private final BuildCompletionCallback<T> callback;
-  private final ProgressListener listener;
 
   public ParallelBuildRunner(
       BuildToolPrefetcher prefetcher,
       BuildSettings settings,
       WheelBuilder builder,
       BuildCompletionCallback<T> callback,
-      ProgressListener listener,
       List<PackageBuildPlan> packages) {
     this.prefetcher = prefetcher;
     this.settings = settings;
     this.builder = builder;
     this.callback = callback;
-    this.listener = listener;
+
     this.taskGraph =
         settings.buildsToolsFromSource()
             ? BuildTaskGraph.withBuildRequirements(packages)
             : BuildTaskGraph.independent(packages);
   }
 
-  /// The result of building one package.
-  ///
-  /// In the records below, `outcome` is the value that the [BuildCompletionCallback] returned. It
-  /// is empty if the package was built only for use as a build tool.
-  private sealed interface TaskResult<T> {
-    record Built<T>(BuiltWheel wheel, Optional<T> outcome) implements TaskResult<T> {}
-
-    record Reused<T>(T outcome) implements TaskResult<T> {}
-
-    record Failed<T>(PackageBuildOutcome.Failed failure) implements TaskResult<T> {}
-  }
-
   /// Builds the packages, at most `jobs` at a time. Returns one result per requested package, in
   /// the order requested. Each build requirement that failed to build adds one more result at the
   /// end.
   public List<T> run(int jobs) throws InterruptedException {
-    int taskCount = taskGraph.plans().size();
-    new PackageBuildPipeline(
-            builder.sourcePreparer(),
-            taskGraph.plans(),
-            taskGraph.prerequisites(),
-            this,
-            builder.executesRemotely(),
-            listener)
-        .run(jobs);
-
-    List<TaskResult<T>> results = IntStream.range(0, taskCount).mapToObj(this::resultOf).toList();
+    new PackageBuildPipeline(builder, taskGraph.plans(), taskGraph.prerequisites(), this).run(jobs);
     if (settings.buildsToolsFromSource()) {
-      reportBuildTools(results);
+      reportBuildTools();
     }
-    return results.stream()
-        .flatMap(result ->
-            switch (result) {
-              case TaskResult.Built<T> built -> built.outcome().stream();
-              case TaskResult.Reused<T> reused -> Stream.of(reused.outcome());
-              case TaskResult.Failed<T> failed -> Stream.of(callback.onFailure(failed.failure()));
-            })
-        .toList();
-  }
-
-  private TaskResult<T> resultOf(int task) {
-    return Objects.requireNonNull(resultsByTask.get(task), "the task did not run");
+    List<T> results = new ArrayList<>();
+    for (int task = 0; task < taskGraph.plans().size(); task++) {
+      PackageBuildOutcome.Failed failure = failures.get(task);
+      if (failure != null) {
+        results.add(callback.onFailure(failure));
+      } else if (!taskGraph.isBuildToolOnly(task)) {
+        results.add(Objects.requireNonNull(outcomes.get(task), "the task did not run"));
+      }
+    }
+    return List.copyOf(results);
   }
 
   /// Returns false if the package needs no build, because a wheel built for another Python can be
@@ -109,11 +86,11 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
   public boolean prepare(int task, SourcePackage source) {
     PackageBuildPlan plan = taskGraph.plans().get(task);
     Optional<T> existingOutcome =
-        task < taskGraph.requestedCount() && !taskGraph.hasDependents(task)
+        !taskGraph.isBuildToolOnly(task) && !taskGraph.hasDependents(task)
             ? callback.findExisting(source)
             : Optional.empty();
     if (existingOutcome.isPresent()) {
-      resultsByTask.put(task, new TaskResult.Reused<>(existingOutcome.get()));
+      outcomes.put(task, existingOutcome.get());
       return false;
     }
     if (!taskGraph.isBuildToolOnly(task)) {
@@ -127,26 +104,20 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
 
   /// Prints the number of build tools that were built from source, and the names of those that were
   /// downloaded as wheels.
-  private void reportBuildTools(List<TaskResult<T>> results) {
-    Set<String> binaryTools = new LinkedHashSet<>();
-    for (TaskResult<T> result : results) {
-      if (result instanceof TaskResult.Built<T> built) {
-        built.wheel().attempt().toolWheels().stream()
-            .filter(wheel -> wheel.origin() != BuildToolWheel.Origin.SOURCE)
-            .map(wheel -> wheel.name() + " " + wheel.version() + " (" + wheel.origin() + ")")
-            .forEach(binaryTools::add);
-      }
-    }
-    listener.note(
-        Message.of(
-                "build dependencies built from source: "
-                    + results.stream()
-                        .skip(taskGraph.requestedCount())
-                        .filter(TaskResult.Built.class::isInstance)
-                        .count())
+  private void reportBuildTools() {
+    long builtCount = wheels.keySet().stream().filter(taskGraph::isBuildToolOnly).count();
+    String binaryTools =
+        wheels.values().stream()
+            .flatMap(wheel -> wheel.attempt().toolWheels().stream())
+            .filter(tool -> tool.origin() != BuildToolWheel.Origin.SOURCE)
+            .map(tool -> tool.name() + " " + tool.version() + " (" + tool.origin() + ")")
+            .distinct()
+            .collect(Collectors.joining(", "));
+    Message note =
+        Message.of("build dependencies built from source: " + builtCount)
             .withDetail(
-                "used as prebuilt wheels: "
-                    + (binaryTools.isEmpty() ? "none" : String.join(", ", binaryTools))));
+                "used as prebuilt wheels: " + (binaryTools.isEmpty() ? "none" : binaryTools));
+    builder.listener().note(note);
   }
 
   @Override
@@ -168,15 +139,11 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
       BuiltWheel _ = builder.requirePatched(plan, wheel);
     }
     if (isBuildToolOnly) {
-      listener.onEvent(wheel.finishedEvent("for other builds"));
+      builder.listener().onEvent(wheel.finishedEvent("for other builds"));
+    } else {
+      outcomes.put(task, callback.onBuilt(builder.requireFitsTargets(plan, wheel)));
     }
-    resultsByTask.put(
-        task,
-        new TaskResult.Built<>(
-            wheel,
-            isBuildToolOnly
-                ? Optional.empty()
-                : Optional.of(callback.onBuilt(builder.requireFitsTargets(plan, wheel)))));
+    wheels.put(task, wheel);
   }
 
   @Override
@@ -186,17 +153,15 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
 
   @Override
   public void onFailure(int task, PackageBuildOutcome.Failed failure) {
-    resultsByTask.put(task, new TaskResult.Failed<>(failure));
+    failures.put(task, failure);
   }
 
   private void requirePrerequisitesBuilt(int task, SourcePackage source) {
-    List<String> failedPackages = new ArrayList<>();
-    for (int prerequisite : taskGraph.prerequisites().get(task)) {
-      if (resultOf(prerequisite)
-          instanceof TaskResult.Failed<T>(PackageBuildOutcome.Failed failure)) {
-        failedPackages.add(failure.subject());
-      }
-    }
+    List<String> failedPackages =
+        taskGraph.prerequisites().get(task).stream()
+            .flatMap(prerequisite -> Stream.ofNullable(failures.get(prerequisite)))
+            .map(PackageBuildOutcome.Failed::subject)
+            .toList();
     if (!failedPackages.isEmpty()) {
       throw BuildLogReporter.errorWithoutLog(
           source,
@@ -211,18 +176,19 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
   /// in this run, unless an option such as `--allow-binary` permits a download.
   private BuildToolWheelProvider toolWheelProvider(PackageBuildPlan plan, SourcePackage source) {
     BuildToolWheelProvider indexProvider = builder.toolSelector().wheelProviderFor(plan);
-    return taskGraph
-        .dependencyGraph(plan)
-        .<BuildToolWheelProvider>map(graph ->
-            (subject, pin) -> {
-              BuildToolWheel.Origin origin = graph.origin(source.release(), pin.release());
-              if (origin == BuildToolWheel.Origin.SOURCE
-                  && resultOf(taskGraph.findTask(plan, pin.release()))
-                      instanceof TaskResult.Built<T> built) {
-                return BuildToolWheelBuilder.toToolWheel(built.wheel());
-              }
-              return indexProvider.fetch(subject, pin).withOrigin(origin);
-            })
-        .orElse(indexProvider);
+    BuildDependencyGraph graph = taskGraph.dependencyGraph(plan).orElse(null);
+    if (graph == null) {
+      return indexProvider;
+    }
+    return (subject, pin) -> {
+      BuildToolWheel.Origin origin = graph.origin(source.release(), pin.release());
+      BuiltWheel built =
+          origin == BuildToolWheel.Origin.SOURCE
+              ? wheels.get(taskGraph.findTask(plan, pin.release()))
+              : null;
+      return built != null
+          ? built.asBuildTool()
+          : indexProvider.fetch(subject, pin).withOrigin(origin);
+    };
   }
 }

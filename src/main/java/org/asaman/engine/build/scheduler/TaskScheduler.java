@@ -99,20 +99,17 @@ final class TaskScheduler {
   /// Runs all tasks on at most `jobs` threads.
   void run(int jobs, TaskBody body) throws InterruptedException {
     int workers = Math.clamp(prerequisites.size(), 1, jobs);
-    List<Boolean> _ =
-        ParallelTasks.map(
-            workers,
-            Collections.nCopies(workers, body),
-            workerBody -> runWorker(workerBody, workers));
+    ParallelTasks.InterruptibleRunnable worker = () -> runWorker(body, workers);
+    ParallelTasks.runAll(
+        Collections.nCopies(workers, worker).toArray(ParallelTasks.InterruptibleRunnable[]::new));
   }
 
-  private boolean runWorker(TaskBody body, int jobs) throws InterruptedException {
+  private void runWorker(TaskBody body, int jobs) throws InterruptedException {
     try {
       for (int task = takeNext(jobs); task >= 0; task = takeNext(jobs)) {
         body.run(task);
         finish(task);
       }
-      return true;
     } catch (InterruptedException | RuntimeException | Error e) {
       cancelPending();
       throw e;

@@ -22,9 +22,12 @@ public record WheelCheckResults(
     List<String> copied,
     Optional<WheelLoadResult> load,
     Optional<WheelContents.Metadata> publishedMetadata) {
-  public static final WheelCheckResults NONE =
-      new WheelCheckResults(
-          Optional.empty(), List.of(), List.of(), Optional.empty(), Optional.empty());
+  public static final WheelCheckResults NONE = beforeChecks(List.of());
+
+  public static WheelCheckResults beforeChecks(List<String> copied) {
+    return new WheelCheckResults(
+        Optional.empty(), List.of(), copied, Optional.empty(), Optional.empty());
+  }
 
   public WheelCheckResults withComparison(
       List<String> missingFiles, List<String> missingLibraries, WheelContents published) {

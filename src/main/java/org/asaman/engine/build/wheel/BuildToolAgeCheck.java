@@ -2,10 +2,9 @@ package org.asaman.engine.build.wheel;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
@@ -86,20 +85,15 @@ public record BuildToolAgeCheck(
       throw pins.pinFile().invalidPin(message.withDetail(describeCutoff(lockedCutoff)));
     }
     if (uploadTime.isAfter(projectCutoff)) {
-      throw pins.pinFile()
-          .invalidPin(
-              message
-                  .withDetail(describeCutoff(projectCutoff))
-                  .withHints(relockHint("if you changed that date, run", pins), LATER_DATE_HINT));
+      Hint hint = relockHint("if you changed that date, run", pins);
+      Message error = message.withDetail(describeCutoff(projectCutoff));
+      throw pins.pinFile().invalidPin(error.withHints(hint, LATER_DATE_HINT));
     }
     if (uploadTime.isAfter(currentLimit.cutoff(now))) {
-      listener.warn(
-          message
-              .at(pins.file())
-              .withDetail(describeCutoff(currentLimit.cutoff(now)))
-              .withHints(
-                  relockHint(
-                      "to lock an older version, run", pins, "--upgrade", tool.name().value())));
+      Hint hint =
+          relockHint("to lock an older version, run", pins, "--upgrade", tool.name().value());
+      String detail = describeCutoff(currentLimit.cutoff(now));
+      listener.warn(message.at(pins.file()).withDetail(detail).withHints(hint));
     }
   }
 
@@ -163,42 +157,30 @@ public record BuildToolAgeCheck(
   /// changes.
   void checkCondaPackages(
       SourcePackage source, PinnedVersionsOrigin.Locked pins, PackageManagerBuildConfig installer) {
-    Instant cutoff =
-        configuredLimit(
-                pins,
-                installer.config(),
-                new InstallerBuildSettings(installer.projectCutoffs()).excludeNewer())
-            .fixedCutoff();
+    DependencyCooldown limit =
+        new InstallerBuildSettings(installer.projectCutoffs()).excludeNewer();
+    Instant cutoff = configuredLimit(pins, installer.config(), limit).fixedCutoff();
     if (cutoff.equals(Instant.MAX)) {
       return;
     }
     if (request.bundle().isPresent()) {
-      system
-          .toolchain()
-          .ifPresent(_ ->
-              listener.skippedOffline(OnlineCheck.EXCLUDE_NEWER, "the packages of conda-forge"));
+      if (system.toolchain().isPresent()) {
+        listener.skippedOffline(OnlineCheck.EXCLUDE_NEWER, "the packages of conda-forge");
+      }
       return;
     }
-    Map<Boolean, List<String>> tooNewByIsShared =
-        system.packagesPublishedAfter(cutoff, pins.entry().pins()).stream()
-            .collect(
-                Collectors.partitioningBy(
-                    system::isBasePackage,
-                    Collectors.mapping(CondaPackage::displayName, Collectors.toList())));
-    List<String> packageSpecificPins = tooNewByIsShared.getOrDefault(false, List.of());
-    List<String> sharedPackages = tooNewByIsShared.getOrDefault(true, List.of());
+    List<String> packageSpecificPins = new ArrayList<>();
+    List<String> sharedPackages = new ArrayList<>();
+    for (CondaPackage pin : system.packagesPublishedAfter(cutoff, pins.entry().pins())) {
+      (system.isBasePackage(pin) ? sharedPackages : packageSpecificPins).add(pin.displayName());
+    }
     Message message =
         Message.of("locked conda-forge packages are newer than `exclude-newer` allows")
             .withDetail(describeCutoff(cutoff));
     if (!packageSpecificPins.isEmpty()) {
-      throw pins.pinFile()
-          .invalidPin(
-              message
-                  .withCause(
-                      source.subject()
-                          + " uses "
-                          + ProblemFormatter.abbreviateList(packageSpecificPins, 10))
-                  .withHints(LATER_DATE_HINT));
+      String cause =
+          source.subject() + " uses " + ProblemFormatter.abbreviateList(packageSpecificPins, 10);
+      throw pins.pinFile().invalidPin(message.withCause(cause).withHints(LATER_DATE_HINT));
     }
     if (!sharedPackages.isEmpty()) {
       listener.warn(
@@ -226,14 +208,11 @@ public record BuildToolAgeCheck(
   }
 
   private Instant lockedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
-    return entry.explicitCutoff().isPresent()
-        ? request
-            .settings()
-            .cutoff()
-            .filter(entry.cutoff().orElseThrow()::equals)
-            .map(ExcludeNewerCutoff::instant)
-            .orElse(Instant.MAX)
-        : entry.installer().excludeNewer(tool).cutoff(now);
+    Optional<ExcludeNewerCutoff> cutoff = entry.explicitCutoff();
+    if (cutoff.isEmpty()) {
+      return entry.installer().excludeNewer(tool).cutoff(now);
+    }
+    return cutoff.equals(request.settings().cutoff()) ? cutoff.get().instant() : Instant.MAX;
   }
 
   /// Returns the `exclude-newer` limit to enforce for locked build tools. asaman's own setting
@@ -256,12 +235,9 @@ public record BuildToolAgeCheck(
   /// comes from the settings of uv or pip.
   public static DependencyCooldown projectLimit(
       ProjectConfig config, DependencyCooldown installerLimit) {
+    Optional<String> setting = config.option("--exclude-newer");
     return ExceptionTranslator.parse(
-        () ->
-            config
-                .option("--exclude-newer")
-                .map(BuildToolAgeCheck::parseExcludeNewer)
-                .orElse(installerLimit),
+        () -> setting.map(BuildToolAgeCheck::parseExcludeNewer).orElse(installerLimit),
         reason ->
             AsamanException.badFile(
                 config.file(), Message.of("invalid `exclude-newer` setting").withCause(reason)));

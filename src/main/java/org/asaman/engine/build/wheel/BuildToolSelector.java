@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
@@ -23,7 +24,6 @@ import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -81,32 +81,15 @@ public final class BuildToolSelector {
     if (!settings.isolation()) {
       return new BuildRequirementProvider.Preinstalled(wheelProvider);
     }
+    Function<ExcludeNewerDateProvider, BuildRequirementProvider> resolving =
+        cutoffs ->
+            resolvingProvider(
+                source, new ResolveOptions(cutoffs, installer, onMissingWheel), wheelProvider);
     return switch (plan.pins()) {
-      case PinnedVersionsOrigin.Locked pins ->
-          lockedProvider(
-              source,
-              pins,
-              LockedBuildTools.forPackage(source, pins, system.toolPython()),
-              List.of(),
-              Optional.of(pins.entry().crates()),
-              installer,
-              wheelProvider);
-      case PinnedVersionsOrigin.Project project when project.plan().lock().isPresent() -> {
-        PinnedVersionsOrigin.Locked pins = project.plan().lockedPins().orElseThrow();
-        yield lockedProvider(
-            source,
-            pins,
-            LockedBuildTools.forProject(source, pins.lock(), pins.pinFile(), system),
-            LockedBuildTools.allowedProjectRequirements(source, installer),
-            Optional.empty(),
-            installer,
-            wheelProvider);
-      }
-      case PinnedVersionsOrigin.Project pins ->
-          resolvingProvider(
-              source,
-              new ResolveOptions(() -> List.of(pins.cutoff()), installer, onMissingWheel),
-              wheelProvider);
+      case PinnedVersionsOrigin.Locked pins -> lockedProvider(plan, source, pins, wheelProvider);
+      case PinnedVersionsOrigin.Project project when project.plan().lock().isPresent() ->
+          lockedProvider(plan, source, project.plan().lockedPins().orElseThrow(), wheelProvider);
+      case PinnedVersionsOrigin.Project pins -> resolving.apply(() -> List.of(pins.cutoff()));
       case PinnedVersionsOrigin.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
               ResolvedBuildRequirements.of(pins.tools().get()),
@@ -116,29 +99,28 @@ public final class BuildToolSelector {
               Optional.of(pins.crates()),
               wheelProvider);
       case PinnedVersionsOrigin.Recorded _, PinnedVersionsOrigin.None _ ->
-          resolvingProvider(
-              source,
-              new ResolveOptions(
-                  cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
-              wheelProvider);
+          resolving.apply(cutoffCandidates(source, newestUploadTime));
     };
   }
 
   /// Returns a provider of the tools in a build lock. It checks each tool against `exclude-newer`.
   private BuildRequirementProvider lockedProvider(
+      PackageBuildPlan plan,
       SourcePackage source,
       PinnedVersionsOrigin.Locked pins,
-      ResolvedBuildRequirements tools,
-      List<String> allowedRequirements,
-      Optional<LockedCrates> crates,
-      PackageManagerBuildConfig installer,
       BuildToolWheelProvider wheelProvider) {
+    PackageManagerBuildConfig installer = plan.installer();
+    boolean isProject = plan.pins() instanceof PinnedVersionsOrigin.Project;
+    ResolvedBuildRequirements tools =
+        isProject
+            ? LockedBuildTools.forProject(source, pins, system)
+            : LockedBuildTools.forPackage(source, pins, system.toolPython());
     return new BuildRequirementProvider.Locked(
-        toolBuilder.buildLockedTools(source, tools, pins.pinFile(), pins.lock(), installer),
+        toolBuilder.buildLockedTools(source, tools, pins, installer),
         pins.entry().dynamicRequires(),
-        allowedRequirements,
+        isProject ? LockedBuildTools.allowedProjectRequirements(source, installer) : List.of(),
         pins.pinFile(),
-        crates,
+        isProject ? Optional.empty() : Optional.of(pins.entry().crates()),
         (subject, pin) -> {
           BuildToolWheel tool = wheelProvider.fetch(subject, pin);
           excludeNewerCheck.checkTool(source, pin.release(), tool, pins, installer);
@@ -176,46 +158,25 @@ public final class BuildToolSelector {
         downloader);
   }
 
-  /// Returns a provider that installs exactly the build tools in `pins`. The pins are trusted, so
-  /// the provider does not check them against the package index.
+  /// Returns a provider that installs exactly the build tools in `pins`.
   ///
-  /// @param recipeFile the trusted file of build instructions that pins these tools
-  public BuildRequirementProvider.Locked fromTrustedRecipe(
-      Path recipeFile, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
-    return fromRecipe(
-        new PinnedBuildInputsFile(recipeFile, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
-        pins,
-        allowedRequirements,
-        downloader);
-  }
-
-  /// Returns a provider that installs exactly the build tools in `pins`. The pins are untrusted, so
-  /// the provider accepts only wheels that the package index lists.
-  ///
-  /// @param recipe the third-party build instructions that pin these tools
-  public BuildRequirementProvider.Locked fromUntrustedRecipe(
-      Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
-    PinnedBuildInputsFile pinFile =
-        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
-    return fromRecipe(
-        pinFile,
-        pins,
-        allowedRequirements,
-        downloader.withIndexCheck(distributionVerifier, pinFile));
-  }
-
-  private static BuildRequirementProvider.Locked fromRecipe(
-      PinnedBuildInputsFile pinFile,
+  /// @param recipe the build instructions that pin these tools
+  /// @param isTrusted false for third-party instructions. The provider then accepts only wheels
+  ///   that the package index lists
+  public BuildRequirementProvider.Locked fromRecipe(
+      Path recipe,
       List<PinnedBuildRequirement> pins,
       List<String> allowedRequirements,
-      BuildToolWheelProvider wheelProvider) {
+      boolean isTrusted) {
+    PinnedBuildInputsFile pinFile =
+        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     return new BuildRequirementProvider.Locked(
         ResolvedBuildRequirements.of(pins),
         List.of(),
         allowedRequirements,
         pinFile,
         Optional.empty(),
-        wheelProvider);
+        isTrusted ? downloader : downloader.withIndexCheck(distributionVerifier, pinFile));
   }
 
   private BuildRequirementProvider resolvingProvider(
@@ -245,20 +206,18 @@ public final class BuildToolSelector {
 
   private ExcludeNewerDateProvider cutoffCandidates(
       SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {
+    if (settings.cutoff().isPresent()) {
+      return () -> List.of(settings.cutoff().orElseThrow());
+    }
     return new ExcludeNewerDateProvider() {
       @Override
       public ExcludeNewerCutoff first() {
-        return settings
-            .cutoff()
-            .orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
+        return defaultCutoffs(source, Optional.empty()).getFirst();
       }
 
       @Override
       public List<ExcludeNewerCutoff> all() {
-        return settings
-            .cutoff()
-            .map(List::of)
-            .orElseGet(() -> defaultCutoffs(source, newestUploadTime.get()));
+        return defaultCutoffs(source, newestUploadTime.get());
       }
     };
   }

@@ -167,12 +167,11 @@ public final class BuildToolWheelBuilder {
                     && installer.needsSourceBuild(
                         release, requester.installer(), buildAllFromSource));
     for (Requirement requirement : requirements) {
+      ProjectName name = requirement.name();
       if (options.buildsTools()
-          && needsCustomSource.test(requirement.name())
+          && needsCustomSource.test(name)
           && requirement.appliesTo(markers, Set.of())) {
-        builtTools.put(
-            requirement.name(),
-            buildFromCustomSource(requester, requirement.name(), installer, Optional.empty()));
+        builtTools.put(name, buildFromCustomSource(requester, name, installer, Optional.empty()));
       }
     }
     while (true) {
@@ -182,52 +181,45 @@ public final class BuildToolWheelBuilder {
               requester.installer().constraints(markers),
               List.copyOf(builtTools.values()),
               requester.config().allBuildRequires());
-      MissingTool missingTool;
+      // The tool that must be built from source, and the error to throw if that is not possible.
+      Requirement missingTool;
+      AsamanException failure;
       try {
         ResolvedBuildRequirements resolution =
             resolver.resolve(requester.subject(), requirements, options.cutoffs(), constraints);
         Optional<Release> toolToBuild =
-            resolution.pins().stream()
-                .map(PinnedBuildRequirement::release)
-                .filter(cannotUseIndexWheel)
-                .findFirst();
+            resolution.releases().stream().filter(cannotUseIndexWheel).findFirst();
         if (toolToBuild.isEmpty()) {
           return resolution;
         }
-        missingTool =
-            new MissingTool(
-                Requirement.parse(toolToBuild.get().toString()),
-                BuildRequirementResolver.resolutionError(
-                    requester.subject(),
-                    toolToBuild.get().displayName()
-                        + " must be built from source, but has no sdist",
-                    Hint.of("remove it from `no-binary`, and remove any `patches` for it")));
+        missingTool = Requirement.parse(toolToBuild.get().toString());
+        failure =
+            BuildRequirementResolver.resolutionError(
+                requester.subject(),
+                toolToBuild.get().displayName() + " must be built from source, but has no sdist",
+                Hint.of("remove it from `no-binary`, and remove any `patches` for it"));
       } catch (AsamanException e) {
         missingTool =
-            new MissingTool(
-                findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e), e);
+            findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e);
+        failure = e;
       }
-      ProjectName name = missingTool.requirement().name();
+
+      ProjectName name = missingTool.name();
       if (!options.buildsTools() || builtTools.containsKey(name)) {
-        throw missingTool.failure();
+        throw failure;
       }
-      builtTools.put(
-          name,
-          needsCustomSource.test(name)
-              ? buildFromCustomSource(requester, name, installer, Optional.empty())
-              : build(
-                  requester,
-                  name,
-                  new PackageBuildPlan(
-                      findSdist(missingTool.requirement(), options, constraints)
-                          .orElseThrow(missingTool::failure),
-                      Optional.empty(),
-                      installer)));
+      if (needsCustomSource.test(name)) {
+        builtTools.put(name, buildFromCustomSource(requester, name, installer, Optional.empty()));
+        continue;
+      }
+      Optional<SdistFetchRequest> sdist = findSdist(missingTool, options, constraints);
+      if (sdist.isEmpty()) {
+        throw failure;
+      }
+      PackageBuildPlan plan = new PackageBuildPlan(sdist.get(), Optional.empty(), installer);
+      builtTools.put(name, build(requester, name, plan));
     }
   }
-
-  /// A tool that must be built from source, with the error to throw if that is not possible.
-  private record MissingTool(Requirement requirement, AsamanException failure) {}
 
   /// Examines a dependency resolution error, and returns the build tool that must be built from
   /// source to fix it, if any. Such a tool has no published wheel, or comes from a path, git
@@ -253,15 +245,13 @@ public final class BuildToolWheelBuilder {
   ResolvedBuildRequirements buildLockedTools(
       SourcePackage requester,
       ResolvedBuildRequirements tools,
-      PinnedBuildInputsFile pinFile,
-      BuildLock lock,
+      PinnedVersionsOrigin.Locked lockedPins,
       PackageManagerBuildConfig installer) {
-    List<PinnedBuildRequirement> pins =
-        tools.pins().stream()
-            .map(pin ->
-                buildLockedTool(
-                    requester, pin, new LockedTool(pinFile, lock, pin.release()), installer))
-            .toList();
+    List<PinnedBuildRequirement> pins = new ArrayList<>();
+    for (PinnedBuildRequirement pin : tools.pins()) {
+      LockedTool tool = new LockedTool(lockedPins.pinFile(), lockedPins.lock(), pin.release());
+      pins.add(buildLockedTool(requester, pin, tool, installer));
+    }
     return new ResolvedBuildRequirements(
         tools.requirements(), pins, tools.cutoff(), tools.undatedProjects());
   }
@@ -347,9 +337,8 @@ public final class BuildToolWheelBuilder {
     AsamanException staleLockError() {
       return AsamanException.staleLock(
           pinFile,
-          "the locked build dependency "
-              + release.displayName()
-              + " is not the one that your project specifies");
+          "the locked build dependency %s is not the one that your project specifies"
+              .formatted(release.displayName()));
     }
   }
 
@@ -401,10 +390,8 @@ public final class BuildToolWheelBuilder {
             .orElseThrow(() ->
                 BuildRequirementResolver.resolutionError(
                     requester.subject(),
-                    location.declaredIn()
-                        + " gives "
-                        + name
-                        + " a URL or path source, which is not among the packages to build",
+                    "%s gives %s a URL or path source, which is not among the packages to build"
+                        .formatted(location.declaredIn(), name),
                     Hint.of("add its git commit or archive URL to your locked dependencies"),
                     Hint.of("or set its `path` in [tool.uv.sources]")));
     if (line.target().fileName().filter(ArchiveFileExtensions::isWheel).isPresent()) {
@@ -419,25 +406,21 @@ public final class BuildToolWheelBuilder {
     if (entry.filter(pins -> !pins.entry().satisfies(line)).isPresent()) {
       throw lockedTool.orElseThrow().staleLockError();
     }
-    return build(
-        requester,
-        name,
-        new PackageBuildPlan(
-            new SdistFetchRequest.FromRequirement(
-                line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
-            entry,
-            installer));
+    SdistFetchRequest request =
+        new SdistFetchRequest.FromRequirement(
+            line, installer.config(), entry.map(pins -> pins.entry().sdist()));
+    return build(requester, name, new PackageBuildPlan(request, entry, installer));
   }
 
   private BuildToolWheel downloadWheel(WheelDownloadPlan plan) {
-    DistributionFile file =
+    PublishedWheelDownloader downloader =
         new PublishedWheelDownloader(
-                sourceFetcher,
-                sdistIndexCheck,
-                interpreter,
-                /* platform= */ Optional.empty(),
-                listener)
-            .fetch(plan);
+            sourceFetcher,
+            sdistIndexCheck,
+            interpreter,
+            /* platform= */ Optional.empty(),
+            listener);
+    DistributionFile file = downloader.fetch(plan);
     WheelName name = WheelName.parse(file.filename());
     BuildToolWheel tool =
         new BuildToolWheel(
@@ -458,48 +441,38 @@ public final class BuildToolWheelBuilder {
   private Optional<SdistFetchRequest> findSdist(
       Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
     ProjectConfig config = options.installer().config();
+    ProjectName name = requirement.name();
     VersionSpecifierSet allowedVersions =
         constraints
-            .constraintsFor(requirement.name())
+            .constraintsFor(name)
             .map(constraint -> constraint.requirement().specifier())
             .reduce(requirement.specifier(), VersionSpecifierSet::and);
     List<Hash> hashes =
         constraints
-            .constraintsFor(requirement.name())
+            .constraintsFor(name)
             .flatMap(constraint -> constraint.hashes().stream())
             .toList();
-    Optional<RequirementLine> line = options.installer().findRequirement(requirement.name());
+    Optional<RequirementLine> line = options.installer().findRequirement(name);
     Optional<Version> pinnedVersion = line.flatMap(found -> found.target().pinnedVersion());
     if (hashes.isEmpty() && pinnedVersion.filter(allowedVersions::contains).isPresent()) {
       return Optional.of(
           new SdistFetchRequest.FromRequirement(line.orElseThrow(), config, Optional.empty()));
     }
-    DependencyCooldown cooldown = constraints.settings().excludeNewer(requirement.name());
+    DependencyCooldown cooldown = constraints.settings().excludeNewer(name);
+    Version python = Version.parse(interpreter.version());
+    SdistFinder finder = new SdistFinder(buildIndex);
     return options.cutoffs().all().stream()
         .map(cutoff -> cutoff.applyCooldown(cooldown, Instant.now()).instant())
-        .flatMap(cutoff ->
-            new SdistFinder(buildIndex)
-                    .findNewestBefore(
-                        requirement.name(),
-                        allowedVersions,
-                        Version.parse(interpreter.version()),
-                        cutoff)
-                    .stream())
+        .flatMap(cutoff -> finder.findNewestBefore(name, allowedVersions, python, cutoff).stream())
         .findFirst()
-        .map(candidate ->
+        .map(sdist ->
             new SdistFetchRequest.BuildTool(
-                new Release(requirement.name(), candidate.version()),
-                hashes,
-                config,
-                Optional.of(candidate.file())));
+                new Release(name, sdist.version()), hashes, config, Optional.of(sdist.file())));
   }
 
   private BuildToolWheel build(SourcePackage requester, ProjectName name, PackageBuildPlan plan) {
-    return buildOnce(
-        requester,
-        name,
-        List.of(plan.sdistRequest(), plan.installerSettings(name)),
-        () -> buildCallback.build(plan));
+    Object sourceKey = List.of(plan.sdistRequest(), plan.installerSettings(name));
+    return buildOnce(requester, name, sourceKey, () -> buildCallback.build(plan));
   }
 
   /// Builds a tool, or reuses this run's earlier result. Only one thread builds tools at a time, so
@@ -554,19 +527,10 @@ public final class BuildToolWheelBuilder {
     listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
     listener.verbose(
         "the build dependency " + wheel.release().displayName() + " is built from source");
-    BuildToolWheel tool = toToolWheel(wheel);
+    BuildToolWheel tool = wheel.asBuildTool();
     toolsByPin.put(
         tool.toPin(),
         new LocalTool(tool, Optional.of(wheel.source()).filter(source -> !source.isFolder())));
     return tool;
-  }
-
-  public static BuildToolWheel toToolWheel(BuiltWheel wheel) {
-    return new BuildToolWheel(
-        wheel.source().name(),
-        wheel.source().version(),
-        wheel.toolWheel().fileName(),
-        wheel.toolWheel().digest(),
-        BuildToolWheel.Origin.SOURCE);
   }
 }

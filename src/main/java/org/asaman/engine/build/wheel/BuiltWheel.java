@@ -6,12 +6,14 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.repair.RepairedWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelNormalization;
 
 /// A validated wheel in the cache, with the inputs of its build. This record can also hold an sdist
@@ -53,6 +55,10 @@ public record BuiltWheel(
     return warnings.stream().map(RecordedBuildWarning::recordedText).toList();
   }
 
+  public WheelName wheelName() {
+    return WheelName.parse(fileName);
+  }
+
   public Release release() {
     return source.release();
   }
@@ -80,6 +86,15 @@ public record BuiltWheel(
   /// Returns the native files that were copied into the wheel after its build.
   public List<BuildRecord.Graft> grafts() {
     return repaired.map(RepairedWheel::graftedLibraries).orElse(List.of());
+  }
+
+  public BuildToolWheel asBuildTool() {
+    return new BuildToolWheel(
+        source.name(),
+        source.version(),
+        toolWheel.fileName(),
+        toolWheel.digest(),
+        BuildToolWheel.Origin.SOURCE);
   }
 
   public boolean usesRust() {

@@ -7,6 +7,7 @@ import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.comparison.WheelDigests;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
+import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.execution.action.BuildAction;
@@ -109,10 +110,8 @@ record ChangedSourceBuilder(
   }
 
   private BuildAction withToolchain(BuildAction action) {
-    return builder
-        .frontend()
-        .actionFactory()
-        .withToolchain(builder.frontend().runner().systemToolchain(), action);
+    BuildFrontend frontend = builder.frontend();
+    return frontend.actionFactory().withToolchain(frontend.runner().systemToolchain(), action);
   }
 
   /// Throws if the build was killed, or ran out of disk space or memory. Such a failure does not
@@ -122,14 +121,9 @@ record ChangedSourceBuilder(
         || result.exitCode() == BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED
         || result.exitCode() == BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED
         || builder.logs().wasCutShort(result)) {
-      throw builder
-          .logs()
-          .buildError(
-              original.source(),
-              result,
-              Message.of(
-                  "a second build, which shows what a change does to the wheel, was stopped",
-                  BuildHints.RAISE_TIMEOUT));
+      String summary = "a second build, which shows what a change does to the wheel, was stopped";
+      Message failure = Message.of(summary, BuildHints.RAISE_TIMEOUT);
+      throw builder.logs().buildError(original.source(), result, failure);
     }
   }
 

@@ -24,6 +24,7 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitObjectImporter;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.GitCommitArchiver;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -66,16 +67,7 @@ record GitDependencyArchiver(
   SourcePackage fetch(CachePolicy cachePolicy) throws InterruptedException {
     DiskCacheStore store = sourceFetcher.store();
     Optional<Version> version =
-        target
-            .version()
-            .or(() ->
-                request
-                    .lockedSdist()
-                    .flatMap(file ->
-                        Version.tryParse(
-                            file.filename()
-                                .replace(target.source().archiveSuffix(), "")
-                                .replaceFirst(".*-", ""))));
+        target.version().or(() -> request.lockedSdist().flatMap(this::parseVersion));
     if (offlineSource.isPresent()) {
       ArchivedCommit bundled = readFromBundle(version);
       if (plan.lockedPins()
@@ -84,9 +76,7 @@ record GitDependencyArchiver(
         return readArchive(Kind.COMMIT, bundled);
       }
     }
-    if (target.version().isEmpty()
-        && version.isPresent()
-        && plan.lockedPins().filter(pins -> pins.pinFile().strict()).isPresent()) {
+    if (target.version().isEmpty() && version.isPresent() && plan.verifiesLock()) {
       requireLockedVersion(version.get());
     }
     Digest key = cacheKey(version);
@@ -106,6 +96,11 @@ record GitDependencyArchiver(
         .ifPresent(
             file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
     return readArchive(Kind.COMMIT, archivedCommit);
+  }
+
+  private Optional<Version> parseVersion(DistributionFile archive) {
+    String stem = archive.filename().replace(target.source().archiveSuffix(), "");
+    return Version.tryParse(stem.replaceFirst(".*-", ""));
   }
 
   private Digest cacheKey(Optional<Version> version) {
@@ -228,14 +223,14 @@ record GitDependencyArchiver(
   private SourcePackage readArchive(Kind kind, ArchivedCommit archivedCommit) {
     Release release = new Release(target.project(), Version.parse(archivedCommit.version()));
     String fileName = release.name() + "-" + release.version() + target.source().archiveSuffix();
-    return sourceFetcher.readArchive(
-        kind,
+    SdistFile file =
         new SdistFile(
             fileName,
             archivedCommit.archive(),
             Optional.empty(),
-            Optional.of(archivedCommit.time())),
-        release,
-        request.config().forDependency(release, Optional.of(request.line())));
+            Optional.of(archivedCommit.time()));
+    PackageBuildConfig config =
+        request.config().forDependency(release, Optional.of(request.line()));
+    return sourceFetcher.readArchive(kind, file, release, config);
   }
 }

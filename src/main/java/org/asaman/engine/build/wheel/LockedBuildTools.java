@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.conda.PackagePins;
-import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
@@ -82,8 +81,9 @@ public final class LockedBuildTools {
   /// Returns the locked build tools of the user's own project. Its sdist and its wheel are built
   /// with the same tools.
   static ResolvedBuildRequirements forProject(
-      SourcePackage source, BuildLock lock, PinnedBuildInputsFile pinFile, TargetSystem system) {
-    LockedPackage entry = lock.projectEntry();
+      SourcePackage source, PinnedVersionsOrigin.Locked pins, TargetSystem system) {
+    LockedPackage entry = pins.entry();
+    PinnedBuildInputsFile pinFile = pins.pinFile();
     // `entry.requires()` lists the locked requirements for building both the sdist and the wheel.
     // The sdist build knows only its own requirements, so it just checks that they are in that
     // list. The wheel build knows both sets, so it checks that together they equal the list.
@@ -104,7 +104,7 @@ public final class LockedBuildTools {
       throw AsamanException.staleLock(pinFile, "the project's `libraries` setting has changed");
     }
     return new ResolvedBuildRequirements(
-        List.of(), lock.toolPins(entry), entry.cutoff(), new TreeSet<>());
+        List.of(), pins.lock().toolPins(entry), entry.cutoff(), new TreeSet<>());
   }
 
   /// Returns the union of the build requirements for a project's sdist and for its wheel.

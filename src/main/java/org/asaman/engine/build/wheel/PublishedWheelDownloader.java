@@ -2,6 +2,7 @@ package org.asaman.engine.build.wheel;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -38,16 +39,8 @@ public record PublishedWheelDownloader(
     Optional<LinuxPlatformTag> platform,
     ProgressListener listener) {
 
-  /// Downloads wheels into the cache, and throws if any download fails. Returns each wheel's name,
-  /// URL and hash, which the caller can save in the build lock.
-  public List<DistributionFile> fetchAll(List<WheelDownloadPlan> plans)
-      throws InterruptedException {
-    List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);
-    ValueOrProblem.throwIfAnyFailed(results.stream());
-    return results.stream().flatMap(result -> result.value().stream()).toList();
-  }
-
-  /// Like [#fetchAll], but returns a result or an error for each wheel instead of throwing.
+  /// Downloads wheels into the cache. Returns each wheel's error, or its name, URL and hash, which
+  /// the caller can save in the build lock.
   public List<ValueOrProblem<DistributionFile>> fetchEach(List<WheelDownloadPlan> plans)
       throws InterruptedException {
     return ParallelTasks.mapIo(
@@ -86,23 +79,17 @@ public record PublishedWheelDownloader(
   private List<DistributionFile> listAvailableFiles(RequirementLine line) {
     return switch (line.target()) {
       case RequirementTarget.Named(Requirement requirement) -> {
-        sourceFetcher.index().requireNotQuarantined(requirement.name());
+        ProjectName name = requirement.name();
+        sourceFetcher.index().requireNotQuarantined(name);
         BestWheelSelector selector = createSelector();
-        yield sourceFetcher
-            .index()
-            .listFiles(
-                requirement.name(),
-                line.hashes(),
-                file ->
-                    selector.isCompatible(file)
-                        && file.version(requirement.name())
-                            .filter(line.target()::allows)
-                            .isPresent())
-            .stream()
-            .filter(file ->
-                requirement.specifier().pinnedVersion().isPresent()
-                    || (file.yanked().isEmpty()
-                        && file.supportsPython(Version.parse(interpreter.version()))))
+        Predicate<DistributionFile> fits =
+            file ->
+                selector.isCompatible(file)
+                    && file.version(name).filter(line.target()::allows).isPresent();
+        boolean isPinned = requirement.specifier().pinnedVersion().isPresent();
+        Version python = Version.parse(interpreter.version());
+        yield sourceFetcher.index().listFiles(name, line.hashes(), fits).stream()
+            .filter(file -> isPinned || (file.yanked().isEmpty() && file.supportsPython(python)))
             .toList();
       }
       case RequirementTarget.Url url -> List.of(DistributionFile.of(url.uri()));

@@ -31,6 +31,7 @@ import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
@@ -123,8 +124,7 @@ public record SourceCodePreparer(
   private SourcePackage fetchArchive(PackageBuildPlan plan) throws InterruptedException {
     SourcePackage source = sourceFetcher.fetch(plan.sdistRequest());
     if (sourceFetcher.index().isOffline()
-        && plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
-        && request.line().isUrlWithoutHash()) {
+        && plan.requirementLine().filter(RequirementLine::isUrlWithoutHash).isPresent()) {
       listener.skippedOffline(OnlineCheck.URL_FILES, source.name().value());
     }
     return source.kind() == SourcePackage.Kind.UNVERSIONED_ARCHIVE
@@ -177,18 +177,17 @@ public record SourceCodePreparer(
       case PinnedVersionsOrigin.None _ -> withNewPins(source);
       case PinnedVersionsOrigin.Project project ->
           applyPins(project.plan().pinFile(), source, project.packagePins());
-      case PinnedVersionsOrigin.Recorded record ->
-          applyAndCheckPins(
-              record.file(),
-              requireListedOnIndex(record.file(), plan.sdistRequest(), source),
-              record.packagePins());
+      case PinnedVersionsOrigin.Recorded record -> {
+        requireListedOnIndex(record.file(), plan.sdistRequest(), source);
+        yield applyAndCheckPins(record.file(), source, record.packagePins());
+      }
       case PinnedVersionsOrigin.Locked pins -> {
         pins.requireLockedPython(system.python());
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
+        requireListedOnIndex(pins.pinFile(), plan.sdistRequest(), source);
+        InstallerBuildSettings locked = pins.entry().installer();
         yield applyLockEntry(
-            pins,
-            plan.installer().forLockedPackage(source.name(), pins.entry().installer()),
-            requireListedOnIndex(pins.pinFile(), plan.sdistRequest(), source));
+            pins, plan.installer().forLockedPackage(source.name(), locked), source);
       }
     };
   }
@@ -245,23 +244,16 @@ public record SourceCodePreparer(
   ///
   /// No check is needed if the user's requirements already identify the sdist, for example with
   /// `--hash`.
-  private SourcePackage requireListedOnIndex(
+  private void requireListedOnIndex(
       PinnedBuildInputsFile pinFile, SdistFetchRequest request, SourcePackage source) {
-    switch (request) {
-      case SdistFetchRequest.FromRequirement lineRequest ->
-          lineRequest
-              .lockedSdist()
-              .filter(_ -> !lineRequest.line().pinsSdist())
-              .ifPresent(file ->
-                  sdistIndexCheck.requireListed(
-                      source.toPin(pinFile, file), lineRequest.line().hashes()));
-      case SdistFetchRequest.BuildTool toolRequest ->
-          toolRequest
-              .lockedSdist()
-              .ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
-      case SdistFetchRequest.LocalFile _ -> {}
+    if (request instanceof SdistFetchRequest.FromRequirement(var line, _, var lockedSdist)
+        && lockedSdist.isPresent()
+        && !line.pinsSdist()) {
+      sdistIndexCheck.requireListed(source.toPin(pinFile, lockedSdist.get()), line.hashes());
+    } else if (request instanceof SdistFetchRequest.BuildTool tool) {
+      tool.lockedSdist()
+          .ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
     }
-    return source;
   }
 
   /// Throws if the package's `requires-python` excludes the target interpreter, as pip does.

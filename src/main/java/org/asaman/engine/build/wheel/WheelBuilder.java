@@ -1,10 +1,9 @@
 package org.asaman.engine.build.wheel;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
@@ -15,11 +14,11 @@ import org.asaman.engine.build.frontend.MarchNativeDetector;
 import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.patch.PatchCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
+import org.asaman.engine.build.patch.PatchCheckReporter.Purpose;
 import org.asaman.engine.build.patch.PatchCheckResult;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.buildenv.BuildVariant;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildAction;
@@ -31,6 +30,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PureWheelCheck;
 import org.asaman.engine.source.crates.VendoredCrates;
+import org.asaman.engine.source.fetch.PatchedSource;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -77,28 +77,22 @@ public record WheelBuilder(
         new PatchCheckReporter(
             wheel.release(),
             wheel.source().config(),
-            wheel.attempt().requirements().pins().stream()
-                .map(PinnedBuildRequirement::release)
-                .toList(),
+            wheel.attempt().requirements().releases(),
             !plan.installer().config().syncConfigs().isEmpty(),
             listener);
+    String sdist = wheel.source().sdist().digest().hash();
     Optional<PatchCheckResult> cachedResult =
         plan.isVerification()
             ? Optional.empty()
             : PatchCheck.findCached(
-                wheel.digest(),
-                wheel.source().sdist().digest().hash(),
-                wheel.source().config(),
-                resources.store());
+                wheel.digest(), sdist, wheel.source().config(), resources.store());
+    ValueOrProblem<PatchCheckResult> check =
+        ValueOrProblem.capture(
+            wheel.subject(),
+            _ -> {},
+            () -> cachedResult.isPresent() ? cachedResult.get() : checkPatches(wheel));
     Optional<Problem> error =
-        reporter.report(
-            ValueOrProblem.capture(
-                wheel.subject(),
-                _ -> {},
-                () -> cachedResult.isPresent() ? cachedResult.get() : checkPatches(wheel)),
-            plan.isVerification()
-                ? PatchCheckReporter.Purpose.VERIFY
-                : PatchCheckReporter.Purpose.BUILD);
+        reporter.report(check, plan.isVerification() ? Purpose.VERIFY : Purpose.BUILD);
     AsamanException.throwIfAny(error.stream().toList());
     return wheel;
   }
@@ -110,7 +104,7 @@ public record WheelBuilder(
             sourcePreparer.sourceFetcher(),
             wheel.source(),
             wheel.attempt().crates().map(VendoredCrates::crates).orElse(List.of()),
-            WheelName.parse(wheel.fileName()),
+            wheel.wheelName(),
             resources.store().verifiedPath(wheel.digest()),
             wheel.digest())
         .run(Optional.of(newComparison(wheel)))
@@ -120,18 +114,15 @@ public record WheelBuilder(
   /// Returns an object that builds modified versions of a wheel's source, and compares the results
   /// with that wheel.
   public ComparisonBuild newComparison(BuiltWheel wheel) {
-    return new ChangedSourceBuilder(
-            this,
-            wheel,
-            new Lazy<>(() -> sourcePreparer.sourceFetcher().readPatched(wheel.source())))
-        .comparison();
+    Lazy<PatchedSource> files =
+        new Lazy<>(() -> sourcePreparer.sourceFetcher().readPatched(wheel.source()));
+    return new ChangedSourceBuilder(this, wheel, files).comparison();
   }
 
   /// Returns `wheel` if it can be installed as a build requirement of other builds. Throws if it
   /// was built for the wrong platform.
   public BuiltWheel requireUsableAsTool(BuiltWheel wheel) {
-    Optional<String> error =
-        system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
+    Optional<String> error = system.buildStrategy().findBuildToolProblem(wheel.wheelName());
     if (error.isPresent()) {
       throw logs.wrongPlatformError(wheel.source(), error.get());
     }
@@ -146,9 +137,7 @@ public record WheelBuilder(
       Optional<String> mismatch =
           wheel.pure()
               ? PureWheelCheck.findMismatch(
-                  WheelName.parse(wheel.fileName()),
-                  resources.store().verifiedPath(wheel.digest()),
-                  target)
+                  wheel.wheelName(), resources.store().verifiedPath(wheel.digest()), target)
               : Optional.of(PureWheelCheck.describeImpure(wheel.fileName()));
       if (mismatch.isPresent()) {
         throw unfitWheelError(plan, wheel.source(), mismatch.get());
@@ -258,24 +247,17 @@ public record WheelBuilder(
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    BuildBackendResponse.Built unrepairedWheel =
-        keepRawWheels
-            ? rawWheel
-            : !system.rules().normalizesWheelNames()
-                ? canonicalForm.wheel()
-                : new BuildBackendResponse.Built(
-                    WheelName.parse(canonicalForm.fileName()).normalized().fileName(),
-                    canonicalForm.digest());
+    BuildBackendResponse.Built unrepairedWheel = keepRawWheels ? rawWheel : canonicalForm.wheel();
+    if (!keepRawWheels && system.rules().normalizesWheelNames()) {
+      String fileName = WheelName.parse(canonicalForm.fileName()).normalized().fileName();
+      unrepairedWheel = new BuildBackendResponse.Built(fileName, canonicalForm.digest());
+    }
 
     // 5. Repair the wheel: bundle the shared libraries that it needs, and set its platform tag.
+    boolean hasCompiledCode = !canonicalForm.compiled().isEmpty();
     Optional<RepairedWheel> repaired =
         repairer.repairIfNeeded(
-            source,
-            unrepairedWheel,
-            !canonicalForm.compiled().isEmpty(),
-            repairSettings,
-            variant,
-            cachePolicy);
+            source, unrepairedWheel, hasCompiledCode, repairSettings, variant, cachePolicy);
     Optional<CachingWheelCanonicalizer.CanonicalForm> repairedForm =
         repaired.map(repairedWheel -> canonicalizer.canonicalize(source, repairedWheel.wheel()));
     BuildBackendResponse.Built wheel =
@@ -301,13 +283,10 @@ public record WheelBuilder(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
+    WheelName name = WheelName.parse(wheel.fileName());
+    Path file = resources.store().verifiedPath(wheel.digest());
     Optional<String> error =
-        system
-            .buildStrategy()
-            .findPlatformMismatch(
-                WheelName.parse(wheel.fileName()),
-                resources.store().verifiedPath(wheel.digest()),
-                canonicalForm.copied());
+        system.buildStrategy().findPlatformMismatch(name, file, canonicalForm.copied());
     if (error.isPresent()) {
       throw logs.wrongPlatformError(source, error.get());
     }
@@ -331,20 +310,17 @@ public record WheelBuilder(
         system.rules().configuresCompilers()
             && source.pins().packages().stream()
                 .noneMatch(condaPackage -> condaPackage.name().startsWith("clang"));
-    List<RecordedBuildWarning> validationWarnings =
-        canonicalForm.remarks().stream().map(WheelBuilder::validationWarning).toList();
-    if (canonicalForm.pure() || hasFixedTargetCpu) {
-      return validationWarnings;
+    List<RecordedBuildWarning> warnings = new ArrayList<>();
+    canonicalForm.remarks().forEach(remark -> warnings.add(validationWarning(remark)));
+    if (!canonicalForm.pure() && !hasFixedTargetCpu) {
+      if (OperatingSystem.current() == OperatingSystem.MACOS) {
+        warnings.add(macOsWarning());
+      }
+      String log = logs.read(attempt.result());
+      MarchNativeDetector.findWarning(log, source.environment()).ifPresent(warnings::add);
+      attempt.crates().flatMap(MarchNativeDetector::findWarning).ifPresent(warnings::add);
     }
-    String log = logs.read(attempt.result());
-    return Stream.of(
-            validationWarnings.stream(),
-            Stream.of(macOsWarning())
-                .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
-            MarchNativeDetector.findWarning(log, source.environment()).stream(),
-            attempt.crates().flatMap(MarchNativeDetector::findWarning).stream())
-        .flatMap(Function.identity())
-        .toList();
+    return List.copyOf(warnings);
   }
 
   private static RecordedBuildWarning validationWarning(String remark) {

@@ -21,7 +21,7 @@ final class WheelTagCheck {
   /// package whose settings request the wheel's platform tag.
   static void requireSupportedTag(
       BuiltWheel wheel, PythonInterpreter python, BuildLogReporter logs) {
-    WheelName name = WheelName.parse(wheel.fileName());
+    WheelName name = wheel.wheelName();
     SourcePackage source = wheel.source();
     boolean needsOwnGlibc = wheel.repaired().isPresent() || !wheel.prebuiltBinaries().isEmpty();
     if (source.isLocalProject()
@@ -65,10 +65,9 @@ final class WheelTagCheck {
     return Stream.concat(
             source.configSettings().values().stream().flatMap(List::stream),
             source.environment().values().stream())
+        .map(value -> value.replaceAll("[-.]", "_"))
         .anyMatch(value ->
             name.tags().stream()
-                .anyMatch(tag ->
-                    !tag.isAnyPlatform()
-                        && value.replaceAll("[-.]", "_").contains(tag.platform())));
+                .anyMatch(tag -> !tag.isAnyPlatform() && value.contains(tag.platform())));
   }
 }

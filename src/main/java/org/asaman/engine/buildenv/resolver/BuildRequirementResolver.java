@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -83,7 +83,7 @@ public final class BuildRequirementResolver {
   ///
   /// @param packageCutoffs per-package overrides of `cutoff`, like uv's `--exclude-newer-package`
   private record Query(
-      List<String> requirements,
+      List<Requirement> requirements,
       Instant cutoff,
       SortedMap<ProjectName, Instant> packageCutoffs,
       BuildToolConstraints constraints) {}
@@ -138,43 +138,32 @@ public final class BuildRequirementResolver {
     rejectUrlRequirements(packageLabel, applicable);
 
     List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(dateProvider.first()));
-    for (int i = 0; i < cutoffs.size(); i++) {
+    for (int i = 0; ; i++) {
       ExcludeNewerCutoff cutoff =
           cutoffs.get(i).applyCooldown(constraints.settings().excludeNewer(), clock.instant());
-      switch (resolveCached(
-          packageLabel,
-          applicable,
+      Query query =
           new Query(
-              formatWithoutMarkers(applicable),
+              applicable,
               cutoff.instant(),
               constraints.packageCutoffs(cutoffs.get(i), clock.instant()),
-              constraints))) {
-        case Resolution.Resolved(
-                List<PinnedBuildRequirement> pins,
-                SortedSet<ProjectName> undatedProjects) -> {
+              constraints);
+      switch (resolveCached(packageLabel, query)) {
+        case Resolution.Resolved resolved -> {
+          List<PinnedBuildRequirement> pins =
+              resolved.pins().stream()
+                  .map(pin -> constraints.restrictHashes(packageLabel, pin))
+                  .toList();
           return new ResolvedBuildRequirements(
-              applicable,
-              pins.stream().map(pin -> constraints.restrictHashes(packageLabel, pin)).toList(),
-              Optional.of(cutoff),
-              undatedProjects);
+              applicable, pins, Optional.of(cutoff), resolved.undatedProjects());
         }
         case Resolution.Failed(UvCommandFailure error) -> {
           // If the first cutoff date fails, retry with later ones. Do not retry after a fatal
           // error, such as an unreachable index, which no date can fix.
           if (i == 0 && !error.isFatal()) {
-            dateProvider.all().stream().skip(1).forEach(cutoffs::add);
+            List<ExcludeNewerCutoff> otherDates = dateProvider.all().stream().skip(1).toList();
             cutoffs.addAll(
-                constraints.retryCutoffsForInstallerConfig(
-                    cutoffs.getFirst(), index, clock.instant()));
-            cutoffs
-                .subList(1, cutoffs.size())
-                .sort(Comparator.comparing(ExcludeNewerCutoff::instant));
-            cutoffs.addAll(
-                constraints.retryCutoffsForAsamanConfig(
-                    cutoffs.getFirst(), index, clock.instant()));
-            cutoffs.addAll(
-                BuildToolConstraints.retryCutoffsForDeletedReleases(
-                    applicable, cutoffs.getFirst(), index, clock.instant()));
+                constraints.retryCutoffs(
+                    applicable, cutoffs.getFirst(), otherDates, index, clock.instant()));
           }
           if (error.isFatal() || i == cutoffs.size() - 1) {
             throw error.toException(packageLabel);
@@ -182,7 +171,6 @@ public final class BuildRequirementResolver {
         }
       }
     }
-    throw new IllegalArgumentException("no moment as of which to resolve");
   }
 
   private boolean appliesToInterpreter(String packageLabel, Requirement requirement) {
@@ -237,8 +225,7 @@ public final class BuildRequirementResolver {
         .toList();
   }
 
-  private Resolution resolveCached(
-      String packageLabel, List<Requirement> requirements, Query query) {
+  private Resolution resolveCached(String packageLabel, Query query) {
     String fingerprint = fingerprint(query);
     return resolutions.get(
         fingerprint,
@@ -251,9 +238,7 @@ public final class BuildRequirementResolver {
                 "its build dependencies are not locked, so no bundle can supply them",
                 Hint.of("run the command online, without a bundle"));
           }
-          return cached.isPresent()
-              ? cached.get()
-              : resolveAndCache(requirements, query, fingerprint);
+          return cached.orElseGet(() -> resolveAndCache(query, fingerprint));
         });
   }
 
@@ -261,11 +246,8 @@ public final class BuildRequirementResolver {
   private String fingerprint(Query query) {
     IndexConfiguration configuration = uv.indexes().get();
     List<String> lines = new ArrayList<>(List.of("resolution 2", "uv " + uv.version()));
-    query.requirements().forEach(requirement -> lines.add("requirement " + requirement));
-    query
-        .constraints()
-        .constraintLines()
-        .forEach(constraint -> lines.add("constraint " + constraint));
+    formatWithoutMarkers(query.requirements()).forEach(line -> lines.add("requirement " + line));
+    query.constraints().constraintLines().forEach(line -> lines.add("constraint " + line));
     query.constraints().builtWheels().forEach(wheel -> lines.add("built " + wheel.toPin()));
     query.packageCutoffs().forEach((name, time) -> lines.add("cutoff " + name + " " + time));
     lines.add("as-of " + query.cutoff());
@@ -320,18 +302,15 @@ public final class BuildRequirementResolver {
         .flatMap(Resolution.Resolved::parse);
   }
 
-  private Resolution resolveAndCache(
-      List<Requirement> requirements, Query query, String fingerprint) {
+  private Resolution resolveAndCache(Query query, String fingerprint) {
     Instant cutoff = query.cutoff();
+    Predicate<PinnedBuildRequirement> isUnrestricted =
+        pin -> query.constraints().allows(pin) && !query.packageCutoffs().containsKey(pin.name());
     Resolution resolution =
         Optional.of(greedyResolver)
             .filter(_ -> query.constraints().builtWheels().isEmpty())
-            .flatMap(resolver -> resolver.resolve(requirements, cutoff))
-            .filter(pins ->
-                pins.stream()
-                    .allMatch(pin ->
-                        query.constraints().allows(pin)
-                            && !query.packageCutoffs().containsKey(pin.name())))
+            .flatMap(resolver -> resolver.resolve(query.requirements(), cutoff))
+            .filter(pins -> pins.stream().allMatch(isUnrestricted))
             .<Resolution>map(pins -> new Resolution.Resolved(pins, new TreeSet<>()))
             .orElseGet(() -> resolveWithUv(query, Set.of(), List.of()));
     if (!(resolution instanceof Resolution.Resolved newest)) {
@@ -392,11 +371,11 @@ public final class BuildRequirementResolver {
     List<BuildToolWheel> builtWheels = query.constraints().builtWheels();
     List<String> constraintLines = new ArrayList<>(upperBounds);
     constraintLines.addAll(query.constraints().constraintLines());
-    builtWheels.forEach(wheel ->
-        constraintLines.add(
-            wheel.name()
-                + " @ "
-                + store.materializeTempFile(wheel.digest(), wheel.fileName()).toUri()));
+    for (BuildToolWheel wheel : builtWheels) {
+      Path file = store.materializeTempFile(wheel.digest(), wheel.fileName());
+      constraintLines.add(wheel.name() + " @ " + file.toUri());
+    }
+    List<String> requirementLines = formatWithoutMarkers(query.requirements());
     SortedSet<ProjectName> undatedProjects = new TreeSet<>(knownUndated);
     while (true) {
       List<String> options = uvOptions(query, undatedProjects);
@@ -408,7 +387,7 @@ public final class BuildRequirementResolver {
             List.of("--constraints", store.verifiedPath(constraintsFile).toUri().toString()));
       }
       ChildProcess.ProcessResult result =
-          uv.compile(index, interpreter.hostLibraryPath(), options, query.requirements());
+          uv.compile(index, interpreter.hostLibraryPath(), options, requirementLines);
       if (result.exitCode() == 0) {
         Stream<String> pinLines =
             result.stdout().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));

@@ -3,6 +3,7 @@ package org.asaman.engine.buildenv.resolver;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -83,41 +84,36 @@ public record BuildToolConstraints(
   /// For example, the user's uv or pip settings may require `setuptools>=70`, which did not exist
   /// at a cutoff in 2020. The dates to try are then two days after the release of setuptools 70,
   /// and finally today. The two days allow for files of that release that were uploaded late.
-  List<ExcludeNewerCutoff> retryCutoffsForInstallerConfig(
-      ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
-    List<Requirement> requirements =
+  ///
+  /// @param requirements the package's own build requirements
+  /// @param otherDates the default dates that follow `firstCutoff`, which the result includes
+  List<ExcludeNewerCutoff> retryCutoffs(
+      List<Requirement> requirements,
+      ExcludeNewerCutoff firstCutoff,
+      List<ExcludeNewerCutoff> otherDates,
+      PackageIndexClient index,
+      Instant now) {
+    List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(otherDates);
+    List<Requirement> fromInstaller =
         Stream.concat(
                 constraints.stream().map(Constraint::requirement),
                 settings.extraRequires().stream().map(Requirement::parse))
             .toList();
-    return requirements.isEmpty() && builtWheels.isEmpty()
-        ? List.of()
-        : laterCutoffsFor(requirements, firstCutoff, index, now);
-  }
+    if (!fromInstaller.isEmpty() || !builtWheels.isEmpty()) {
+      cutoffs.addAll(laterCutoffsFor(fromInstaller, firstCutoff, index, now));
+    }
+    cutoffs.sort(Comparator.comparing(ExcludeNewerCutoff::instant));
 
-  /// Returns newer `--exclude-newer` dates to try if resolving with `firstCutoff` fails. The user
-  /// may have added a build requirement in asaman's settings that was released after `firstCutoff`.
-  ///
-  /// Callers must try all other dates first. That way, a build that resolves with one of the other
-  /// dates keeps its tool versions.
-  List<ExcludeNewerCutoff> retryCutoffsForAsamanConfig(
-      ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
-    return asamanConfigRequirements.isEmpty()
-        ? List.of()
-        : laterCutoffsFor(
-            asamanConfigRequirements.stream().map(Requirement::parse).toList(),
-            firstCutoff,
-            index,
-            now);
-  }
+    // The user may have added a build requirement in asaman's settings that was released later.
+    // Its dates come after the others, so that a build that resolves with one of those keeps its
+    // tool versions.
+    List<Requirement> added = asamanConfigRequirements.stream().map(Requirement::parse).toList();
+    if (!added.isEmpty()) {
+      cutoffs.addAll(laterCutoffsFor(added, firstCutoff, index, now));
+    }
 
-  /// Returns the dates to try last for an sdist: those on which the index first had its own build
-  /// requirements. The releases that the publisher used may have been deleted since.
-  static List<ExcludeNewerCutoff> retryCutoffsForDeletedReleases(
-      List<Requirement> requirements,
-      ExcludeNewerCutoff firstCutoff,
-      PackageIndexClient index,
-      Instant now) {
+    // For an sdist, the last dates are those on which the index first had its own build
+    // requirements. The releases that the publisher used may have been deleted since.
     List<Requirement> missing =
         requirements.stream()
             .filter(requirement ->
@@ -125,9 +121,10 @@ public record BuildToolConstraints(
                     .filter(firstCutoff.instant()::isBefore)
                     .isPresent())
             .toList();
-    return missing.isEmpty() || firstCutoff.reason() == ExcludeNewerCutoff.Reason.COMMIT
-        ? List.of()
-        : laterCutoffsFor(missing, firstCutoff, index, now);
+    if (!missing.isEmpty() && firstCutoff.reason() != ExcludeNewerCutoff.Reason.COMMIT) {
+      cutoffs.addAll(laterCutoffsFor(missing, firstCutoff, index, now));
+    }
+    return cutoffs;
   }
 
   private static List<ExcludeNewerCutoff> laterCutoffsFor(

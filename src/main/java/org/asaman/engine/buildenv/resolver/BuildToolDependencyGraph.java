@@ -52,13 +52,12 @@ public final class BuildToolDependencyGraph {
   /// accepts, are treated as allowing any version.
   public static List<Requirement> readDependencies(Path wheel) {
     return WheelMetadataReader.readHeaders(wheel).values("Requires-Dist").stream()
-        .flatMap(text ->
-            Requirement.tryParse(text)
-                .or(() ->
-                    Requirement.tryParse(
-                        NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2")))
-                .stream())
+        .flatMap(text -> Requirement.tryParse(text).or(() -> parseWithoutVersion(text)).stream())
         .toList();
+  }
+
+  private static Optional<Requirement> parseWithoutVersion(String text) {
+    return Requirement.tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2"));
   }
 
   /// Looks up these requirements and their transitive dependencies among the pinned build tools.
@@ -102,14 +101,9 @@ public final class BuildToolDependencyGraph {
   }
 
   private List<Requirement> filterByMarkers(List<Requirement> requirements, Set<String> extras) {
-    List<MarkerEvaluation> newEvaluations =
-        requirements.stream()
-            .map(requirement -> new MarkerEvaluation(requirement, extras))
-            .toList();
-    evaluations.addAll(newEvaluations);
-    return newEvaluations.stream()
-        .filter(evaluation -> evaluation.appliesTo(markers))
-        .map(MarkerEvaluation::requirement)
+    requirements.forEach(requirement -> evaluations.add(new MarkerEvaluation(requirement, extras)));
+    return requirements.stream()
+        .filter(requirement -> requirement.isKnownToApply(markers, extras))
         .toList();
   }
 

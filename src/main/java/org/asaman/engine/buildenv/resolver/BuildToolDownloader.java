@@ -63,13 +63,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return (packageLabel, pin) -> {
       BuildToolWheel wheel = fetch(packageLabel, pin);
       Optional<URI> url =
-          lockedFileLookup
-              .apply(pin)
-              .flatMap(lockedFiles ->
-                  lockedFiles.stream()
-                      .filter(file -> file.filename().equals(wheel.fileName()))
-                      .findFirst())
-              .map(DistributionFile::url);
+          lockedFileLookup.apply(pin).orElse(List.of()).stream()
+              .filter(file -> file.filename().equals(wheel.fileName()))
+              .map(DistributionFile::url)
+              .findFirst();
       distributionVerifier.requireListed(
           new LockedDistributionVerifier.Pin(
               pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
@@ -89,32 +86,26 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   private BuildToolWheel findOrDownload(String packageLabel, PinnedBuildRequirement pin) {
     Optional<List<DistributionFile>> lockedFiles = lockedFileLookup.apply(pin);
     Digest key = cacheKey(pin, lockedFiles.orElse(List.of()));
-    return readCache(pin, key)
-        .orElseGet(() -> {
-          DistributionFile file =
-              selectWheel(
-                  packageLabel,
-                  pin,
-                  lockedFiles.orElseGet(() -> listMatchingFiles(packageLabel, pin)));
-          Digest digest =
-              file.digest()
-                  .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
-                  .filter(store::has)
-                  .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
-          store.putValue(key, file.filename() + "\n" + digest);
-          return BuildToolWheel.fromIndex(pin, file.filename(), digest);
-        });
-  }
-
-  private DistributionFile selectWheel(
-      String packageLabel, PinnedBuildRequirement pin, List<DistributionFile> files) {
-    return wheelSelector
-        .select(pin.release(), files)
-        .orElseThrow(() ->
-            BuildRequirementResolver.resolutionError(
-                packageLabel,
-                pin.name() + " " + pin.version() + " has no wheel for this interpreter",
-                UvCommandFailure.NO_WHEEL_HINT));
+    Optional<BuildToolWheel> cachedWheel = readCache(pin, key);
+    if (cachedWheel.isPresent()) {
+      return cachedWheel.get();
+    }
+    List<DistributionFile> files =
+        lockedFiles.orElseGet(() -> listMatchingFiles(packageLabel, pin));
+    DistributionFile file = wheelSelector.select(pin.release(), files).orElse(null);
+    if (file == null) {
+      throw BuildRequirementResolver.resolutionError(
+          packageLabel,
+          pin.name() + " " + pin.version() + " has no wheel for this interpreter",
+          UvCommandFailure.NO_WHEEL_HINT);
+    }
+    Digest digest =
+        file.digest()
+            .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
+            .filter(store::has)
+            .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
+    store.putValue(key, file.filename() + "\n" + digest);
+    return BuildToolWheel.fromIndex(pin, file.filename(), digest);
   }
 
   /// Lists a build tool's files on the index, skipping those whose listed hash contradicts the
@@ -124,18 +115,14 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     Optional<IndexProjectPage> project =
         index.findProject(
             pin.name(), pin.hashes(), file -> file.isWheel() && file.belongsTo(pin.release()));
+    List<DistributionFile> listedFiles = project.map(IndexProjectPage::files).orElse(List.of());
     List<DistributionFile> files =
-        project.stream()
-            .flatMap(listing -> listing.files().stream())
-            .filter(file -> file.mayHaveAnyHash(pin.hashes()))
-            .toList();
+        listedFiles.stream().filter(file -> file.mayHaveAnyHash(pin.hashes())).toList();
     if (files.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
           packageLabel,
           pin.name() + " " + pin.version() + ": no file on the index has the expected hash",
-          project.stream()
-                  .flatMap(listing -> listing.files().stream())
-                  .noneMatch(file -> file.belongsTo(pin.release()))
+          listedFiles.stream().noneMatch(file -> file.belongsTo(pin.release()))
               ? Hint.of("pass the URL of the index that has it with `--with-index`")
               : UvCommandFailure.CHANGED_FILE_HINT);
     }
@@ -153,14 +140,9 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   }
 
   private Optional<BuildToolWheel> readCache(PinnedBuildRequirement pin, Digest key) {
-    return store
-        .findText(key)
-        .map(value -> value.split("\n", -1))
-        .filter(fields -> fields.length == 2)
-        .flatMap(fields ->
-            Digest.tryParse(fields[1])
-                .filter(store::has)
-                .map(digest -> BuildToolWheel.fromIndex(pin, fields[0], digest)));
+    String[] fields = store.findText(key).orElse("").split("\n", -1);
+    Optional<Digest> wheel = fields.length == 2 ? Digest.tryParse(fields[1]) : Optional.empty();
+    return wheel.filter(store::has).map(digest -> BuildToolWheel.fromIndex(pin, fields[0], digest));
   }
 
   /// Returns the cache key for remembering which wheel was selected for a build tool. The key must

@@ -71,11 +71,8 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
     List<String> requirements = headers.values("Requires-Dist");
     // Our parser stops at a malformed line, but uv reads on. Count the `Requires-Dist` headers in
     // the raw text to detect any that our parser missed.
-    long requiresDistCount =
-        REQUIRES_DIST_PATTERN
-            .matcher(new String(content, StandardCharsets.ISO_8859_1))
-            .results()
-            .count();
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    long requiresDistCount = REQUIRES_DIST_PATTERN.matcher(text).results().count();
     FallBackToUvException.throwUnless(
         content.length < MAX_METADATA_BYTES
             && requiresDistCount == requirements.size()
@@ -85,7 +82,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
             && Version.parse(headers.requiredValue("Version")).equals(name.version())
             && headers.values("Requires-Python").stream()
                 .map(BuildToolMetadata::repairBounds)
-                .allMatch(text -> VersionSpecifierSet.parse(text).contains(pythonVersion)));
+                .allMatch(range -> VersionSpecifierSet.parse(range).contains(pythonVersion)));
     return new BuildToolMetadata(
         name.name(),
         requirements.stream().map(BuildToolMetadata::repairBounds).map(Requirement::parse).toList(),

@@ -1,8 +1,6 @@
 package org.asaman.engine.buildenv.resolver;
 
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,10 +20,7 @@ public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache fileCach
   public IndexUrl get() {
     return IndexUrl.of(
         fileCache.getOrRun(
-            "default index of " + uv,
-            () ->
-                new FileDependentResultCache.ProgramOutput(
-                    readUrlFromUvHelp(), Optional.of(List.of(uv)))));
+            "default index of " + uv, () -> UvRunner.cacheable(uv, readUrlFromUvHelp())));
   }
 
   /// Reads uv's default index URL from the output of `uv pip compile --help`. This works even

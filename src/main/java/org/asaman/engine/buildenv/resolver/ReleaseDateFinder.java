@@ -98,16 +98,13 @@ public record ReleaseDateFinder(DiskCacheStore store, PackageIndexClient index) 
   }
 
   private Optional<Instant> releaseDate(List<DistributionFile> files) {
+    Optional<DistributionFile> wheel = files.stream().filter(DistributionFile::isWheel).findFirst();
+    Optional<DistributionFile> sdist = files.stream().filter(file -> !file.isWheel()).findFirst();
     return files.stream()
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder())
-        .or(() ->
-            files.stream()
-                .filter(DistributionFile::isWheel)
-                .findFirst()
-                .flatMap(this::estimateDate))
-        .or(() ->
-            files.stream().filter(file -> !file.isWheel()).findFirst().flatMap(this::estimateDate));
+        .or(() -> wheel.flatMap(this::estimateDate))
+        .or(() -> sdist.flatMap(this::estimateDate));
   }
 
   private Optional<Instant> estimateDate(DistributionFile file) {

@@ -40,6 +40,10 @@ public record ResolvedBuildRequirements(
     return new ResolvedBuildRequirements(List.of(), pins, Optional.empty(), new TreeSet<>());
   }
 
+  public List<Release> releases() {
+    return pins.stream().map(PinnedBuildRequirement::release).toList();
+  }
+
   /// Returns true if the resolved versions also satisfy `additionalRequirements`. Requirements
   /// whose marker is false are ignored.
   ///
@@ -104,11 +108,7 @@ public record ResolvedBuildRequirements(
     return cutoff
         .filter(ExcludeNewerCutoff::isExplicit)
         .map(_ ->
-            pins.stream()
-                .map(PinnedBuildRequirement::release)
-                .filter(index::isInFindLinks)
-                .map(Release::displayName)
-                .toList())
+            releases().stream().filter(index::isInFindLinks).map(Release::displayName).toList())
         .filter(findLinksReleases -> !findLinksReleases.isEmpty())
         .map(findLinksReleases ->
             Message.of("`--exclude-newer` does not apply to packages from `--find-links`")

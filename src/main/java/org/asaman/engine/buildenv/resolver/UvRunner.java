@@ -1,6 +1,7 @@
 package org.asaman.engine.buildenv.resolver;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,10 +63,13 @@ public record UvRunner(
         FileDependentResultCache.backedBy(store)
             .getOrRun(
                 "version of " + binary,
-                () ->
-                    new FileDependentResultCache.ProgramOutput(
-                        readOutput(binary, "--version").strip(), Optional.of(List.of(binary))));
+                () -> cacheable(binary, readOutput(binary, "--version").strip()));
     return new UvRunner(binary, version, store, indexes, environment);
+  }
+
+  /// Marks an answer as valid until the uv executable changes.
+  static FileDependentResultCache.ProgramOutput cacheable(Path binary, String answer) {
+    return new FileDependentResultCache.ProgramOutput(answer, Optional.of(List.of(binary)));
   }
 
   /// Runs a uv command that only describes uv itself, and returns its stdout.
@@ -154,19 +158,11 @@ public record UvRunner(
   /// An unknown key also gives false. asaman's own uv only warns about it, but the user may have uv
   /// 0.13.10, which ignores the whole configuration in that case too.
   public boolean canParseProjectSettings(Path file) {
-    ChildProcess process =
-        new ChildProcess(
-            List.of(
-                binary.toString(),
-                "cache",
-                "dir",
-                "--offline",
-                "--cache-dir",
-                store.root().resolve("uv").toAbsolutePath().toString()),
-            Map.of(),
-            file.toAbsolutePath().resolveSibling(""),
-            "",
-            Duration.ofSeconds(30));
+    String cache = store.root().resolve("uv").toAbsolutePath().toString();
+    List<String> command =
+        List.of(binary.toString(), "cache", "dir", "--offline", "--cache-dir", cache);
+    Path folder = file.toAbsolutePath().resolveSibling("");
+    ChildProcess process = new ChildProcess(command, Map.of(), folder, "", Duration.ofSeconds(30));
     return !reportsBadSettings(run(process, ProgramRunner.HOST, List.of()));
   }
 
@@ -186,15 +182,11 @@ public record UvRunner(
       Path venv,
       Path wheelFolder,
       List<String> wheelNames) {
-    Path home = store.createTempFolder("uv");
     List<String> arguments =
         new ArrayList<>(List.of(programRunner.toGuestPath(binary).toString(), "pip", "install"));
-    String python =
-        programRunner
-            .toGuestPath(venv)
-            .resolve(OperatingSystem.current().scriptPath("python"))
-            .toString();
-    arguments.addAll(List.of("--python", python, "--no-deps", "--no-cache"));
+    Path python =
+        programRunner.toGuestPath(venv).resolve(OperatingSystem.current().scriptPath("python"));
+    arguments.addAll(List.of("--python", python.toString(), "--no-deps", "--no-cache"));
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
     Path guestFolder = programRunner.toGuestPath(wheelFolder);
     for (String fileName : wheelNames) {
@@ -208,23 +200,17 @@ public record UvRunner(
         arguments.add(guestFolder.resolve(fileName).toString());
       }
     }
-    ChildProcess process =
-        new ChildProcess(
-            arguments,
-            libraryPath.addTo(UvEnvironmentVariables.forInstall(programRunner.toGuestPath(home))),
-            home,
-            "",
-            TIMEOUT);
-    List<Mount> mounts =
-        List.of(
-            Mount.readOnly(binary),
-            Mount.writable(home),
-            Mount.writable(venv),
-            Mount.readOnly(wheelFolder));
-    try {
-      return run(process, programRunner, mounts);
-    } finally {
-      store.deleteTempFolder(home);
+    try (ScratchFolder scratch = store.createScratchFolder("uv")) {
+      Path home = scratch.path();
+      Map<String, String> variables =
+          libraryPath.addTo(UvEnvironmentVariables.forInstall(programRunner.toGuestPath(home)));
+      List<Mount> mounts =
+          List.of(
+              Mount.readOnly(binary),
+              Mount.writable(home),
+              Mount.writable(venv),
+              Mount.readOnly(wheelFolder));
+      return run(new ChildProcess(arguments, variables, home, "", TIMEOUT), programRunner, mounts);
     }
   }
 
@@ -284,11 +270,9 @@ public record UvRunner(
         new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);
     SortedMap<String, String> variables = uvVariables.networkVariables();
     uvVariables.addIndexes(variables);
-    indexes
-        .get()
-        .findLinksForUv()
-        .forEach(link ->
-            variables.merge("UV_FIND_LINKS", link.toString(), (first, next) -> first + "," + next));
+    for (URI link : indexes.get().findLinksForUv()) {
+      variables.merge("UV_FIND_LINKS", link.toString(), (first, next) -> first + "," + next);
+    }
     return variables;
   }
 }

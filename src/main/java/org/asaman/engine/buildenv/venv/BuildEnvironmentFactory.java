@@ -49,14 +49,11 @@ public final class BuildEnvironmentFactory {
   public PreparedEnvironment prepare(String packageLabel, List<BuildToolWheel> wheels) {
     BuildEnvironment environment = create(packageLabel, wheels);
     Digest key = Digest.ofUtf8("directory of environment 1\n" + environment.digest());
-    Digest directoryDigest =
-        store
-            .findDigest(key)
-            .orElseGet(() -> {
-              Digest digest = environment.toMerkleTree().digest();
-              store.putValue(key, digest);
-              return digest;
-            });
+    Digest directoryDigest = store.findDigest(key).orElse(null);
+    if (directoryDigest == null) {
+      directoryDigest = environment.toMerkleTree().digest();
+      store.putValue(key, directoryDigest);
+    }
     return new PreparedEnvironment(directoryDigest, environment, wheels);
   }
 
@@ -136,14 +133,12 @@ public final class BuildEnvironmentFactory {
 
   private BuildEnvironment readOrInstall(
       String packageLabel, List<BuildToolWheel> wheels, Digest key) {
-    return store
-        .findDigest(key)
-        .filter(store::has)
-        .map(listing -> BuildEnvironment.read(listing, store))
-        .orElseGet(() -> {
-          BuildEnvironment environment = installer.computeEnvironment(packageLabel, wheels);
-          store.putValue(key, environment.digest());
-          return environment;
-        });
+    Optional<Digest> listing = store.findDigest(key).filter(store::has);
+    if (listing.isPresent()) {
+      return BuildEnvironment.read(listing.get(), store);
+    }
+    BuildEnvironment environment = installer.computeEnvironment(packageLabel, wheels);
+    store.putValue(key, environment.digest());
+    return environment;
   }
 }

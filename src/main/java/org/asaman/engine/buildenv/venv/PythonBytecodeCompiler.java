@@ -53,14 +53,9 @@ final class PythonBytecodeCompiler {
       if (programRunner.isHost()) {
         return workers.send(batch, () -> {}).isEmpty();
       }
-      return programRunner
-              .run(
-                  compilerProcess(batch),
-                  List.of(
-                      ProgramRunner.Mount.readOnly(folder),
-                      ProgramRunner.Mount.writable(outputFolder)))
-              .exitCode()
-          == 0;
+      List<ProgramRunner.Mount> mounts =
+          List.of(ProgramRunner.Mount.readOnly(folder), ProgramRunner.Mount.writable(outputFolder));
+      return programRunner.run(compilerProcess(batch), mounts).exitCode() == 0;
     } catch (EOFException | TimeoutException _) {
       return false;
     } catch (InterruptedException _) {
@@ -69,13 +64,8 @@ final class PythonBytecodeCompiler {
   }
 
   private ChildProcess compilerProcess(String input) {
-    List<String> command =
-        List.of(
-            interpreter.binary().toString(),
-            "-I",
-            "-S",
-            "-c",
-            ClasspathResources.text("engine/environment/compile.py"));
+    String script = ClasspathResources.text("engine/environment/compile.py");
+    List<String> command = List.of(interpreter.binary().toString(), "-I", "-S", "-c", script);
     return new ChildProcess(
             command, interpreter.libraryPath().addTo(ENVIRONMENT), Path.of("/"), input, TIMEOUT)
         .withResourceLimits();

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.IOConsumer;
@@ -71,10 +72,8 @@ final class VenvWriter {
               || mounts.size() == MAX_MOUNTS) {
             unmountedEntries.addAll(entries);
           } else {
-            mounts.put(
-                path,
-                findOrWriteFolder(BuildEnvironment.ofSubset(entries), Set.of(), reader)
-                    .resolve(path));
+            Path folder = findOrWriteFolder(BuildEnvironment.ofSubset(entries), Set.of(), reader);
+            mounts.put(path, folder.resolve(path));
           }
         });
     return new LazyBuildInputDirectory.OnDisk(
@@ -111,12 +110,8 @@ final class VenvWriter {
                     interpreter.programRunner().fingerprint(),
                     String.join("\0", mountPoints)))
             .hash();
-    return folders.get(
-        key,
-        () ->
-            directoryCache(key)
-                .find(key)
-                .orElseGet(() -> writeFolder(key, subset, mountPoints, reader)));
+    Supplier<Path> writer = () -> writeFolder(key, subset, mountPoints, reader);
+    return folders.get(key, () -> directoryCache(key).find(key).orElseGet(writer));
   }
 
   private ExtractedDirectoryCache directoryCache(String key) {

@@ -134,18 +134,14 @@ public final class OfflineBundle {
   /// Returns the build lock of a bundle for one target, and throws if a required sdist is missing.
   /// Returns empty for a bundle of several targets, which needs the project's lock.
   public Optional<BuildLock> readSingleTargetLock() {
-    String text =
-        lockDigest
-            .filter(digest -> digest.size() <= TomlTableReader.MAX_LOCK_BYTES)
-            .map(store::readText)
-            .orElseThrow(() ->
-                new AsamanException(
-                    unusable("", "has no usable build lock (" + LOCK_FILE_NAME + ")")));
+    Optional<Digest> digest =
+        lockDigest.filter(found -> found.size() <= TomlTableReader.MAX_LOCK_BYTES);
+    if (digest.isEmpty()) {
+      throw new AsamanException(unusable("", "has no usable build lock (" + LOCK_FILE_NAME + ")"));
+    }
+    Path folder = file.toAbsolutePath().resolveSibling("").normalize();
     MultiTargetBuildLock locks =
-        BuildLockReader.read(
-            file + ": " + LOCK_FILE_NAME,
-            text,
-            file.toAbsolutePath().resolveSibling("").normalize());
+        BuildLockReader.read(file + ": " + LOCK_FILE_NAME, store.readText(digest.get()), folder);
     if (locks.locks().size() > 1) {
       return Optional.empty();
     }

@@ -98,7 +98,7 @@ public record BuildLock(
     return copyWith(packages, toolchain, newBuilders);
   }
 
-  private BuildLock copyWith(
+  public BuildLock copyWith(
       SortedMap<Release, LockedPackage> newPackages,
       Optional<PinnedToolchain> newToolchain,
       SortedMap<Release, BuildLock> newBuilders) {
@@ -137,14 +137,12 @@ public record BuildLock(
                     && (fromSource || requirement(release).isSourceOnly())));
     SortedMap<Release, BuildLock> retainedBuilders = new TreeMap<>(builders);
     retainedBuilders.keySet().retainAll(Set.copyOf(releases));
-    retainedBuilders.replaceAll((_, builder) ->
-        builder
-            .withBuilders(new TreeMap<>())
-            .withPublishedWheels(List.of(), Optional.empty())
-            .restrictTo(
-                releases.stream()
-                    .filter(release -> builder.equals(builders.get(release)))
-                    .toList()));
+    retainedBuilders.replaceAll((_, builder) -> {
+      List<Release> built =
+          releases.stream().filter(release -> builder.equals(builders.get(release))).toList();
+      BuildLock ownEntries = builder.withBuilders(new TreeMap<>());
+      return ownEntries.withPublishedWheels(List.of(), Optional.empty()).restrictTo(built);
+    });
     return copyWith(retainedPackages, toolchain, retainedBuilders);
   }
 

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -54,21 +54,6 @@ public final class BuildLockAssembler {
     return markSeeds(lock, seeds);
   }
 
-  /// Creates the content of `pyproject.build.toml`, which pins a local project's build tools.
-  public static BuildLock forProject(
-      PythonInterpreter interpreter,
-      LockedPackage project,
-      SortedMap<Release, LockedBuildRequirement> requirements) {
-    return assemble(
-        interpreter,
-        /* fromSource= */ false,
-        new TreeMap<>(Map.of(project.release(), project)),
-        requirements,
-        /* seeds= */ Set.of(),
-        /* allowedBinaries= */ Set.of(),
-        PackageSettingsFile.DEFAULT);
-  }
-
   /// Returns a copy of `lock` in which the seeds are marked. A seed is a build tool that is
   /// downloaded as a prebuilt wheel to break a dependency cycle.
   ///
@@ -106,14 +91,9 @@ public final class BuildLockAssembler {
       // Suggest a "seed": a tool to download as a wheel, which breaks the cycle. Prefer a tool that
       // needs itself to build, because it must be downloaded anyway. Otherwise choose the tool with
       // the fewest build requirements.
-      ProjectName seed =
-          Collections.min(
-                  cycle,
-                  Comparator.comparingInt(release ->
-                      graph.dependencies(release).contains(release)
-                          ? 0
-                          : graph.dependencies(release).size()))
-              .name();
+      ToIntFunction<Release> cost =
+          tool -> graph.dependencies(tool).contains(tool) ? 0 : graph.dependencies(tool).size();
+      ProjectName seed = Collections.min(cycle, Comparator.comparingInt(cost)).name();
       assumedSeeds.add(seed);
       problems.add(
           new Problem.DependencyCycle(

@@ -174,13 +174,9 @@ public record BuildLockDiff(
     return diffValues(Kind.CONDA_TOOL, condaBuilds(oldToolchain), condaBuilds(newToolchain))
         .stream()
         .map(pin -> {
-          Pin versionChange =
-              new Pin(
-                  pin.kind(),
-                  pin.name(),
-                  pin.before().replaceFirst("-.*", ""),
-                  pin.after().replaceFirst("-.*", ""));
-          return versionChange.before().equals(versionChange.after()) ? pin : versionChange;
+          String before = pin.before().replaceFirst("-.*", "");
+          String after = pin.after().replaceFirst("-.*", "");
+          return before.equals(after) ? pin : new Pin(pin.kind(), pin.name(), before, after);
         })
         .toList();
   }

@@ -67,11 +67,8 @@ public record BuildLockHeader(
               .orElse(HermeticBuildRules.FIRST);
       List<ToolchainSpec> hermeticSpecs =
           targets.stream()
-              .flatMap(target ->
-                  target
-                      .tableOrEmpty("toolchain")
-                      .parseOptional("spec", ToolchainSpec::parse)
-                      .stream())
+              .map(target -> target.tableOrEmpty("toolchain"))
+              .flatMap(table -> table.parseOptional("spec", ToolchainSpec::parse).stream())
               .filter(ToolchainSpec::isHermetic)
               .map(spec -> spec.with(rules))
               .toList();

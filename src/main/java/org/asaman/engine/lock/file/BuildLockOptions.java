@@ -104,16 +104,12 @@ public record BuildLockOptions(
       }
       return options;
     } catch (IllegalArgumentException e) {
+      String key = String.join(".", settings.settingsFile().keyPath("sync"));
       throw AsamanException.badFile(
           settings.file(),
-          Message.of(
-                  "invalid sync settings for " + table.name(),
-                  Hint.of(
-                      "correct the table `[%s.\"%s\"]`"
-                          .formatted(
-                              String.join(".", settings.settingsFile().keyPath("sync")),
-                              table.name())))
-              .withCause(String.valueOf(e.getMessage())));
+          Message.of("invalid sync settings for " + table.name())
+              .withCause(String.valueOf(e.getMessage()))
+              .withHints(Hint.of("correct the table `[%s.\"%s\"]`".formatted(key, table.name()))));
     }
   }
 

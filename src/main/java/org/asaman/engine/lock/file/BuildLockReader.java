@@ -36,6 +36,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.problem.UrlVariables;
@@ -182,13 +183,13 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       TomlTableReader root, List<BuildLock> buildPythons, MultiTargetBuildLock lock) {
     for (BuildLock builder : buildPythons) {
       List<LockedPackage> entries = builder.requestedPackages();
+      Predicate<Release> isUsed =
+          release ->
+              lock.locks().stream()
+                  .anyMatch(target -> builder.equals(target.builders().get(release)));
       if (entries.isEmpty()
           || Collections.frequency(buildPythons, builder) > 1
-          || !entries.stream()
-              .allMatch(entry ->
-                  lock.locks().stream()
-                      .anyMatch(
-                          target -> builder.equals(target.builders().get(entry.release()))))) {
+          || !entries.stream().map(LockedPackage::release).allMatch(isUsed)) {
         throw root.error(
             "build-pythons",
             "`build-pythons` has an entry for Python " + builder.python() + " that no target uses",
@@ -208,14 +209,12 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>();
     BuildLock target =
         readOwnEntries(table, fromSource, rules, tools, entry -> readPackageTools(entry, tools));
-    if (rules.supportsMultiTargetLock()
-        && !target
-            .interpreter()
-            .isCompatibleWith(
-                LockedInterpreter.hermetic(
-                    target.hermeticToolchain().orElseThrow().spec().target()))) {
-      throw table.error(
-          "interpreter", "`interpreter` does not match the Python in `toolchain`", RECREATE_HINT);
+    if (rules.supportsMultiTargetLock()) {
+      PythonBuildTarget python = target.hermeticToolchain().orElseThrow().spec().target();
+      if (!target.interpreter().isCompatibleWith(LockedInterpreter.hermetic(python))) {
+        throw table.error(
+            "interpreter", "`interpreter` does not match the Python in `toolchain`", RECREATE_HINT);
+      }
     }
     return withSharedPackages(table, target, builders);
   }
@@ -281,10 +280,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         if (!names.add(release.name())) {
           throw table.error(
               "build-requirements",
-              entry.release().displayName()
-                  + " lists the build dependency "
-                  + release.name()
-                  + " twice",
+              "%s lists the build dependency %s twice"
+                  .formatted(entry.release().displayName(), release.name()),
               RECREATE_HINT);
         }
       }
@@ -408,9 +405,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             table.parseEach("switches", PackagePins::requireValidSwitch),
             table.parseEach("wraps", MesonWrapArchive::parse));
     if (!pins.wraps().isEmpty()
-        && toolchain
-            .map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps())
-            .orElse(true)) {
+        && toolchain.filter(shared -> shared.spec().rules().pinsMesonWraps()).isEmpty()) {
       throw table.error(
           "wraps",
           "this revision of the build rules does not allow `wraps` (Meson subprojects)",
@@ -420,18 +415,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       return pins;
     }
     String key = pins.packages().isEmpty() ? "switches" : "toolchain";
-    try {
-      var _ =
-          toolchain
-              .filter(sharedToolchain -> sharedToolchain.spec().isHermetic())
-              .orElseThrow(() ->
-                  table.error(
-                      key, "`" + key + "` requires a Python in `[toolchain]`", RECREATE_HINT))
-              .with(pins);
-      return pins;
-    } catch (IllegalArgumentException e) {
-      throw table.error(key, String.valueOf(e.getMessage()), RECREATE_HINT);
+    if (toolchain.filter(shared -> shared.spec().isHermetic()).isEmpty()) {
+      throw table.error(key, "`" + key + "` requires a Python in `[toolchain]`", RECREATE_HINT);
     }
+    PinnedToolchain _ =
+        ExceptionTranslator.parse(
+            () -> toolchain.orElseThrow().with(pins),
+            reason -> table.error(key, reason, RECREATE_HINT));
+    return pins;
   }
 
   private static LockedCrates readCrates(TomlTableReader table) {
@@ -509,17 +500,12 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       throw table.error(
           "name", "'" + name + "' is not a valid file name for " + kind, RECREATE_HINT);
     }
-    return new DistributionFile(
-        name,
-        table.has("url")
-            ? readUrl(table)
-            : table.parseRequired(
-                "path",
-                text ->
-                    folder.resolve(NetworkShares.requireAllowed(text, folder)).normalize().toUri()),
-        hashes,
-        table.optionalInstant("upload-time"),
-        size);
+    URI url = table.has("url") ? readUrl(table) : table.parseRequired("path", this::resolvePath);
+    return new DistributionFile(name, url, hashes, table.optionalInstant("upload-time"), size);
+  }
+
+  private URI resolvePath(String path) {
+    return folder.resolve(NetworkShares.requireAllowed(path, folder)).normalize().toUri();
   }
 
   /// Reads a file's URL, in which a variable can stand for any part, even for the scheme and host.

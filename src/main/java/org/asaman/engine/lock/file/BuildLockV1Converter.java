@@ -47,14 +47,10 @@ final class BuildLockV1Converter {
           }
           return releases;
         };
-    return new MultiTargetBuildLock(
-        List.of(
-            reader.readOwnEntries(
-                root,
-                BuildLockReader.readFromSource(root),
-                HermeticBuildRules.FIRST,
-                tools,
-                toolReader)));
+    boolean fromSource = BuildLockReader.readFromSource(root);
+    BuildLock lock =
+        reader.readOwnEntries(root, fromSource, HermeticBuildRules.FIRST, tools, toolReader);
+    return new MultiTargetBuildLock(List.of(lock));
   }
 
   /// Returns the tables of the targets, in either format.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
@@ -44,17 +45,12 @@ final class LockMergeConflictResolver {
     Map<PythonBuildTarget, BuildLock> locks = new LinkedHashMap<>();
     Stream.concat(ours.stream(), theirs.stream())
         .forEach(lock -> locks.putIfAbsent(lock.target(), lock));
-    return locks.values().stream()
-        .map(lock ->
-            mergeTarget(
-                lock,
-                theirs.stream()
-                    .filter(theirLock ->
-                        theirLock.target().equals(lock.target())
-                            && theirLock.isValidWithToolchain(lock.toolchain()))
-                    .findFirst()
-                    .orElse(lock)))
-        .toList();
+    locks.replaceAll((target, lock) -> {
+      Predicate<BuildLock> fits =
+          other -> other.target().equals(target) && other.isValidWithToolchain(lock.toolchain());
+      return mergeTarget(lock, theirs.stream().filter(fits).findFirst().orElse(lock));
+    });
+    return List.copyOf(locks.values());
   }
 
   /// Makes the shared packages of a target refer to the merged locks. Drops those whose entry the

@@ -3,7 +3,6 @@ package org.asaman.engine.lock.file;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.digest.Digest;
@@ -71,16 +70,13 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
         currentSettings.filterByKind(
             InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
             InstallerBuildSettings.Kind.NO_BINARY_PACKAGE);
-    return lockedSettings.addedBuildInputs().isEquivalentTo(currentSettings.addedBuildInputs())
-            && lockedSettings.containsAll(restrictions)
-        ? Optional.empty()
-        : Optional.of(
-            new Problem.StaleLock(
-                file,
-                "its pip or uv build settings differ from yours ("
-                    + describeChanges(lockedSettings.lockLines(), currentSettings.lockLines())
-                    + ")",
-                ""));
+    if (lockedSettings.addedBuildInputs().isEquivalentTo(currentSettings.addedBuildInputs())
+        && lockedSettings.containsAll(restrictions)) {
+      return Optional.empty();
+    }
+    String changes = describeChanges(lockedSettings.lockLines(), currentSettings.lockLines());
+    String message = "its pip or uv build settings differ from yours (" + changes + ")";
+    return Optional.of(new Problem.StaleLock(file, message, ""));
   }
 
   /// Hides the value of a config setting that only the build lock has. asaman 1.2.0 or older may
@@ -90,15 +86,13 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
   }
 
   public static String describeChanges(List<String> lockedSettings, List<String> currentSettings) {
-    List<String> changes =
-        Stream.concat(
-                currentSettings.stream()
-                    .filter(setting -> !lockedSettings.contains(setting))
-                    .map(setting -> "added " + setting),
-                lockedSettings.stream()
-                    .filter(setting -> !currentSettings.contains(setting))
-                    .map(setting -> "removed " + hideValue(setting)))
-            .toList();
+    List<String> changes = new ArrayList<>();
+    currentSettings.stream()
+        .filter(setting -> !lockedSettings.contains(setting))
+        .forEach(setting -> changes.add("added " + setting));
+    lockedSettings.stream()
+        .filter(setting -> !currentSettings.contains(setting))
+        .forEach(setting -> changes.add("removed " + hideValue(setting)));
     return changes.isEmpty()
         ? "in a different order"
         : ProblemFormatter.abbreviateList(changes, 10);

@@ -1,6 +1,5 @@
 package org.asaman.engine.lock.file;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -37,16 +36,12 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
   /// Returns the locks of the Pythons that only build wheels for the targets, as `build-python`
   /// asks.
   public List<BuildLock> buildPythons() {
-    List<BuildLock> found = new ArrayList<>();
-    for (BuildLock target : locks) {
-      for (BuildLock builder : target.builders().values()) {
-        if (!locks.contains(builder) && !found.contains(builder)) {
-          found.add(builder);
-        }
-      }
-    }
-    found.sort(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST));
-    return found;
+    return locks.stream()
+        .flatMap(target -> target.builders().values().stream())
+        .filter(builder -> !locks.contains(builder))
+        .distinct()
+        .sorted(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST))
+        .toList();
   }
 
   /// Returns the locks of [#buildPythons], followed by those of the targets.
@@ -88,10 +83,8 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
   public BuildLock bestMatch(WheelName wheel, Optional<BuildRecord> record) {
     BuildLock matchByTags = bestMatch(wheel);
     return record
-        .flatMap(buildRecord ->
-            find(
-                new PythonBuildTarget(
-                    pythonOf(buildRecord.inputs()), matchByTags.target().platform())))
+        .map(buildRecord -> pythonOf(buildRecord.inputs()))
+        .flatMap(python -> find(new PythonBuildTarget(python, matchByTags.target().platform())))
         .filter(lock -> lock.interpreter().matchesAbiAndPlatform(wheel))
         .orElse(matchByTags);
   }

@@ -168,14 +168,12 @@ public final class BuildRecordComparison {
             tool -> tool.name().value(),
             tool -> tool.version().toString()));
     for (PinnedBuildRequirement pin : lock.toolPins(entry)) {
-      tools.stream()
-          .filter(tool -> isSameRelease(pin.release(), tool) && !matchesLock(tool, pin, lock))
-          .forEach(tool ->
-              mismatches.add(
-                  new Mismatch(
-                      "build dependency " + tool.name(),
-                      "%s sha256:%s (%s)".formatted(tool.filename(), tool.sha256(), tool.from()),
-                      "the file that the build lock selects")));
+      for (BuildRecord.Requirement tool : tools) {
+        if (isSameRelease(pin.release(), tool) && !matchesLock(tool, pin, lock)) {
+          String file = "%s sha256:%s (%s)".formatted(tool.filename(), tool.sha256(), tool.from());
+          compare("build dependency " + tool.name(), file, "the file that the build lock selects");
+        }
+      }
     }
   }
 
@@ -322,16 +320,12 @@ public final class BuildRecordComparison {
   private void compareEnvironment() {
     // The build's HOME path contains the package version. The sdist may spell it `1.0` and the
     // wheel `1.0.0`, so use the spelling that appears in the recorded HOME.
-    Release release =
-        new Release(
-            expected.wheel().name(),
-            Version.tryParse(recorded.version())
-                .filter(version ->
-                    recorded
-                        .environment()
-                        .getOrDefault("HOME", "")
-                        .endsWith("-" + version + "/home"))
-                .orElse(expected.wheel().version()));
+    String home = recorded.environment().getOrDefault("HOME", "");
+    Version version =
+        Version.tryParse(recorded.version())
+            .filter(spelling -> home.endsWith("-" + spelling + "/home"))
+            .orElse(expected.wheel().version());
+    Release release = new Release(expected.wheel().name(), version);
     // A container image can set any environment variable, and this check cannot read the image. So
     // if the wheel was built in an image, assume that the image set all variables in `.build.json`.
     // Forged variables cannot affect a rebuild, which takes its variables from the real image.
@@ -374,12 +368,11 @@ public final class BuildRecordComparison {
     SortedSet<String> names = new TreeSet<>(recordedValues.keySet());
     names.addAll(expectedValues.keySet());
     names.removeIf(name -> Objects.equals(recordedValues.get(name), expectedValues.get(name)));
-    names.forEach(name ->
-        mismatches.add(
-            new Mismatch(
-                kind + " " + name,
-                Objects.toString(recordedValues.get(name), ""),
-                Objects.toString(expectedValues.get(name), ""))));
+    for (String name : names) {
+      String recordedValue = Objects.toString(recordedValues.get(name), "");
+      String expectedValue = Objects.toString(expectedValues.get(name), "");
+      mismatches.add(new Mismatch(kind + " " + name, recordedValue, expectedValue));
+    }
   }
 
   private void compareLists(String kind, List<String> recordedValues, List<String> expectedValues) {

@@ -102,13 +102,10 @@ public final class ExpectedBuildInputsFinder {
     Optional<String> configuredOutput =
         UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml"))
             .option("--output");
+    Path output =
+        configuredOutput.map(Path::of).orElse(projectFolder.resolve(ProjectConfig.NONE.output()));
     return hasBuildRecords(folder)
-        || PathCanonicalizer.of(folder)
-            .equals(
-                PathCanonicalizer.of(
-                    configuredOutput
-                        .map(Path::of)
-                        .orElse(projectFolder.resolve(ProjectConfig.NONE.output()))));
+        || PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(output));
   }
 
   /// Guesses whether asaman built the wheels in a folder. Returns true in two cases:

@@ -174,15 +174,7 @@ public record WheelWithBuildRecord(
     PackageManagerBuildConfig installer = expected.installer();
     Optional<PinnedVersionsOrigin.Locked> lockedPins =
         expected.lockedPins().filter(_ -> expected.line().isPresent());
-    RequirementLine line =
-        expected
-            .line()
-            .orElseGet(() ->
-                new RequirementLine(
-                    new LineLocation(recordFile.toString(), 0),
-                    new RequirementTarget.Named(Requirement.parse(release().toString())),
-                    List.of(),
-                    Map.of()));
+    RequirementLine line = expected.line().orElseGet(() -> unhashedRequirement(recordFile));
     Optional<DistributionFile> sdist =
         lockedPins
             .map(pins -> pins.entry().sdist())
@@ -248,18 +240,14 @@ public record WheelWithBuildRecord(
   /// With `--hermetic`, auditwheel's platform tag defaults to `auto`. If such a build recorded
   /// `auto`, the returned settings therefore leave the tag unset.
   public WheelRepairSettings repairSettings() {
-    return record
-        .inputs()
-        .repair()
-        .map(repair ->
-            new WheelRepairSettings(
-                repair
-                    .asked()
-                    .filter(tag ->
-                        !tag.equals(WheelRepairSettings.AUTO)
-                            || !BuildRecordComparison.isHermetic(record.inputs())),
-                repair.strip()))
-        .orElse(WheelRepairSettings.NONE);
+    BuildRecord.Repair repair = record.inputs().repair().orElse(null);
+    if (repair == null) {
+      return WheelRepairSettings.NONE;
+    }
+    boolean isHermetic = BuildRecordComparison.isHermetic(record.inputs());
+    return new WheelRepairSettings(
+        repair.asked().filter(tag -> !(isHermetic && tag.equals(WheelRepairSettings.AUTO))),
+        repair.strip());
   }
 
   /// Returns the `--build-deps` mode that the wheel was built with, so that a rebuild can use the
@@ -268,14 +256,12 @@ public record WheelWithBuildRecord(
   /// Checks the wheel's `.build.json` file as well as the build lock file. The user may have passed
   /// `--build-deps=source` when locking, but not when building.
   public BuildDepsInstallMode buildDepsMode(ExpectedBuildInputs expected) {
-    return expected
-                .lockedPins()
-                .filter(pins -> pins.lock().fromSource() && expected.line().isPresent())
-                .isPresent()
+    boolean fromSource =
+        expected.lockedPins().filter(pins -> pins.lock().fromSource()).isPresent()
+            && expected.line().isPresent()
             && record.inputs().buildRequirements().stream()
-                .noneMatch(BuildRecordComparison::isFromIndex)
-        ? BuildDepsInstallMode.SOURCE
-        : BuildDepsInstallMode.BINARY;
+                .noneMatch(BuildRecordComparison::isFromIndex);
+    return fromSource ? BuildDepsInstallMode.SOURCE : BuildDepsInstallMode.BINARY;
   }
 
   /// Returns the command-line options that are needed to reproduce this wheel, such as `--strip`.
@@ -296,6 +282,12 @@ public record WheelWithBuildRecord(
         .flatMap(Optional::stream)
         .filter(option -> !expected.installer().config().options().contains(option))
         .toList();
+  }
+
+  private RequirementLine unhashedRequirement(Path recordFile) {
+    RequirementTarget target = new RequirementTarget.Named(Requirement.parse(release().toString()));
+    return new RequirementLine(
+        new LineLocation(recordFile.toString(), 0), target, List.of(), Map.of());
   }
 
   private DistributionFile recordedSdist() {

@@ -370,7 +370,11 @@ public final class PipAndUvSettingsReader {
 
   private void readUvTable(TomlTableReader file) {
     String location = file.file();
-    readConfigSettings(file);
+    for (String pair : toKeyValuePairs(file.tableOrEmpty("config-settings"))) {
+      addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair);
+    }
+    readPerPackageSettings(
+        file, Kind.CONFIG_SETTINGS_PACKAGE, (table, name) -> toKeyValuePairs(table.table(name)));
     readPerPackageSettings(
         file,
         Kind.EXTRA_BUILD_DEPENDENCIES,
@@ -387,18 +391,7 @@ public final class PipAndUvSettingsReader {
     } else if (file.isTrue("no-binary")) {
       addNoBinary(":all:", location);
     }
-    readVariables(file);
-  }
 
-  private void readConfigSettings(TomlTableReader file) {
-    toKeyValuePairs(file.tableOrEmpty("config-settings"))
-        .forEach(
-            pair -> addOrWarn(globalSettings, file.file(), Kind.CONFIG_SETTINGS_PACKAGE, pair));
-    readPerPackageSettings(
-        file, Kind.CONFIG_SETTINGS_PACKAGE, (table, name) -> toKeyValuePairs(table.table(name)));
-  }
-
-  private void readVariables(TomlTableReader file) {
     readPerPackageSettings(
         file, Kind.EXTRA_BUILD_VARIABLES, (table, name) -> toKeyValuePairs(table.table(name)));
   }
@@ -447,11 +440,11 @@ public final class PipAndUvSettingsReader {
   /// Converts an entry of uv's `extra-build-dependencies` to a requirement string.
   private String resolveMatchRuntime(TomlTableReader entry, String packageName) {
     Requirement requirement = entry.parseRequired("requirement", Requirement::parse);
-    return Optional.of(requirement)
-        .filter(_ -> entry.isTrue("match-runtime"))
-        .flatMap(_ -> runtimeVersions.match(requirement, ProjectName.of(packageName), entry.file()))
-        .orElse(requirement)
-        .toString();
+    if (!entry.isTrue("match-runtime")) {
+      return requirement.toString();
+    }
+    ProjectName name = ProjectName.of(packageName);
+    return runtimeVersions.match(requirement, name, entry.file()).orElse(requirement).toString();
   }
 
   /// Resolves each `match-runtime` in asaman's settings to the version in the application's lock

@@ -78,15 +78,10 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
         PackageManagerConfigReader.readToolTable(settings.folder(), "poetry"),
         "build-constraints",
         UnsupportedSettingDetector.BUILD_REQUIRES_HINT);
+    Hint hint = Hint.of("use asaman's `config-settings`, `only-binary` or `exclude-newer` instead");
     TrackedEnvironmentVariables.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
-        .keySet()
-        .forEach(name ->
-            ignoredSettings.warn(
-                "the environment",
-                name,
-                Hint.of(
-                    "use asaman's `config-settings`, `only-binary` or `exclude-newer` instead")));
+        .forEach((name, _) -> ignoredSettings.warn("the environment", name, hint));
     List<Path> paths = new ArrayList<>(List.of(settings.folder().resolve("poetry.toml")));
     settings
         .userConfigFolder("pypoetry")

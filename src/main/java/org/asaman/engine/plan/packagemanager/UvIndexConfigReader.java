@@ -109,10 +109,9 @@ public record UvIndexConfigReader(
   }
 
   private List<ConfiguredPackageIndex> readFromTable(TomlTableReader table) {
+    Path folder = Path.of(table.file()).resolveSibling("");
     Function<String, IndexUrl> parseUrl =
-        url ->
-            PackageManagerConfigReader.parseIndexUrl(
-                url, Path.of(table.file()).resolveSibling(""), table.file());
+        url -> PackageManagerConfigReader.parseIndexUrl(url, folder, table.file());
     List<ConfiguredPackageIndex> indexes = new ArrayList<>();
     for (TomlTableReader entry : table.tables("index")) {
       Role role =
@@ -121,8 +120,7 @@ public record UvIndexConfigReader(
               : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
       boolean flat = entry.optionalString("format").equals(Optional.of("flat"));
       IndexUrl index =
-          PackageManagerConfigReader.parseIndexUrl(
-              entry.string("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
+          PackageManagerConfigReader.parseIndexUrl(entry.string("url"), folder, table.file(), flat);
       indexes.add(
           createIndex(entry.optionalString("name").orElse(""), index, role)
               .withAuthPolicy(IndexAuthPolicy.parse(entry)));
