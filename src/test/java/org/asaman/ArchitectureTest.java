@@ -10,9 +10,11 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.PackageMatcher;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -253,6 +255,15 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..cli.commands")
+        .check(productionClasses);
+  }
+
+  /// Virtual threads can deadlock while they load classes from a jar.
+  @Test
+  void forbidsVirtualThreads() {
+    noClasses()
+        .should()
+        .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.nameMatching(".*Virtual.*")))
         .check(productionClasses);
   }
 

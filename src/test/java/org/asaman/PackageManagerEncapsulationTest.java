@@ -33,6 +33,7 @@ class PackageManagerEncapsulationTest {
                   "AllowGeneratedSetupPyRule",
                   "BuildBackendNameAndVersion",
                   "PackagingTools",
+                  "NativeDependencyScanner",
                   "FirstPartyProjectDetector",
                   "AllowRewrittenTomlManifestRule",
                   "StaticallyAnalyzedProject",

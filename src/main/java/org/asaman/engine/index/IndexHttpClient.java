@@ -6,15 +6,19 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.concurrent.HostWait;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.auth.CredentialProvider;
 import org.asaman.engine.index.auth.SignInPageDetector;
@@ -24,6 +28,7 @@ import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
@@ -86,6 +91,12 @@ public final class IndexHttpClient {
   private final UnaryOperator<URI> addToken;
   private final Lazy<HttpConnectionPool> connections;
 
+  /// The URLs that have just used up their time limit. A second check that needs the same file gets
+  /// the same error, instead of waiting as long again.
+  private final Map<URI, SlowRequest> slowRequests = new ConcurrentHashMap<>();
+
+  private record SlowRequest(AsamanException error, Instant expiry) {}
+
   /// Creates a client that sends `defaultHeaders` with its requests.
   public IndexHttpClient(
       IndexConfiguration configuration,
@@ -141,9 +152,27 @@ public final class IndexHttpClient {
           ReasonCode.INVALID_URL.with(),
           Message.of("invalid URL, expected an http, https or file URL"));
     }
+    SlowRequest earlier = slowRequests.get(url);
+    if (earlier != null && Instant.now().isBefore(earlier.expiry())) {
+      throw earlier.error();
+    }
+    HostWait wait = HostWait.begin(Objects.toString(url.getHost(), "a file"));
+    try (wait) {
+      return getWithin(wait, url, request, authorizer);
+    } catch (AsamanException e) {
+      if (!request.timeLimit().allows(wait)) {
+        slowRequests.put(
+            url, new SlowRequest(e, Instant.now().plus(request.timeLimit().gracePeriod())));
+      }
+      throw e;
+    }
+  }
+
+  private <T> T getWithin(
+      HostWait wait, URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     for (int retries = 0; ; retries++) {
       try {
-        return Urls.isFile(url) ? readFile(url, request) : send(url, request, authorizer);
+        return Urls.isFile(url) ? readFile(url, request) : send(url, request, authorizer, wait);
       } catch (IOException e) {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("interrupted while fetching " + Urls.redact(url));
@@ -151,6 +180,7 @@ public final class IndexHttpClient {
         MachineSetupException.throwIfExhausted(e);
         if (Urls.isFile(url)
             || !NetworkErrorClassifier.isTransient(e)
+            || !request.timeLimit().allows(wait)
             || !backoff.awaitRetry(
                 retries, configuration.retries(), NetworkErrorClassifier.retryAfter(e))) {
           throw NetworkErrorClassifier.requestFailed(url, e, retries + 1, configuration.timeout());
@@ -242,7 +272,10 @@ public final class IndexHttpClient {
   }
 
   private <T> T send(
-      URI originalUrl, Request<T> request, Function<URI, Optional<String>> authorizer)
+      URI originalUrl,
+      Request<T> request,
+      Function<URI, Optional<String>> authorizer,
+      HostWait wait)
       throws IOException {
     URI url = originalUrl;
     Optional<String> originalAuthorization = Optional.empty();
@@ -253,7 +286,7 @@ public final class IndexHttpClient {
       requestHeaders.putAll(request.requestHeaders());
       sentAuthorization.ifPresent(value -> requestHeaders.put("Authorization", value));
       HttpResponse response =
-          connections.get().get(addToken.apply(url), requestHeaders, request.timeLimit());
+          connections.get().get(addToken.apply(url), requestHeaders, request.timeLimit(), wait);
       try (InputStream _ = response.body()) {
         int status = response.status();
         Optional<String> location = response.header("Location");
@@ -313,7 +346,7 @@ public final class IndexHttpClient {
   /// denied.
   private boolean isWholeIndexForbidden(URI pageUrl) {
     URI rootUrl = credentials.indexUrlFor(pageUrl);
-    try {
+    try (HostWait wait = HostWait.begin(String.valueOf(rootUrl.getHost()))) {
       HttpResponse response =
           connections
               .get()
@@ -322,7 +355,8 @@ public final class IndexHttpClient {
                   authorizationFor(rootUrl)
                       .map(value -> Map.of("Authorization", value))
                       .orElse(Map.of()),
-                  ResponseBodyStream.TimeLimit.INDEX_PAGE);
+                  ResponseBodyStream.TimeLimit.INDEX_PAGE,
+                  wait);
       response.body().close();
       return response.status() == 401
           || response.status() == 403

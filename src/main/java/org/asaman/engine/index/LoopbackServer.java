@@ -55,7 +55,7 @@ public final class LoopbackServer implements AutoCloseable {
             exchange.close();
           }
         });
-    server.setExecutor(Thread::startVirtualThread);
+    server.setExecutor(task -> Thread.ofPlatform().daemon().start(task));
     server.start();
   }
 

@@ -84,9 +84,7 @@ record RequirementsFileBuildPlanner(
         throw AsamanException.badFile(
             request.bundle().get(),
             "the bundle is for several Pythons or platforms, and needs its project's build lock",
-            Hint.of(
-                "copy %s from the project that it was created in"
-                    .formatted(BuildLockFile.pathFor(file))));
+            Hint.of("copy %s from the project that it was created in".formatted(file)));
       }
       if (request.lockRequiredBy().isPresent()) {
         throw AsamanException.badFile(

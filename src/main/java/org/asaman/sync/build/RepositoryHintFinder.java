@@ -39,6 +39,12 @@ record RepositoryHintFinder(
       case Problem.NotFound missing when missing.sdist().isPresent() ->
           line.flatMap(this::forMissingSdist);
       case Problem.BuildFailed build when build.sourceIncomplete() -> line.flatMap(this::hint);
+      // Such wheels prove nothing, because psycopg2 too publishes only wheels for Windows.
+      case Problem.BuildFailed _ ->
+          line.filter(publishedWheels::isOnlyForOtherSystems)
+              .map(_ ->
+                  Hint.of(
+                      "its published wheels are for other systems; if it is only for those, give its requirement a marker such as `; sys_platform == \"win32\"`"));
       case Problem.BadArchive _ -> line.flatMap(this::hint);
       default -> Optional.empty();
     };

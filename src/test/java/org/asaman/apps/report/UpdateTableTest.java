@@ -10,7 +10,7 @@ class UpdateTableTest {
       List.of("passed", "six", "1.0 -> 1.1", "+1 -1", "tag 1.1");
 
   private static List<String> format(int width, List<List<String>> rows) {
-    return rows.stream().map(UpdateTable.fit(rows, width)::format).toList();
+    return rows.stream().map(UpdateTable.fit(rows, width)::format).flatMap(List::stream).toList();
   }
 
   @Test
@@ -25,7 +25,7 @@ class UpdateTableTest {
   }
 
   @Test
-  void keepsEachRowOnOneLineAndItsReasonTheLongest() {
+  void continuesAWideRowOnTheNextLineAndLosesNoFact() {
     List<List<String>> rows =
         List.of(
             List.of(
@@ -35,11 +35,15 @@ class UpdateTableTest {
                 "+1000 -1000",
                 "1 generated file, stubs or documents"),
             SHORT);
-    assertThat(format(80, rows).getFirst())
-        .isEqualTo("unchecked  types-a-very-long-name  -> 2.33.0.20260518  1 generated file");
-    for (int width = 2; width < 130; width++) {
-      assertThat(format(width, rows).stream().mapToInt(String::length).max().orElseThrow())
+    assertThat(format(80, rows))
+        .startsWith(
+            "unchecked  types-a-very-long-name  2.33.0.20260503 -> 2.33.0.20260518",
+            "    +1000 -1000; 1 generated file, stubs or documents");
+    for (int width = 40; width < 130; width++) {
+      List<String> lines = format(width, rows);
+      assertThat(lines.stream().mapToInt(String::length).max().orElseThrow())
           .isLessThanOrEqualTo(width);
+      assertThat(String.join(" ", lines).replaceAll(" +", " ")).contains(rows.getFirst());
     }
   }
 }

@@ -51,7 +51,8 @@ class VerificationJsonSchemaTest {
             false,
             Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>(), false)),
             List.of(),
-            false);
+            false,
+            List.of());
     // Only a review has the field `updates` even if there are none.
     VerifyCommandLine review =
         new VerifyCommandLine(

@@ -113,7 +113,7 @@ class IndexHttpClientTest {
   private record ExpiredRequest() implements IndexHttpClient.Request<byte[]> {
     @Override
     public ResponseBodyStream.TimeLimit timeLimit() {
-      return new ResponseBodyStream.TimeLimit(Duration.ofMinutes(-1), Long.MAX_VALUE);
+      return new ResponseBodyStream.TimeLimit(Duration.ofMinutes(1), Duration.ofMinutes(-1));
     }
 
     @Override
@@ -130,7 +130,9 @@ class IndexHttpClientTest {
     assertThatThrownBy(() -> httpClient.get(server.url(PAGE_PATH), new ExpiredRequest()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("the download is too slow");
-    assertThat(server.countRequests(PAGE_PATH)).as("one try").isOne();
+    assertThatThrownBy(() -> httpClient.get(server.url(PAGE_PATH), new ExpiredRequest()))
+        .hasMessageContaining("the download is too slow");
+    assertThat(server.countRequests(PAGE_PATH)).as("one try for both callers").isOne();
   }
 
   @ParameterizedTest

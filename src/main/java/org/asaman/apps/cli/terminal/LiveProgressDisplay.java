@@ -179,7 +179,11 @@ final class LiveProgressDisplay implements ProgressDisplay {
             .filter(entry -> entry.getValue() > 0)
             .map(entry -> entry.getValue() + " " + entry.getKey() + ", ")
             .collect(Collectors.joining());
-    String activity = taskTracker.formatPendingTools().orElse(stage);
+    String activity =
+        taskTracker
+            .formatPendingTools()
+            .or(() -> RunningTaskTracker.formatSlowHosts().stream().findFirst())
+            .orElse(stage);
     return (activity.isEmpty() ? "" : Console.sanitize(activity) + "  ")
         + (plannedTaskCount == 0
             ? ""

@@ -7,9 +7,12 @@ import java.util.concurrent.TimeUnit;
 import org.asaman.engine.event.ProgressEvent;
 
 /// Shows progress as plain lines, for output such as CI logs. Prints a line for each finished task.
-/// Once a minute, it also lists the long-running tasks and the tools that are still downloading.
+/// Once a minute, it also lists the long-running tasks and the tools that are still downloading. It
+/// names a slow host more often, because nothing else explains that silence.
 final class PlainTextProgressDisplay implements ProgressDisplay {
   private static final Duration STATUS_INTERVAL = Duration.ofMinutes(1);
+
+  private static final long HOST_STATUS_SECONDS = 15;
 
   private final Console console;
   private final boolean verbose;
@@ -27,6 +30,13 @@ final class PlainTextProgressDisplay implements ProgressDisplay {
             STATUS_INTERVAL.toSeconds(),
             STATUS_INTERVAL.toSeconds(),
             TimeUnit.SECONDS);
+    var _ =
+        statusScheduler.scheduleAtFixedRate(
+            this::printSlowHosts, HOST_STATUS_SECONDS, HOST_STATUS_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private synchronized void printSlowHosts() {
+    RunningTaskTracker.formatSlowHosts().forEach(console::status);
   }
 
   @Override

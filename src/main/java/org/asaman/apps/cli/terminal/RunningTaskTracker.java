@@ -3,6 +3,7 @@ package org.asaman.apps.cli.terminal;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ToolKind;
+import org.asaman.engine.host.concurrent.HostWait;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +134,17 @@ final class RunningTaskTracker {
       case ProgressEvent.FetchingTools(Set<ToolKind> kinds) -> pendingTools = kinds;
       default -> {}
     }
+  }
+
+  /// Returns a phrase such as `waiting for example.org, 15s` for each host that is slow right now.
+  static List<String> formatSlowHosts() {
+    return HostWait.listLong().entrySet().stream()
+        .map(wait ->
+            "waiting for "
+                + wait.getKey()
+                + ", "
+                + LiveProgressDisplay.formatDuration(wait.getValue()))
+        .toList();
   }
 
   /// Returns a phrase such as `getting compilers`, or empty if no tool is being fetched.

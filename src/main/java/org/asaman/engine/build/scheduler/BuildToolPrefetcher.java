@@ -15,16 +15,14 @@ import org.asaman.engine.source.fetch.SourcePackage;
 /// Downloads and extracts a package's build tools while the package waits to be built. Errors are
 /// ignored, because the build later retries any failed step and reports the error itself.
 public final class BuildToolPrefetcher implements AutoCloseable {
-  /// Runs downloads on platform threads. Virtual threads would have to wait behind the CPU-heavy
-  /// virtual threads that read sdists.
+
   private final ExecutorService downloadExecutor = Executors.newFixedThreadPool(4);
 
   /// Extracts one build environment at a time, so that each can reuse the files and `.pyc` files of
   /// the previous one.
   private final ExecutorService extractionExecutor = Executors.newSingleThreadExecutor();
 
-  private final ExecutorService backgroundExecutor =
-      Executors.newFixedThreadPool(4, Thread.ofVirtual().factory());
+  private final ExecutorService backgroundExecutor = Executors.newFixedThreadPool(4);
 
   private final BuildToolSelector toolSelector;
   private final BuildFrontend frontend;
@@ -57,7 +55,7 @@ public final class BuildToolPrefetcher implements AutoCloseable {
         });
   }
 
-  /// Runs an I/O-bound task, such as a request to a package index, on a virtual thread.
+  /// Runs an I/O-bound task, such as a request to a package index, on another thread.
   public void runInBackground(Runnable task) {
     Future<?> _ = backgroundExecutor.submit(task);
   }

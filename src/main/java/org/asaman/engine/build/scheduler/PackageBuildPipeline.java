@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.build.frontend.ExpectedBuildTime;
@@ -41,10 +42,12 @@ public final class PackageBuildPipeline {
   private final Steps steps;
   private final ProgressListener listener;
   private final TaskScheduler scheduler;
-  private final Semaphore downloadPermits =
-      new Semaphore(ParallelTasks.MAX_CONCURRENT_FETCHES, true);
-  private final Semaphore pinningPermits =
-      new Semaphore(2 * ParallelTasks.MAX_CONCURRENT_FETCHES, true);
+
+  /// The tasks whose fetch has ended, in the order in which they get pinned.
+  private final BlockingQueue<Integer> fetchedTasks = new LinkedBlockingQueue<>();
+
+  private final Map<Integer, SourcePackage> fetchedSources = new ConcurrentHashMap<>();
+
   private final Map<Integer, SourcePackage> pinnedSources = new ConcurrentHashMap<>();
   private final Set<Instant> uploadTimes = ConcurrentHashMap.newKeySet();
   private final CountDownLatch pendingSources;
@@ -109,7 +112,13 @@ public final class PackageBuildPipeline {
     listener.onEvent(new ProgressEvent.WorkPlanned(plans.size()));
     List<Integer> tasks = IntStream.range(0, plans.size()).boxed().toList();
     ParallelTasks.runAll(
-        () -> ParallelTasks.mapUnbounded(tasks, task -> stopOnError(() -> fetchAndPin(task))),
+        () -> ParallelTasks.mapIo(tasks, task -> stopOnError(() -> fetch(task))),
+        // Pinning may wait for all sources, so it must not occupy the threads that fetch them.
+        () ->
+            ParallelTasks.map(
+                2 * ParallelTasks.MAX_CONCURRENT_FETCHES,
+                tasks,
+                _ -> stopOnError(() -> pin(fetchedTasks.take()))),
         () -> scheduler.run(jobs, task -> stopOnError(() -> execute(task))));
   }
 
@@ -127,38 +136,38 @@ public final class PackageBuildPipeline {
     }
   }
 
-  private void fetchAndPin(int task) throws InterruptedException {
-    runReportingFailure(
-        task,
-        plans.get(task).sdistRequest().subject(),
-        /* addContext= */ true,
-        () -> {
-          Optional<SourcePackage> source = fetchSource(task);
-          source.ifPresent(fetched -> scheduler.setEstimate(task, estimate(fetched)));
-          pinningPermits.acquire();
-          try {
-            source.filter(_ -> !stopped).ifPresent(fetched -> pinAndSchedule(task, fetched));
-          } finally {
-            pinningPermits.release();
-          }
-        });
+  private void pin(int task) throws InterruptedException {
+    SourcePackage source = fetchedSources.remove(task);
+    if (source != null && !stopped) {
+      runReportingFailure(
+          task,
+          plans.get(task).sdistRequest().subject(),
+          /* addContext= */ true,
+          () -> pinAndSchedule(task, source));
+    }
     if (!pinnedSources.containsKey(task)) {
       scheduler.skip(task);
     }
   }
 
-  private Optional<SourcePackage> fetchSource(int task) throws InterruptedException {
-    downloadPermits.acquire();
+  private void fetch(int task) throws InterruptedException {
+    String subject = plans.get(task).sdistRequest().subject();
     try {
-      if (stopped) {
-        return Optional.empty();
+      if (!stopped) {
+        runReportingFailure(
+            task,
+            subject,
+            /* addContext= */ true,
+            () -> {
+              listener.onEvent(new ProgressEvent.Phase(subject, "fetch"));
+              SourcePackage source = sourcePreparer.fetchCompatible(plans.get(task));
+              source.sdist().uploadTime().ifPresent(uploadTimes::add);
+              scheduler.setEstimate(task, estimate(source));
+              fetchedSources.put(task, source);
+            });
       }
-      listener.onEvent(new ProgressEvent.Phase(plans.get(task).sdistRequest().subject(), "fetch"));
-      SourcePackage source = sourcePreparer.fetchCompatible(plans.get(task));
-      source.sdist().uploadTime().ifPresent(uploadTimes::add);
-      return Optional.of(source);
     } finally {
-      downloadPermits.release();
+      fetchedTasks.add(task);
       pendingSources.countDown();
     }
   }

@@ -1,12 +1,10 @@
 package org.asaman.engine.build.wheel;
 
-import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -47,14 +45,7 @@ public record SourceVersionFinder(
             CachePolicy.USE,
             _ -> {});
     BuildRequirementProvider provider = toolSelector.selectIgnoringPins(plan, source);
-    // The sandbox process is killed when the OS thread that started it exits. The caller may be on
-    // a virtual thread, so run the build on a dedicated platform thread.
-    BuildFrontend.Attempt attempt =
-        ParallelTasks.map(
-                1,
-                List.of(source),
-                sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
-            .getFirst();
+    BuildFrontend.Attempt attempt = frontend.build(source, provider, BuildVariant.NONE);
     return frontend.logs().requireWheel(source, attempt.result()).release().version();
   }
 }

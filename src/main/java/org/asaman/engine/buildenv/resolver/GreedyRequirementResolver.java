@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.python.PythonInterpreter;
@@ -90,7 +91,8 @@ final class GreedyRequirementResolver {
     Set<ProjectName> prefetchedProjects = new HashSet<>();
     Set<Requirement> seen = new HashSet<>();
     Deque<Requirement> queue = new ArrayDeque<>();
-    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (ExecutorService executor =
+        Executors.newFixedThreadPool(ParallelTasks.MAX_CONCURRENT_FETCHES)) {
       Consumer<Requirement> enqueue =
           requirement -> {
             FallBackToUvException.throwUnless(

@@ -241,7 +241,7 @@ record ContentAddressableStorageClient(
       calls.add(toCallable(batchTransfer, currentBatch));
     }
     ExecutorService executor =
-        Executors.newFixedThreadPool(MAX_CONCURRENT_CALLS, Thread.ofVirtual().factory());
+        Executors.newFixedThreadPool(MAX_CONCURRENT_CALLS, Thread.ofPlatform().daemon().factory());
     try {
       CompletionService<Boolean> completionService = new ExecutorCompletionService<>(executor);
       for (Callable<Boolean> call : calls) {

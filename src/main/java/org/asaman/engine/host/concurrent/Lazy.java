@@ -29,13 +29,16 @@ public final class Lazy<T> implements Supplier<T> {
   /// Starts computing the value in the background, for a later call to [#get].
   public void prefetch() {
     Thread _ =
-        Thread.startVirtualThread(() -> {
-          try {
-            T _ = get();
-          } catch (RuntimeException _) {
-            // The next call to get() repeats the computation and throws the error to its caller.
-          }
-        });
+        Thread.ofPlatform()
+            .daemon()
+            .start(() -> {
+              try {
+                T _ = get();
+              } catch (RuntimeException _) {
+                // The next call to get() repeats the computation and throws the error to its
+                // caller.
+              }
+            });
   }
 
   @Override

@@ -11,8 +11,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/// Runs tasks concurrently and returns their results in input order. Interrupting the calling
-/// thread interrupts all tasks, and waits for them to clean up.
+/// Runs tasks on platform threads, and returns their results in input order. Interrupting the
+/// calling thread interrupts all tasks, and waits for them to clean up.
+///
+/// asaman starts no virtual thread. Those can deadlock while they load classes from a jar: each
+/// pins its carrier thread, and the one with the jar's lock then finds no carrier.
 public final class ParallelTasks {
   public static final int MAX_CONCURRENT_FETCHES = 8;
 
@@ -38,36 +41,17 @@ public final class ParallelTasks {
             });
   }
 
-  /// Applies an I/O-bound function to each item, on up to [#MAX_CONCURRENT_FETCHES] virtual
-  /// threads.
+  /// Applies an I/O-bound function to each item, on up to [#MAX_CONCURRENT_FETCHES] threads.
   public static <T, R> List<R> mapIo(List<T> items, InterruptibleFunction<T, R> function)
       throws InterruptedException {
-    return mapOnPool(
-        Executors.newFixedThreadPool(MAX_CONCURRENT_FETCHES, Thread.ofVirtual().factory()),
-        items,
-        function);
+    return map(MAX_CONCURRENT_FETCHES, items, function);
   }
 
-  /// Applies a function to all items at once, with one virtual thread per item.
-  public static <T, R> List<R> mapUnbounded(List<T> items, InterruptibleFunction<T, R> function)
-      throws InterruptedException {
-    return mapOnPool(Executors.newVirtualThreadPerTaskExecutor(), items, function);
-  }
-
-  /// Applies a function to each item, on up to `jobs` platform threads.
-  ///
-  /// Use this instead of virtual threads for tasks that start subprocesses. A subprocess may be
-  /// killed when the OS thread that started it exits.
+  /// Applies a function to each item, on up to `jobs` threads.
   public static <T, R> List<R> map(int jobs, List<T> items, InterruptibleFunction<T, R> function)
       throws InterruptedException {
-    return mapOnPool(Executors.newFixedThreadPool(jobs), items, function);
-  }
-
-  private static <T, R> List<R> mapOnPool(
-      ExecutorService pool, List<T> items, InterruptibleFunction<T, R> function)
-      throws InterruptedException {
     List<R> results = new ArrayList<>();
-    try (pool) {
+    try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
       List<Callable<R>> tasks =
           items.stream().<Callable<R>>map(item -> () -> function.apply(item)).toList();
       for (Future<R> future : pool.invokeAll(tasks)) {

@@ -32,6 +32,7 @@ import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.util.Timeout;
+import org.asaman.engine.host.concurrent.HostWait;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.problem.ReasonCode;
 
@@ -109,18 +110,18 @@ public final class HttpConnectionPool {
 
   /// Sends a GET request. The caller must close the response body.
   public HttpResponse get(
-      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
+      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit, HostWait wait)
       throws IOException {
     try {
-      return send(url, headers, timeLimit);
+      return send(url, headers, timeLimit, wait);
     } catch (NoHttpResponseException _) {
       // The server closed an idle connection, so retry once.
-      return send(url, headers, timeLimit);
+      return send(url, headers, timeLimit, wait);
     }
   }
 
   private HttpResponse send(
-      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
+      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit, HostWait wait)
       throws IOException {
     HttpGet request = new HttpGet(Urls.withoutFragment(Urls.withoutUserInfo(url)));
     headers.forEach(request::setHeader);
@@ -149,7 +150,8 @@ public final class HttpConnectionPool {
         url,
         response.getCode(),
         responseHeaders,
-        new BufferedInputStream(new ResponseBodyStream(body, request::abort, url, timeLimit)));
+        new BufferedInputStream(
+            new ResponseBodyStream(body, request::abort, url, timeLimit, wait)));
   }
 
   /// Executes the request with an overall deadline for the response headers. A server that sends

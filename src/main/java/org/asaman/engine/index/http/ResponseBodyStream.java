@@ -4,25 +4,33 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
+import org.asaman.engine.host.concurrent.HostWait;
 import org.asaman.formats.archive.BulkReadInputStream;
 import org.asaman.formats.problem.Hint;
 
 /// An HTTP response body that fails if the server sends it too slowly.
 public final class ResponseBodyStream extends BulkReadInputStream {
 
-  /// Limits how long a download may take. The allowed time is `gracePeriod`, plus one second for
-  /// every `minBytesPerSecond` bytes received.
-  public record TimeLimit(Duration gracePeriod, long minBytesPerSecond) {
-    /// A fixed limit that is long enough for the largest index pages on a slow connection.
+  /// Limits how long a request may take, with all its retries. The allowed time is `gracePeriod`,
+  /// plus one second for every 512 bytes received, and at most `maximum`. Even a dial-up connection
+  /// is about ten times faster.
+  public record TimeLimit(Duration gracePeriod, Duration maximum) {
+    private static final long MIN_BYTES_PER_SECOND = 512;
+
+    /// The maximum is long enough for the largest index pages on a slow connection.
     public static final TimeLimit INDEX_PAGE =
-        new TimeLimit(Duration.ofMinutes(15), Long.MAX_VALUE);
+        new TimeLimit(Duration.ofMinutes(2), Duration.ofMinutes(15));
 
-    /// After a two-minute grace period, a file download must average 512 bytes per second. Even a
-    /// dial-up connection is about ten times faster.
-    public static final TimeLimit FILE_DOWNLOAD = new TimeLimit(Duration.ofMinutes(2), 512);
+    public static final TimeLimit FILE_DOWNLOAD =
+        new TimeLimit(Duration.ofMinutes(2), Duration.ofDays(1));
 
-    public boolean allows(Duration elapsed, long bytesRead) {
-      return elapsed.compareTo(gracePeriod.plusSeconds(bytesRead / minBytesPerSecond)) <= 0;
+    public boolean allows(HostWait wait) {
+      return allows(wait.elapsed(), wait.receivedBytes());
+    }
+
+    public boolean allows(Duration elapsed, long receivedBytes) {
+      return elapsed.compareTo(maximum) <= 0
+          && elapsed.compareTo(gracePeriod.plusSeconds(receivedBytes / MIN_BYTES_PER_SECOND)) <= 0;
     }
   }
 
@@ -30,13 +38,13 @@ public final class ResponseBodyStream extends BulkReadInputStream {
   private final InputStream in;
   private final Runnable abort;
   private final TimeLimit timeLimit;
-  private final long startNanos = System.nanoTime();
-  private long bytesRead;
+  private final HostWait wait;
 
   /// Wraps the body of an HTTP response.
   ///
   /// @param abort cancels the download if it is still in progress; called by [#close]
-  ResponseBodyStream(InputStream in, Runnable abort, URI url, TimeLimit timeLimit) {
+  ResponseBodyStream(InputStream in, Runnable abort, URI url, TimeLimit timeLimit, HostWait wait) {
+    this.wait = wait;
     this.in = in;
     this.abort = abort;
     this.url = url;
@@ -48,15 +56,14 @@ public final class ResponseBodyStream extends BulkReadInputStream {
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = in.read(buffer, offset, length);
-    bytesRead += Math.max(0, count);
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-    if (!timeLimit.allows(elapsed, bytesRead)) {
+    wait.addReceivedBytes(Math.max(0, count));
+    if (!timeLimit.allows(wait)) {
       throw NetworkErrorClassifier.requestError(
           url,
           "the download is too slow: "
-              + bytesRead
+              + wait.receivedBytes()
               + " bytes in "
-              + elapsed.toMinutes()
+              + wait.elapsed().toMinutes()
               + " minutes",
           Hint.of("check your network connection, or try again later"));
     }

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.concurrent.HostWait;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.git.GitServerResponse.Kind;
 import org.asaman.formats.problem.AsamanException;
@@ -214,7 +215,10 @@ final class GitRemoteClient {
   /// @throws MachineSetupException if rate limiting persists, or the server rejects the token
   String execute(GitRunner git, String input, String... arguments) {
     sharedState.outages.throwIfUnreachable(effectiveUrl());
-    return executeWithRetries(withRemoteEnvironment(git), input, arguments);
+    try (HostWait wait =
+        HostWait.begin(isLocal() ? "git" : serverUrl().replaceAll(".*[@/](?=[^/]+/?$)|/", ""))) {
+      return executeWithRetries(withRemoteEnvironment(git), wait, input, arguments);
+    }
   }
 
   private boolean failsFast() {
@@ -300,7 +304,9 @@ final class GitRemoteClient {
             Hint.of("check your network, and try again")));
   }
 
-  private String executeWithRetries(GitRunner git, String input, String... arguments) {
+  /// The time limit of `git` covers all attempts together.
+  private String executeWithRetries(
+      GitRunner git, HostWait wait, String input, String... arguments) {
     int rateLimitRetries = 0;
     int errorRetries = 0;
     redirectCount = 0;
@@ -311,7 +317,10 @@ final class GitRemoteClient {
       boolean withToken = hasToken() && (allowPrivate || isKnownPublic());
       GitServerResponse response =
           new GitServerResponse(
-              attempt(prepare(git, remoteUrl, withToken, remote.fromUser()), input, arguments));
+              attempt(
+                  prepare(git.afterUsing(wait.elapsed()), remoteUrl, withToken, remote.fromUser()),
+                  input,
+                  arguments));
       switch (response.kind()) {
         case DONE -> {
           if (!remote.fromUser()) {

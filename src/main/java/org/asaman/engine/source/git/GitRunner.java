@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,14 @@ public record GitRunner(
   public GitRunner(
       Path folder, Map<String, String> environment, Duration timeout, long maxOutputBytes) {
     this(folder, environment, timeout, maxOutputBytes, List.of(), () -> false);
+  }
+
+  /// Returns a runner with the time that is left after earlier attempts and pauses. A retry after a
+  /// long pause still gets ten seconds.
+  GitRunner afterUsing(Duration time) {
+    long seconds = Math.max(timeout.toSeconds() - time.toSeconds(), 10);
+    Duration left = Collections.min(List.of(timeout, Duration.ofSeconds(seconds)));
+    return new GitRunner(folder, environment, left, maxOutputBytes, config, sizeLimitExceeded);
   }
 
   /// Limits git's concurrent subprocesses. A normal fetch uses about five.
