@@ -181,7 +181,7 @@ public record UpdateRow(
                 .filter(size -> size.addedLines() + size.removedLines() > 0)
                 .map(size -> "+" + size.addedLines() + " -" + size.removedLines())
                 .orElse(""),
-            formatCommit())
+            formatCommit() + (isForDevelopment() ? ", dev only" : ""))
         .map(DisplayTextSanitizer::escape)
         .toList();
   }
@@ -197,9 +197,7 @@ public record UpdateRow(
           case UPGRADED, REMOVED -> Stream.of(arrow.orElse(version));
           case CHANGED -> Stream.of(version, isSameRelease() ? "other files" : "");
         };
-    return Stream.concat(parts, Stream.of(isForDevelopment() ? "dev only" : ""))
-        .filter(part -> !part.isEmpty())
-        .collect(Collectors.joining(", "));
+    return parts.filter(part -> !part.isEmpty()).collect(Collectors.joining(", "));
   }
 
   private boolean isSameRelease() {

@@ -73,8 +73,17 @@ public record PythonVersionName(String version, boolean freeThreaded) {
   /// Returns the highest patch release of this minor version that `range` allows. The release need
   /// not exist, as with `3.12.99`. Returns empty if `range` allows none.
   public Optional<String> newestPatchIn(VersionSpecifierSet range) {
-    return IntStream.rangeClosed(0, NEWEST_PATCH)
-        .mapToObj(age -> languageVersion() + "." + (NEWEST_PATCH - age))
+    // A range can only start or end at a number that it names.
+    IntStream limits =
+        Stream.of(range.toString().split("\\D+"))
+            .filter(number -> !number.isEmpty() && number.length() <= 2)
+            .mapToInt(Integer::parseInt)
+            .flatMap(number -> IntStream.of(number, Math.max(0, number - 1)));
+    return IntStream.concat(IntStream.of(NEWEST_PATCH, 0), limits)
+        .boxed()
+        .distinct()
+        .sorted(Comparator.reverseOrder())
+        .map(patch -> languageVersion() + "." + patch)
         .filter(release -> range.contains(Version.parse(release)))
         .findFirst();
   }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -59,6 +60,7 @@ public final class ChangedDependencyFileFinder {
     String name = String.valueOf(file.getFileName());
     return name.matches("(?s).*\\.(txt|in|pip|lock|toml)|setup\\.(py|cfg)")
         || isSettingsFile(file)
+        || RequestedPythonVersion.VERSION_FILE_NAMES.contains(name)
         || DependencyFileNames.isDependencyFile(file)
         || (name.endsWith(".py") && Files.exists(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)));
   }
@@ -89,6 +91,16 @@ public final class ChangedDependencyFileFinder {
             includes.keySet().stream(),
             changedFiles.stream().filter(DependencyFileNames::isDependencyFile))
         .anyMatch(file -> isBelow(file, roots));
+  }
+
+  /// Whether the change cannot affect what the `locks` install: they have the same text as in the
+  /// base commit, and no manifest or settings file has changed anywhere in the repository.
+  public boolean leavesUntouched(List<Path> locks) {
+    return changedFiles.stream().noneMatch(ChangedDependencyFileFinder::mayHaveDependencies)
+        && locks.stream()
+            .map(PathCanonicalizer::resolveParent)
+            // Compare the text, because git lists no changes of a file that it ignores.
+            .allMatch(lock -> DependencyFileReader.isLock(lock) && base.hasSameContent(lock));
   }
 
   private static boolean isBelow(Path file, List<Path> roots) {

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -20,33 +22,42 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
 
 /// The value of `--since`, which names the [ProjectSnapshot] that a command compares with.
 ///
 /// @param reference a Git revision such as `origin/main`, or the path of an older copy of the lock
 ///   file
 /// @param environment the process's environment variables
-public record SinceReference(String reference, Map<String, String> environment) {
+/// @param mergeBases the merge base for each directory, so that git is asked only once
+public record SinceReference(
+    String reference,
+    Map<String, String> environment,
+    ConcurrentMap<Path, LocalGitRevision> mergeBases) {
+  public SinceReference(String reference, Map<String, String> environment) {
+    this(reference, environment, new ConcurrentHashMap<>());
+  }
+
   /// Extracts a lock file as it was at the merge base of `HEAD` and the `--since` revision. If
   /// `--since` names a file instead, returns that file.
   ///
   /// @param lockFile the current lock file, under the real path of its directory
-
   /// @throws AsamanException if `--since` is ambiguous, as when it names both a branch and a file
   public ProjectSnapshot extractAtMergeBase(
       Path lockFile, DiskCacheStore store, ProgressListener listener) throws IOException {
-    return extractSnapshot(
-        lockFile,
-        store,
-        listener,
-        directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
+    return extractSnapshot(lockFile, store, listener, this::requireMergeBase);
   }
 
   /// Returns the merge base of `HEAD` and the `--since` revision. Returns empty if `--since` is not
   /// a revision in the repository of `directory`, for example because it is a file.
   public Optional<LocalGitRevision> findMergeBase(Path directory) {
-    return ExceptionTranslator.tryGet(
-        () -> LocalGitRevision.findMergeBase(directory, reference, environment));
+    return ExceptionTranslator.tryGet(() -> requireMergeBase(directory));
+  }
+
+  private LocalGitRevision requireMergeBase(Path directory) {
+    return mergeBases.computeIfAbsent(
+        PathCanonicalizer.of(directory),
+        folder -> LocalGitRevision.findMergeBase(folder, reference, environment));
   }
 
   /// Extracts the lock file `input` as it was in the commit that `--since` names.
@@ -108,7 +119,8 @@ public record SinceReference(String reference, Map<String, String> environment) 
             || LocalGitRevision.mayBeCommitted(file, environment));
   }
 
-  private void requireUnambiguousReference(GitRunner git) {
+  /// Throws if the reference could also mean another revision or a file.
+  public void requireUnambiguousReference(GitRunner git) {
     for (AmbiguousGitRevisionCheck ambiguityCheck :
         AmbiguousGitRevisionCheck.forRevision(reference)) {
       List<String> conflicts = ambiguityCheck.findConflicts(git);

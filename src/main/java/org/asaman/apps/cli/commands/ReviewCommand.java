@@ -180,9 +180,9 @@ public final class ReviewCommand extends AbstractCliCommand {
             ? roots.getFirst().toAbsolutePath()
             : mainFiles.getFirst().toAbsolutePath().resolveSibling("");
     SinceReference baseline = findBaseline(directory);
+    Optional<LocalGitRevision> mergeBase = baseline.findMergeBase(directory);
     Optional<ChangedDependencyFileFinder> finder =
-        baseline
-            .findMergeBase(directory)
+        mergeBase
             .filter(_ -> !roots.isEmpty())
             .map(base -> new ChangedDependencyFileFinder(base, mainFiles));
     if (finder.filter(found -> found.hasFilesIn(roots)).isEmpty()) {
@@ -192,8 +192,16 @@ public final class ReviewCommand extends AbstractCliCommand {
       // about requirements files that have not changed.
       main = Optional.of(toTargets(mainFiles));
     }
+    boolean isUntouched =
+        !acceptOptions.enabled
+            && !mainFiles.isEmpty()
+            && finder.filter(found -> found.leavesUntouched(mainFiles)).isPresent();
+    if (isUntouched) {
+      baseline.requireUnambiguousReference(mergeBase.orElseThrow().git());
+    }
     return review(
         main,
+        isUntouched,
         finder.map(found -> found.find(roots, files.isEmpty())).orElse(ChangedDependencyFiles.NONE),
         baseline);
   }
@@ -208,8 +216,12 @@ public final class ReviewCommand extends AbstractCliCommand {
   /// @param main the files from the command line, or by default the root project's lock files. An
   ///   error in one of these aborts the review, whereas it goes on after another unreadable file,
   ///   and fails at the end
+  /// @param isMainUntouched whether nothing has changed for `main`, which then need not be read
   private int review(
-      Optional<VerifyTargets> main, ChangedDependencyFiles changes, SinceReference baseline)
+      Optional<VerifyTargets> main,
+      boolean isMainUntouched,
+      ChangedDependencyFiles changes,
+      SinceReference baseline)
       throws InterruptedException {
     List<Path> mainFiles = main.map(VerifyTargets::dependencyFiles).orElse(List.of());
     List<Path> realMainFiles = mainFiles.stream().map(PathCanonicalizer::resolveParent).toList();
@@ -234,7 +246,7 @@ public final class ReviewCommand extends AbstractCliCommand {
               UpdateReviewService service =
                   new UpdateReviewService(buildService, event -> showProgress(event, progress));
               List<ProjectReview> results = new ArrayList<>();
-              if (main.isPresent()) {
+              if (main.isPresent() && !isMainUntouched) {
                 VerifyTargets targets = main.get().withBaseline(baseline);
                 results.add(reviewProject(service, targets, commonOptions, changes));
               }

@@ -345,6 +345,16 @@ public record LocalGitRevision(GitRunner git, String commit) {
     return files;
   }
 
+  /// Returns true if this commit has a regular file at the path of `file`, with the same content.
+  public boolean hasSameContent(Path file) {
+    return file.startsWith(git.folder())
+        && git
+            .runForEntries("ls-tree", "-z", commit, "--", toPathspec(git.folder().relativize(file)))
+            .stream()
+            .map(entry -> entry.split("\\s", 4))
+            .anyMatch(entry -> entry[0].startsWith("100") && hasContent(file, entry[2]));
+  }
+
   /// Returns true if `file` has the content of the git blob, either exactly or after converting
   /// CRLF to LF. Git may have converted the line endings on checkout.
   private static boolean hasContent(Path file, String blobId) {
