@@ -404,7 +404,7 @@ public final class CondaToolchainProvider {
           .forEach(violations::add);
     }
     store.putValue(key, String.join("\n", violations));
-    return violations;
+    return List.copyOf(violations);
   }
 
   private boolean satisfies(CondaPackage pin, String requirement) {
