@@ -61,6 +61,13 @@ def test_every_change_leads_to_full_sync(app, subtests):
     assert is_full_run(app, code=1) and is_full_run(app, code=1)
 
 
+def test_sync_finds_overwritten_file_whose_size_and_time_are_restored(app):
+    app.run("asaman sync; sleep 0.1; touch uv.lock; asaman sync")
+    app.run(f"f=$(echo {SITE_PACKAGES}/web/__init__.py); cp -p $f old; sed s/ours/mine/ < old > $f; touch -r old $f; ! cmp -s old $f")
+    app.run("asaman status", "web", code=1)
+    app.run(f"asaman sync; cmp old {SITE_PACKAGES}/web/__init__.py")
+
+
 def test_sync_with_argument_file_or_upgrade_is_never_repeated(app):
     app.write({"arguments": "--no-install\n"})
     for command in ("asaman sync @arguments", "asaman sync --upgrade web"):

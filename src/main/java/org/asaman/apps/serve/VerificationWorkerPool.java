@@ -52,8 +52,7 @@ final class VerificationWorkerPool implements AutoCloseable {
     for (int i = 0; i < workerCount; i++) {
       String workerId = UUID.randomUUID().toString();
       workerIds.add(workerId);
-      // Use platform threads: builds block in system calls, which would starve the virtual threads
-      // that serve requests.
+
       threads.add(
           Thread.ofPlatform().daemon().name("worker " + i).start(() -> runWorker(workerId)));
     }

@@ -199,7 +199,7 @@ public record BuildLockStalenessReport(
     boolean isTarget = file.locks().contains(builder) || isFromBundle;
     Optional<ToolchainSpec> spec = lock.toolchain().map(PinnedToolchain::spec);
     boolean isExpected =
-        python.isPresent() && lock.rules().supportsMultiTargetLock()
+        (python.isPresent() && lock.rules().supportsMultiTargetLock())
             ? builder
                 .toolchain()
                 .map(PinnedToolchain::spec)

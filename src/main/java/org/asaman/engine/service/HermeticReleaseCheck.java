@@ -79,7 +79,7 @@ record HermeticReleaseCheck(
 
       @Override
       public Optional<Optional<T>> findExisting(SourcePackage source) {
-        return callback.findExisting(source).map(Optional::of);
+        return callback.findExisting(source).flatMap(found -> Optional.of(Optional.of(found)));
       }
 
       @Override

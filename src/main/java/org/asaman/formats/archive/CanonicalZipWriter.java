@@ -128,14 +128,17 @@ public final class CanonicalZipWriter {
 
     private byte[] localHeader(boolean stored) {
       ByteBuffer header =
-          allocateLittleEndian(ZipConstants.LOCAL_HEADER_SIZE + name.length)
+          ByteBuffer.allocate(ZipConstants.LOCAL_HEADER_SIZE + name.length)
+              .order(ByteOrder.LITTLE_ENDIAN)
               .putInt(ZipConstants.LOCAL_SIGNATURE);
       putCommonFields(header, stored);
       return header.put(name).array();
     }
 
     private byte[] centralHeader(boolean stored) {
-      ByteBuffer header = allocateLittleEndian(ZipConstants.CENTRAL_HEADER_SIZE + name.length);
+      ByteBuffer header =
+          ByteBuffer.allocate(ZipConstants.CENTRAL_HEADER_SIZE + name.length)
+              .order(ByteOrder.LITTLE_ENDIAN);
       header
           .putInt(ZipConstants.CENTRAL_SIGNATURE)
           .putShort((short) (SYSTEM_UNIX << 8 | ZIP_VERSION));
@@ -165,10 +168,11 @@ public final class CanonicalZipWriter {
   private byte[] endRecords(int memberCount) {
     int directorySize = centralDirectory.size();
     ByteBuffer records =
-        allocateLittleEndian(
-            ZipConstants.ZIP64_END_SIZE
-                + ZipConstants.ZIP64_LOCATOR_SIZE
-                + ZipConstants.END_RECORD_SIZE);
+        ByteBuffer.allocate(
+                ZipConstants.ZIP64_END_SIZE
+                    + ZipConstants.ZIP64_LOCATOR_SIZE
+                    + ZipConstants.END_RECORD_SIZE)
+            .order(ByteOrder.LITTLE_ENDIAN);
     if (memberCount >= ZipConstants.MAX_U16) {
       records.putInt(ZipConstants.ZIP64_END_SIGNATURE).putLong(ZipConstants.ZIP64_END_SIZE - 12);
       records.putShort((short) (SYSTEM_UNIX << 8 | ZIP64_VERSION)).putShort((short) ZIP64_VERSION);
@@ -190,10 +194,6 @@ public final class CanonicalZipWriter {
     records.putShort(shortCount).putShort(shortCount);
     records.putInt(directorySize).putInt((int) memberOffset).putShort((short) 0);
     return Arrays.copyOf(records.array(), records.position());
-  }
-
-  private static ByteBuffer allocateLittleEndian(int length) {
-    return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   private void overwrite(byte[] bytes, long position) throws IOException {

@@ -95,9 +95,9 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     }
     if (!layouts.equals(Set.of(MaturinExtensionLayout.TOP_LEVEL))) {
       predictedContents.nativeBinaries.extensionModules.add(extensionPath);
-      String directory = ArchiveMemberPaths.parentDirectory(extensionPath);
+      String parent = ArchiveMemberPaths.parentDirectory(extensionPath);
       predictedContents.addPackageDirectory(
-          directory, ArchiveMemberPaths.join(pythonSourceRoot, directory));
+          parent, ArchiveMemberPaths.join(pythonSourceRoot, parent));
     }
     if (layouts.contains(MaturinExtensionLayout.WRAPPED)) {
       addGeneratedPackage(context, extensionPath, manifestPath, presence);

@@ -2,6 +2,7 @@ package org.asaman.proof.input;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import org.asaman.proof.result.PackageChange.Kind;
 /// Describes how one requirement differs from the one that it replaces, for [ProjectDifference].
 final class PackageChangeDescriber {
   private static final String DEFAULT_INDEX = "the index";
+  private static final int MAX_OTHER_PINS = 100;
 
   /// Maps the name of each system to a pattern for the names of the wheels that it can install.
   private static final Map<String, String> WHEELS_BY_SYSTEM =
@@ -73,6 +75,7 @@ final class PackageChangeDescriber {
             .orElse(List.of()),
         siblings.stream()
             .filter(other -> contradicts(line, other))
+            .limit(MAX_OTHER_PINS)
             .map(other ->
                 other.origin().file() + ":" + other.origin().line() + " pins " + other.target())
             .distinct()
@@ -138,18 +141,14 @@ final class PackageChangeDescriber {
 
   /// Names the files that only `line` allows. A requirements file has hashes, but no names.
   private static List<String> listFilesOnlyIn(RequirementLine line, RequirementLine other) {
-    List<String> files = new ArrayList<>();
-    for (Hash hash : other.allHashes().isEmpty() ? List.<Hash>of() : line.allHashes()) {
-      if (!other.allHashes().contains(hash)) {
-        files.add(
-            line.files().stream()
-                .filter(file -> file.hash().equals(hash))
-                .map(LockedFile::name)
-                .findFirst()
-                .orElse(hash.toString()));
-      }
-    }
-    return files.stream().distinct().toList();
+    Set<Hash> otherHashes = Set.copyOf(other.allHashes());
+    Map<Hash, String> names = new HashMap<>();
+    line.files().forEach(file -> names.putIfAbsent(file.hash(), file.name()));
+    return line.allHashes().stream()
+        .filter(hash -> !otherHashes.isEmpty() && !otherHashes.contains(hash))
+        .map(hash -> names.getOrDefault(hash, hash.toString()))
+        .distinct()
+        .toList();
   }
 
   /// Names the kinds of file that the old release had in the lock, and the new one lacks.

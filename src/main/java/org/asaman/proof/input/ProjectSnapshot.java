@@ -78,8 +78,7 @@ public record ProjectSnapshot(Path file, Path root, Optional<LocalGitRevision> r
     Path folder = PathCanonicalizer.of(store.createTempFolder("revision"));
     try {
       // An empty pyproject.toml stops the upward search for uv's settings. Otherwise the search
-      // could
-      // reach the current project, if the cache directory is inside it.
+      // could reach the current project, if the cache directory is inside it.
       Files.createFile(folder.resolve("pyproject.toml"));
       return Files.createDirectory(folder.resolve("repository"));
     } catch (IOException e) {

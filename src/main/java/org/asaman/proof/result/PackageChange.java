@@ -46,6 +46,8 @@ public record PackageChange(
     }
   }
 
+  /// The index, repository or URL that a package came from, and the one that it now comes from.
+  ///
   /// @param from empty if the package is new
   public record Source(Optional<String> from, String to) {}
 }

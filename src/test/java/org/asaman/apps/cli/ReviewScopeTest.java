@@ -233,6 +233,75 @@ class ReviewScopeTest extends ReviewTestBase {
   }
 
   @Test
+  void readsALockOnlyIfTheChangeMayAffectIt() throws Exception {
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    project.commit();
+    write("main.py", "print(1)\n");
+    assertExitCode(0, runReview("--python", "/missing"), "no updates");
+
+    write(".python-version", "3.14\n");
+    assertExitCode(2, runReview("--python", "/missing"), "/missing");
+  }
+
+  @Test
+  void reviewsALockThatGitIgnores() throws Exception {
+    write(".gitignore", "uv.lock\n");
+    lockWithUv("", "", publish(main, "root", "1.0"));
+    project.commit();
+
+    assertExitCode(0, runReview(), "root", "1 update:");
+  }
+
+  @Test
+  void namesWhatTheLockLosesAndAVersionThatItsFilesLack() throws Exception {
+    Published first = publish(main, "root", "1.0");
+    lockWithUv("", "", first);
+    String lock = project.read("uv.lock");
+    String sdist = "sdist = { url = '%s', hash = 'sha256:%s' }\nwheels =";
+    write(
+        "uv.lock",
+        lock.replace("wheels =", sdist.formatted(main.url("/root-1.0.tar.gz"), "0".repeat(64))));
+    project.commit();
+
+    lockWithUv("", "", publish(main, "root", "1.1"));
+    assertThat(runReview().out()).contains("1.0 -> 1.1", "the lock loses the source distribution");
+
+    write("uv.lock", lock.replace("version = \"1.0\"", "version = \"1.1\""));
+    assertExitCode(1, runReview(), "the lock is inconsistent", "root-1.0-py3-none-any.whl");
+  }
+
+  @Test
+  void countsNoPinAsNewThatMovesIntoTheLockOfAWorkspace() throws Exception {
+    Published moved = publish(main, "moved", "1.0");
+    lockWithUv("", "");
+    write("service/requirements.txt", moved.pin());
+    project.commit();
+    Files.delete(project.app.resolve("service/requirements.txt"));
+    write(
+        "service/pyproject.toml",
+        "[project]\nname = 'service'\nversion = '0'\ndependencies = ['moved']\n");
+    writePyproject("", "[tool.uv.workspace]\nmembers = ['service']\n");
+    String member =
+        """
+        [manifest]
+        members = ["app", "service"]
+        [[package]]
+        name = "service"
+        version = "0"
+        source = { virtual = "service" }
+        dependencies = [{ name = "moved" }]
+        [package.metadata]
+        requires-dist = [{ name = "moved" }]
+        """;
+
+    write("uv.lock", uvLock("", "", member + moved.uvEntry("")));
+    assertExitCode(0, runReview(), "no updates");
+
+    write("uv.lock", uvLock("", "", member + publish(main, "moved", "1.1").uvEntry("")));
+    assertExitCode(0, runReview(), "1.0 -> 1.1");
+  }
+
+  @Test
   void reviewsANewProject() throws Exception {
     lockWithUv("", "", publish(main, "root", "1.0"));
     project.commit();

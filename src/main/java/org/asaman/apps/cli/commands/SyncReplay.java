@@ -80,8 +80,8 @@ record SyncReplay(
       types.put(entry.getKey().toString(), tree.rootType());
       // A file that changed during this run was seen with two different ctimes. Store the older
       // one, so that the next run detects a change and does not reuse the cached output.
-      tree.stats()
-          .forEach((path, stat) -> changeTimes.merge(path.toString(), stat.ctime(), Math::min));
+      tree.changeTimes()
+          .forEach((path, time) -> changeTimes.merge(path.toString(), time, Math::min));
     }
     for (var probe : inputs.probes().entrySet()) {
       Map<String, String> states = new LinkedHashMap<>();

@@ -319,7 +319,7 @@ public final class BuildActionFactory {
       scripts.addAll(List.of("processors.py", "lookahead.py", "parallel_cython.py"));
     }
     Stream.of("compiler", "with_mypyc")
-        .filter(variant.runnerOptions()::containsKey)
+        .filter(option -> variant.runnerOptions().containsKey(option))
         .forEach(option -> scripts.add(option + ".py"));
     if (source.regeneratesCythonFiles()) {
       scripts.add("run_cython.py");

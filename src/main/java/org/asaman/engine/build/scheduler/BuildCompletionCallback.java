@@ -8,9 +8,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 public interface BuildCompletionCallback<T> {
 
   /// Handles a successfully built wheel.
-  ///
-  /// A sandboxed process is killed when the thread that started it ends. This method runs on a
-  /// long-lived platform thread, so implementations can safely start such processes.
+
   T onBuilt(BuiltWheel wheel) throws InterruptedException;
 
   /// Returns a result to reuse instead of building the package, such as a pure wheel already built

@@ -63,9 +63,7 @@ public final class PackageBuildPipeline {
     /// Does the main work for a package: either builds it, or computes its entry for the build lock
     /// file.
     ///
-    /// Runs on a long-lived platform thread, because a subprocess is killed when the thread that
-    /// started it ends.
-    ///
+
     /// @param newestUploadTime the upload time of the newest sdist in this run. Calling `get()`
     ///   blocks until all sdists are downloaded
     void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)

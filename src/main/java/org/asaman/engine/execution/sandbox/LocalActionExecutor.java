@@ -38,9 +38,6 @@ import org.asaman.formats.problem.Hint;
 ///
 /// Input files are mounted read-only, or copied if mounts are unavailable. Output files are stored
 /// in the cache. If a command declares several output directories, only the first is stored.
-///
-/// Do not call this class from a virtual thread: Linux kills a sandbox when the OS thread that
-/// started it ends.
 public final class LocalActionExecutor implements BuildActionExecutor {
   private static final long POLL_INTERVAL_MILLIS = 500;
 

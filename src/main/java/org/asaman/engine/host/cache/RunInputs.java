@@ -48,7 +48,6 @@ public final class RunInputs {
 
   /// Takes a new snapshot of `path` after asaman itself has written to it. Otherwise the next run
   /// would see a changed file. Returns that snapshot.
-
   public Optional<TreeSnapshot> trackWrite(Path path) {
     Optional<TreeSnapshot> snapshot = TreeSnapshot.take(path);
     trees.put(path.toAbsolutePath().normalize(), snapshot);

@@ -20,16 +20,26 @@ import org.asaman.formats.snapshot.FileChangeProbe;
 ///   [FileChangeProbe.FileType])
 /// @param stats the state of each real path. A program cannot set a ctime, and a folder gets a new
 ///   one when an entry is added or removed
-public record TreeSnapshot(String rootType, Map<Path, UnixFileStat> stats) {
+/// @param changeTimes the ctime of each of these paths, or of its target if the path is a link
+public record TreeSnapshot(
+    String rootType, Map<Path, UnixFileStat> stats, Map<Path, Long> changeTimes) {
   /// Takes a snapshot of `root`. Returns empty if the file system has no ctimes, or if they are too
   /// coarse to reveal a later change.
   public static Optional<TreeSnapshot> take(Path root) {
     String rootType = new FileChangeProbe.FileType(root).describeType();
     Map<Path, UnixFileStat> stats = new LinkedHashMap<>();
     try {
-      return !Files.exists(root) || addTree(root.toRealPath(), stats)
-          ? Optional.of(new TreeSnapshot(rootType, stats))
-          : Optional.empty();
+      if (Files.exists(root) && !addTree(root.toRealPath(), stats)) {
+        return Optional.empty();
+      }
+      Map<Path, Long> changeTimes = new LinkedHashMap<>();
+      for (var entry : stats.entrySet()) {
+        Path path = entry.getKey();
+        UnixFileStat stat = entry.getValue();
+        changeTimes.put(
+            path, (stat.isSymlink() ? UnixFileStat.of(path.toRealPath()) : stat).ctime());
+      }
+      return Optional.of(new TreeSnapshot(rootType, stats, changeTimes));
     } catch (IOException | DirectoryIteratorException _) {
       return Optional.empty();
     }

@@ -24,6 +24,8 @@ public final class HostWait implements AutoCloseable {
     this.host = host;
   }
 
+  /// Starts the clock for a request.
+  ///
   /// @param host the server's name, without credentials
   public static HostWait begin(String host) {
     HostWait wait = new HostWait(host);

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -31,14 +32,32 @@ public final class ParallelTasks {
 
   /// Runs each task on its own thread, and waits for all of them.
   public static void runAll(InterruptibleRunnable... tasks) throws InterruptedException {
-    List<InterruptibleRunnable> _ =
-        map(
-            tasks.length,
-            List.of(tasks),
-            task -> {
-              task.run();
-              return task;
-            });
+    Thread caller = Thread.currentThread();
+    AtomicReference<OutOfMemoryError> exhaustion = new AtomicReference<>();
+    try {
+      List<InterruptibleRunnable> _ =
+          map(
+              tasks.length,
+              List.of(tasks),
+              task -> {
+                try {
+                  task.run();
+                } catch (OutOfMemoryError e) {
+                  // The other tasks may be waiting for one that could not start its threads.
+                  exhaustion.set(e);
+                  caller.interrupt();
+                }
+                return task;
+              });
+    } catch (InterruptedException e) {
+      if (exhaustion.get() == null) {
+        throw e;
+      }
+    }
+    if (exhaustion.get() != null) {
+      var _ = Thread.interrupted();
+      throw exhaustion.get();
+    }
   }
 
   /// Applies an I/O-bound function to each item, on up to [#MAX_CONCURRENT_FETCHES] threads.

@@ -11,9 +11,9 @@ import org.asaman.formats.problem.Hint;
 /// An HTTP response body that fails if the server sends it too slowly.
 public final class ResponseBodyStream extends BulkReadInputStream {
 
-  /// Limits how long a request may take, with all its retries. The allowed time is `gracePeriod`,
-  /// plus one second for every 512 bytes received, and at most `maximum`. Even a dial-up connection
-  /// is about ten times faster.
+  /// Limits how long asaman retries a request, and how long an answer may take. The allowed time is
+  /// `gracePeriod`, plus one second for every 512 bytes received, and at most `maximum`. Even a
+  /// dial-up connection is about ten times faster.
   public record TimeLimit(Duration gracePeriod, Duration maximum) {
     private static final long MIN_BYTES_PER_SECOND = 512;
 
@@ -40,11 +40,15 @@ public final class ResponseBodyStream extends BulkReadInputStream {
   private final TimeLimit timeLimit;
   private final HostWait wait;
 
+  /// How long the request had taken when this answer began. A late answer is not a slow download.
+  private final Duration delay;
+
   /// Wraps the body of an HTTP response.
   ///
   /// @param abort cancels the download if it is still in progress; called by [#close]
   ResponseBodyStream(InputStream in, Runnable abort, URI url, TimeLimit timeLimit, HostWait wait) {
     this.wait = wait;
+    this.delay = wait.elapsed();
     this.in = in;
     this.abort = abort;
     this.url = url;
@@ -57,7 +61,7 @@ public final class ResponseBodyStream extends BulkReadInputStream {
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = in.read(buffer, offset, length);
     wait.addReceivedBytes(Math.max(0, count));
-    if (!timeLimit.allows(wait)) {
+    if (!timeLimit.allows(wait.elapsed().minus(delay), wait.receivedBytes())) {
       throw NetworkErrorClassifier.requestError(
           url,
           "the download is too slow: "

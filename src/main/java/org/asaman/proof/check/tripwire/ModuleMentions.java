@@ -24,7 +24,8 @@ final class ModuleMentions {
   private static final Pattern OFFLINE_MEMBER_PATTERN =
       Pattern.compile(
           "gethostname|inet_\\w+|[hn]to[hn][sl]|[gs]etdefaulttimeout|has_ipv6|timeout|(gai|h)?error|exceptions|responses|codes"
-              + "|pathname2url|url2pathname|getproxies|[A-Z]\\w*(Error|Exception|Warning)|[A-Z]+_[A-Z0-9_]+");
+              + "|pathname2url|url2pathname|getproxies|[A-Z]\\w*(Error|Exception|Warning)"
+              + "|(AF|AI|CERT|EAI|HAS|INADDR|IP|IPPROTO|IPV6|MSG|NI|OP|OPENSSL|PROTOCOL|SHUT|SO|SOCK|SOL|TCP)_[A-Z0-9_]+");
 
   private static final Set<String> LISTING_FUNCTIONS = Set.of("iter_modules", "walk_packages");
   private static final Set<String> DECODING_NAMES =
@@ -115,7 +116,7 @@ final class ModuleMentions {
         if (!findUses(name).contains(UpdateRemark.Kind.FIRST_NETWORK_USE)) {
           uses.addAll(findUses(name));
         } else if (!isOfflineMember(name.substring(name.lastIndexOf('.') + 1))) {
-          networkNames.add(node.text());
+          networkNames.add(node.text().split("\\.", 2)[0]);
         }
       }
       case ATTRIBUTE -> {

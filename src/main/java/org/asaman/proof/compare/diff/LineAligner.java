@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.algorithm.Change;
+import com.github.difflib.algorithm.DiffAlgorithmListener;
 import com.github.difflib.algorithm.myers.MyersDiff;
 import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.DeltaType;
@@ -23,9 +24,41 @@ import org.asaman.formats.wheel.FileKind;
 public final class LineAligner {
   public static final int MAX_FILE_BYTES = 16_000_000;
 
-  /// Limits the running time. This many comparisons are enough for about 10,000 lines that have
-  /// moved.
-  private static final long MAX_LINE_COMPARISONS = 50_000_000;
+  /// Limits the running time. This many steps are enough for about 7,000 lines that have moved.
+  private static final long MAX_STEPS = 50_000_000;
+
+  /// Keeps the time for many small files in proportion to their size.
+  private static final long MAX_STEPS_PER_LINE = 4000;
+
+  /// Counts the work of one search, and cancels it at the limit.
+  private static final class StepCounter implements DiffAlgorithmListener {
+    private long stepsLeft;
+
+    StepCounter(int lineCount) {
+      stepsLeft = Math.min(MAX_STEPS, MAX_STEPS_PER_LINE * lineCount);
+    }
+
+    boolean compare(String left, String right) {
+      stepsLeft--;
+      // Java caches hash codes, so this is fast even for long lines.
+      return left.hashCode() == right.hashCode() && left.equals(right);
+    }
+
+    /// The search looks at about `changeCount` paths in this round, even if it compares no lines.
+    @Override
+    public void diffStep(int changeCount, int max) {
+      stepsLeft -= changeCount;
+      if (stepsLeft < 0) {
+        throw new CancellationException();
+      }
+    }
+
+    @Override
+    public void diffStart() {}
+
+    @Override
+    public void diffEnd() {}
+  }
 
   private LineAligner() {}
 
@@ -54,28 +87,21 @@ public final class LineAligner {
     return lines;
   }
 
-  /// Returns the changes. Beyond the limit on comparisons, returns one change that reaches from the
-  /// first to the last line that differs.
+  /// Returns the changes. Beyond the limit on steps, returns one change that reaches from the first
+  /// to the last line that differs.
   public static Patch<String> align(List<String> left, List<String> right) {
     // A line that only one side has is always a change, so leave it out of the slow search.
     int[] leftShared = findShared(left, right);
     int[] rightShared = findShared(right, left);
-    long[] comparisonCount = {0};
+    StepCounter counter = new StepCounter(leftShared.length + rightShared.length);
     List<AbstractDelta<String>> deltas;
     try {
       deltas =
           DiffUtils.diff(
                   IntStream.of(leftShared).mapToObj(left::get).toList(),
                   IntStream.of(rightShared).mapToObj(right::get).toList(),
-                  new MyersDiff<>((leftLine, rightLine) -> {
-                    if (++comparisonCount[0] > MAX_LINE_COMPARISONS) {
-                      throw new CancellationException();
-                    }
-                    // Java caches hash codes, so this is fast even for long lines.
-                    return leftLine.hashCode() == rightLine.hashCode()
-                        && leftLine.equals(rightLine);
-                  }),
-                  /* progress= */ null,
+                  new MyersDiff<>(counter::compare),
+                  counter,
                   /* includeEqualParts= */ true)
               .getDeltas();
     } catch (CancellationException _) {

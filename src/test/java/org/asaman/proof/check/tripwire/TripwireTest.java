@@ -429,6 +429,27 @@ final class TripwireTest {
   }
 
   @Test
+  void reportsTheNetworkOnlyIfAConnectionCanBeOpened() {
+    for (String code :
+        List.of(
+            "import socket\nsocket.gethostname()",
+            "import socket as s\ndef f(): return s.inet_aton(''), s.AF_INET",
+            "from socket import gethostname",
+            "import urllib.request\nurllib.request.pathname2url('')")) {
+      assertThat(findRemarks("", code)).as(code).isEmpty();
+    }
+    for (String code :
+        List.of(
+            "import socket",
+            "from smtplib import SMTP_SSL",
+            "import socket\nsocket.gethostname()\ndef f(): socket.socket()",
+            "import socket\nsocket.gethostname()\nother = socket",
+            "import urllib.request\nurllib.request.getproxies()\ndef f(): urllib.request.urlopen('')")) {
+      assertThat(findRemarks("", code)).as(code).singleElement().asString().contains("network");
+    }
+  }
+
+  @Test
   void reportsOnlyFirstUses() {
     String release = "--- demo/a.py\ndef f():\n  import ctypes, urllib.request\n" + DEF;
     assertThat(findRemarks("import urllib.parse, os", release))
