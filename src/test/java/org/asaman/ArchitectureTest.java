@@ -263,7 +263,9 @@ class ArchitectureTest {
   void forbidsVirtualThreads() {
     noClasses()
         .should()
-        .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.nameMatching(".*Virtual.*")))
+        .callMethodWhere(
+            JavaCall.Predicates.target(
+                HasName.Predicates.nameMatching("ofVirtual|.*VirtualThread.*")))
         .check(productionClasses);
   }
 

@@ -54,6 +54,16 @@ public final class ProjectBuildScripts {
     }
   }
 
+  /// Whether an entry script imports a module of the project, whose own imports are not scanned.
+  public boolean importsProjectCode() {
+    scanPendingScripts();
+    return importedModulePaths.stream()
+        .map(ArchiveMemberPaths::topLevelName)
+        .flatMap(name -> Stream.of(name, "src/" + name))
+        .flatMap(path -> Stream.of(path + ".py", path + "/__init__.py"))
+        .anyMatch(projectFiles::hasFile);
+  }
+
   /// Registers a script that the build runs indirectly, such as a nested `meson.build`.
   void addHelperScript(String path) {
     helperScripts.add(path);

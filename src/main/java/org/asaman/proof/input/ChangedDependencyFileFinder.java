@@ -34,6 +34,7 @@ public final class ChangedDependencyFileFinder {
 
   private final LocalGitRevision base;
   private final Set<Path> changedFiles;
+  private final List<Path> currentFiles;
 
   /// Maps each dependency file in the working tree to the real paths of itself and its `-r` and
   /// `-c` includes.
@@ -47,8 +48,9 @@ public final class ChangedDependencyFileFinder {
   public ChangedDependencyFileFinder(LocalGitRevision base, List<Path> mainFiles) {
     this.base = base;
     this.changedFiles = base.listChangedFiles(ChangedDependencyFileFinder::mayHaveDependencies);
+    this.currentFiles = base.listCurrentFiles();
     Stream.of(
-            base.listCurrentFiles().stream().filter(DependencyFileNames::isDependencyFile),
+            currentFiles.stream().filter(DependencyFileNames::isDependencyFile),
             changedFiles.stream().filter(DependencyFileNames::hasPins),
             mainFiles.stream().map(PathCanonicalizer::resolveParent))
         .flatMap(files -> files)
@@ -97,6 +99,9 @@ public final class ChangedDependencyFileFinder {
   /// base commit, and no manifest or settings file has changed anywhere in the repository.
   public boolean leavesUntouched(List<Path> locks) {
     return changedFiles.stream().noneMatch(ChangedDependencyFileFinder::mayHaveDependencies)
+        // A link may lead to a changed file of any name.
+        && currentFiles.stream()
+            .noneMatch(file -> mayHaveDependencies(file) && Files.isSymbolicLink(file))
         && locks.stream()
             .map(PathCanonicalizer::resolveParent)
             // Compare the text, because git lists no changes of a file that it ignores.

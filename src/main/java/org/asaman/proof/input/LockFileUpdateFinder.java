@@ -3,6 +3,7 @@ package org.asaman.proof.input;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -211,18 +213,31 @@ final class LockFileUpdateFinder {
     List<Path> files = revision.listFiles(ProjectDependencyFiles.projectFolderOf(currentFile));
     List<RequirementLine> lines = new ArrayList<>();
     Set<String> oldIndexes = new TreeSet<>();
+    Set<Path> includedFiles = new HashSet<>();
+    Map<Path, ProjectSnapshot> snapshots = new LinkedHashMap<>();
     for (Path file : files) {
-      boolean isOwn = isInProjectOf(currentFile, file);
       if (file.equals(currentFile)
-          || !(isOwn || DependencyManifest.hasTakenOver(currentFile, file))) {
+          ? !DependencyFileReader.isLock(file)
+          : isInProjectOf(currentFile, file)
+              || DependencyManifest.hasTakenOver(currentFile, file)) {
+        ProjectSnapshot snapshot = ProjectSnapshot.extract(revision, file, reader.store);
+        snapshots.put(file, snapshot);
+        includedFiles.addAll(snapshot.listIncludedFiles());
+      }
+    }
+    for (Map.Entry<Path, ProjectSnapshot> entry : snapshots.entrySet()) {
+      Path file = entry.getKey();
+      ProjectSnapshot snapshot = entry.getValue();
+      // A review reads an included file only through the file that includes it, which may not use
+      // all its pins.
+      if (file.equals(currentFile) || includedFiles.contains(file)) {
         continue;
       }
-      ProjectSnapshot snapshot = ProjectSnapshot.extract(revision, file, reader.store);
       Optional<InterpreterFilteredRequirements> earlier =
           ExceptionTranslator.tryGet(() -> reader.parse(snapshot, reader.commandLineSelection))
               .filter(
                   old -> snapshot.containsAll(old.file().files()) && hasUsableIndexes(old, input))
-              .filter(_ -> isOwn || hasNoWaivers(snapshot));
+              .filter(_ -> isInProjectOf(currentFile, file) || hasRulesOf(currentFile, snapshot));
       if (earlier.isPresent()) {
         ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier.get()).toList())
             .ifPresent(lines::addAll);
@@ -241,13 +256,18 @@ final class LockFileUpdateFinder {
     return List.copyOf(lines);
   }
 
-  /// Whether the releases of another project passed without a decision that only it has made.
-  private static boolean hasNoWaivers(ProjectSnapshot snapshot) {
+  /// Whether the releases of another project passed under the rules of `file`'s project, and
+  /// without a decision that only the other project has made.
+  private static boolean hasRulesOf(Path file, ProjectSnapshot snapshot) {
+    VerificationConfig rules =
+        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(file))
+            .verify();
     return ExceptionTranslator.tryGet(() -> snapshot.readSettings().verify())
         .filter(settings ->
             settings.allow().isEmpty()
                 && settings.acceptedFindings().isEmpty()
-                && settings.repository().repositories().isEmpty())
+                && settings.flags().equals(rules.flags())
+                && settings.repository().equals(rules.repository()))
         .isPresent();
   }
 

@@ -23,6 +23,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -137,6 +138,25 @@ public record ProjectSnapshot(Path file, Path root, Optional<LocalGitRevision> r
     return ReleaseIndexFinder.listConfiguredIndexes(file, options, environment, markers)
         .filter(index -> revision.isPresent() && Urls.isValidHttpUrl(index.url()))
         .toList();
+  }
+
+  /// Returns the files that this one includes with `-r` or `-c`, by their paths in the working
+  /// tree. Returns none if it cannot be read.
+  List<Path> listIncludedFiles() {
+    if (DependencyFileReader.isLock(file)) {
+      return List.of();
+    }
+    DependencyFileReader reader =
+        new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
+    return ExceptionTranslator.tryGet(
+            () -> {
+              extractIncludedFiles(reader);
+              return reader.read(file, new ArrayList<>()).files().stream()
+                  .filter(included -> !included.equals(file))
+                  .map(included -> Path.of(toWorkingTreePaths(included.normalize().toString())))
+                  .toList();
+            })
+        .orElse(List.of());
   }
 
   /// Replaces the path of the temporary Git checkout in `text` with the path of the user's working

@@ -82,12 +82,16 @@ class ReviewRowsTest extends ReviewTestBase {
         releaseWithSetuptools("1.1").commitTo(REAL).append("Makefile", "all:\n\tid\n").upload());
     assertExitCode(0, runReview(), "passed  demo  1.0 -> 1.1");
 
+    int minor = 2;
+    for (String script :
+        List.of("import os\nos.system(TOOL)", "setup(cmdclass=A)", "import module")) {
+      Upload upload = releaseWithSetuptools("1." + minor++).append("setup.py", script);
+      project.lock(upload.commitTo(REAL).append("Makefile", "all:\n\tid\n").upload());
+      assertExitCode(1, runReview(), "Makefile is not in the commit");
+    }
+
     project.lock(
-        releaseWithSetuptools("1.2")
-            .append("setup.py", "import os\nos.system('make')\n")
-            .commitTo(REAL)
-            .append("Makefile", "all:\n\tid\n")
-            .upload());
-    assertExitCode(1, runReview(), "Makefile is not in the commit");
+        releaseWithSetuptools("2.0").commitTo(REAL).append("meson_version.py", "A = 1").upload());
+    assertExitCode(1, runReview(), "meson_version.py is not in the commit");
   }
 }

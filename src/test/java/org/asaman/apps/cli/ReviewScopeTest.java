@@ -299,6 +299,22 @@ class ReviewScopeTest extends ReviewTestBase {
 
     write("uv.lock", uvLock("", "", member + publish(main, "moved", "1.1").uvEntry("")));
     assertExitCode(0, runReview(), "1.0 -> 1.1");
+
+    write("uv.lock", uvLock("", "", member + moved.uvEntry("")));
+    write(SETTINGS, "[verify]\nrepository-hosts = ['example.org']\n");
+    assertExitCode(0, runReview(), "moved", "1 update:");
+  }
+
+  @Test
+  void countsNoUnusedConstraintAsReviewed() throws Exception {
+    Published unused = publish(main, "tool", "1.1");
+    write("requirements.txt", "-c constraints.txt\n" + publish(main, "tool", "1.0").pin());
+    write("constraints.txt", unused.pin().replace(" --hash", " ; os_name == 'nt' --hash"));
+    project.commit();
+    Files.delete(project.app.resolve("constraints.txt"));
+    write("requirements.txt", unused.pin());
+
+    assertExitCode(0, runReview(), "1.0 -> 1.1");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package org.asaman.proof.check.update;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,19 +20,15 @@ final class SdistBuildInputs {
           "(?is)(.*/)?(Cargo\\.(toml|lock)|\\.cargo/.*|rust-toolchain(\\.toml)?|go\\.(mod|sum)"
               + "|CMake\\w+\\.(txt|json)|meson[._][\\w.]+|(GNU)?Makefile(\\.\\w+)?|configure(\\.ac)?|.*\\.(cmake|mk|m4))");
 
-  /// The programs that read those files, and the module with which a script starts any program.
-  private static final List<String> BUILD_PROGRAMS =
-      List.of(
-          "make",
-          "gmake",
-          "nmake",
-          "cmake",
-          "meson",
-          "cargo",
-          "go",
-          "configure",
-          "autoreconf",
-          "subprocess");
+  /// Matches those of the files that mean nothing to Python or to a build backend.
+  private static final Pattern PROGRAM_SETTINGS_PATTERN =
+      Pattern.compile(
+          "(?is)(.*/)?((GNU)?Makefile(\\.(am|in))?|.*\\.(cmake|mk|m4)|CMakeLists\\.txt|meson\\.build|configure\\.ac)");
+
+  /// The programs that read those files, and the names with which a script starts other code.
+  private static final Pattern BUILD_PROGRAM_PATTERN =
+      Pattern.compile(
+          "\\b([gn]?make|cmake|meson|configure|autoreconf|subprocess|spawn\\w*|cmdclass|exec(v\\w*|l\\w*)?|runpy|importlib)\\b");
 
   private static final Pattern WORD_PATTERN = Pattern.compile("[\\w.+-]++");
 
@@ -67,7 +62,7 @@ final class SdistBuildInputs {
   /// Whether `path` has settings for a program such as make, which no build of this sdist can
   /// start. Only a build script or a plugin starts programs, and a script has to name them.
   static boolean isForUnusedProgram(FileTree sdist, Release release, String path) {
-    if (!COMPILER_SETTINGS_PATTERN.matcher(path).matches()) {
+    if (!PROGRAM_SETTINGS_PATTERN.matcher(path).matches()) {
       return false;
     }
     String name = ArchiveMemberPaths.fileName(path);
@@ -76,11 +71,13 @@ final class SdistBuildInputs {
             project.hasOnlyKnownBuildTools()
                 && !project.pyproject().tableOrEmpty("build-system").has("backend-path")
                 && project.buildScripts().findFileWritingHook().isEmpty()
+                && !project.buildScripts().importsProjectCode()
                 && !project.predictedContents().nativeBinaries().mayHaveBinaries()
-                && Stream.concat(Stream.of(name), BUILD_PROGRAMS.stream())
-                    .noneMatch(project.buildScripts()::mentionsInCodeOrDocs)
-                && Stream.of("pyproject.toml", "setup.cfg", "hatch.toml")
-                    .noneMatch(settings -> sdist.readText(settings).contains(name)))
+                && !BUILD_PROGRAM_PATTERN.matcher(sdist.readText("setup.py")).find()
+                && Stream.of("setup.py", "pyproject.toml", "setup.cfg", "hatch.toml")
+                    .map(sdist::readText)
+                    .noneMatch(
+                        settings -> settings.contains(name) || settings.contains("cmdclass")))
         .isPresent();
   }
 
