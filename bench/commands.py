@@ -92,6 +92,8 @@ def publish(index: Path, name: str, version: str) -> None:
     sources = packages.read_archive(folder / file_name) | {"pyproject.toml": pyproject, "backend.py": BACKEND.replace("NAME", file_name)}
     ((sdist_name, sdist),) = packages.make_sdist(name, version, sources).items()
     (folder / sdist_name).write_bytes(sdist)
+    links = (f'<a href="{file.name}#sha256={packages.sha256(file)}">{file.name}</a>' for file in sorted(folder.glob("made_up_*")))
+    (folder / "index.html").write_text("\n".join(links))
 
 
 def create_project(folder: Path, count: int, environment: dict[str, str]) -> Path:
@@ -111,7 +113,7 @@ def create_project(folder: Path, count: int, environment: dict[str, str]) -> Pat
         settings = (project / "pyproject.toml").read_text().partition("\n\n")[2] if updates else ""
         (project / "pyproject.toml").write_text(f'[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = {pins}\n\n{settings}')
         run(f"git checkout -q -B {branch} && uv lock -q && asaman sync -q && git add -A && git -c user.name=a -c user.email=a@example.org commit -qm a")
-    run("uv export -q --no-emit-project -o pins.txt")
+    run('{ echo "--index-url $UV_INDEX"; uv export --no-emit-project; } > pins.txt')
     return project
 
 
@@ -145,7 +147,7 @@ def main() -> None:
     index = f"http://127.0.0.1:{server.server_port}/simple/"
     path = [str(options.asaman.absolute().parent), str(next(CHECKOUT.glob(".tools/uv-*/uv")).parent), os.environ["PATH"]]
     shared = os.environ | {"PATH": os.pathsep.join(path), "PORT": str(port), "UV_PYTHON_DOWNLOADS": "never"}
-    shared |= {"UV_DEFAULT_INDEX": index, "PIP_INDEX_URL": index}
+    shared |= {"UV_INDEX": index, "ASAMAN_KEY_PASSPHRASE": "only for this benchmark"}
     shared.pop("VIRTUAL_ENV", None)
     counts = (options.packages, 10 * options.packages)
     environments = [shared | {"XDG_CACHE_HOME": str(folder / f"{count}/cache")} for count in counts]

@@ -49,9 +49,12 @@ record TomlNode(Object value, int line, int column) {
     Object converted = value;
     if (value instanceof TomlTable table) {
       List<Map.Entry<String, TomlNode>> entries = new ArrayList<>();
-      for (Map.Entry<String, Object> entry : table.entrySet()) {
-        TomlPosition start = orElse(table.inputPositionOf(List.of(entry.getKey())), position);
-        entries.add(Map.entry(entry.getKey(), convert(entry.getValue(), start, originalLine)));
+      // tomlj's `entrySet` takes quadratic time for keys with equal hash codes.
+      for (String key : table.keySet()) {
+        List<String> path = List.of(key);
+        TomlPosition start = orElse(table.inputPositionOf(path), position);
+        entries.add(
+            Map.entry(key, convert(Objects.requireNonNull(table.get(path)), start, originalLine)));
       }
       entries.sort(Map.Entry.comparingByValue(FILE_ORDER));
       Map<String, TomlNode> byKey = new LinkedHashMap<>();

@@ -19,8 +19,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
 
 /// Keeps facts about the files of a folder, such as their hashes, so that a later run need not read
-/// the files. A fact holds while the file has the same inode, size and ctime. Every write changes
-/// the ctime, and no program can set it back.
+/// the files. A fact holds while the file has the same inode, size and ctime. A write changes the
+/// ctime, unless it goes through an open memory mapping, and no program can set it back.
 public final class FileFactCache {
   /// The kernel's clock for file times advances in steps. Right after a write, a second write could
   /// get the same ctime.

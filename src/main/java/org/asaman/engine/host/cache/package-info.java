@@ -4,6 +4,7 @@
 ///
 /// Start at [DiskCacheStore]. [RunInputs] collects what a whole command depends on, and
 /// [LastRunCache] stores the result, so that the next run can exit at once if nothing has changed.
+/// [FileFactCache] spares a run from reading the files that have not changed.
 ///
 /// The code also calls the cache "the store". The cache has a `CACHEDIR.TAG` file and these
 /// directories:
