@@ -53,7 +53,7 @@ ROWS = {
     "review, no update": Row("asaman review --since HEAD"),
     "review, a fifth updated": Row("asaman review --since main", before="git switch -q update"),
     "verify --quick": Row("asaman verify --quick"),
-    "verify .venv": Row("asaman verify .venv", before="asaman sync"),
+    "verify .venv": Row("asaman verify .venv --wheels wheels", before="asaman sync"),
     "build": Row("asaman build -o ../built"),
     "stress": Row("asaman stress pins.txt"),
     "diff": Row("asaman diff ../large-1-py3-none-any.whl ../large-2-py3-none-any.whl || [ $? = 1 ]"),

@@ -8,7 +8,6 @@ import org.asaman.engine.source.fetch.SourcePackage;
 public interface BuildCompletionCallback<T> {
 
   /// Handles a successfully built wheel.
-
   T onBuilt(BuiltWheel wheel) throws InterruptedException;
 
   /// Returns a result to reuse instead of building the package, such as a pure wheel already built

@@ -63,7 +63,6 @@ public final class PackageBuildPipeline {
     /// Does the main work for a package: either builds it, or computes its entry for the build lock
     /// file.
     ///
-
     /// @param newestUploadTime the upload time of the newest sdist in this run. Calling `get()`
     ///   blocks until all sdists are downloaded
     void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
