@@ -1,6 +1,6 @@
 """Times each command of `asaman --help` in a small and a ten times larger project, and prints a Markdown table.
 
-    python3 -m bench.commands FOLDER --asaman INSTALLED_ASAMAN [--packages 5] [--only NAME...]
+    python3 -m bench.sync.commands FOLDER --asaman INSTALLED_ASAMAN [--packages 5] [--only NAME...]
 
 FOLDER must be new. It receives two uv projects of generated packages, and their index, which is served on loopback.
 Each command runs with a full cache, after one run that is not counted. The peer is uv's nearest command. The floor is `asaman --version`.
@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from bench.measure import Figures
+from bench.sync.daily import COMMIT
 from bench.sync.sync import CHECKOUT
 
 sys.path.insert(0, str(CHECKOUT / "src/e2e"))
@@ -111,8 +112,9 @@ def create_project(folder: Path, count: int, environment: dict[str, str]) -> Pat
     for branch, updates in (("main", 0), ("update", count // 5)):
         pins = [f"{name}=={2 if number < updates else 1}" for number, name in enumerate(names)]
         settings = (project / "pyproject.toml").read_text().partition("\n\n")[2] if updates else ""
-        (project / "pyproject.toml").write_text(f'[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = {pins}\n\n{settings}')
-        run(f"git checkout -q -B {branch} && uv lock -q && asaman sync -q && git add -A && git -c user.name=a -c user.email=a@example.org commit -qm a")
+        table = f'[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = {pins}'
+        (project / "pyproject.toml").write_text(f"{table}\n\n{settings}")
+        run(f"git checkout -q -B {branch} && uv lock -q && asaman sync -q && {COMMIT}")
     run('{ echo "--index-url $UV_INDEX"; uv export --no-emit-project; } > pins.txt')
     return project
 
@@ -127,7 +129,7 @@ def measure(project: Path, environment: dict[str, str], command: str, before: st
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="python3 -m bench.commands", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.commands", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, required=True)
     parser.add_argument("--packages", type=int, default=5, help="the size of the small project")
@@ -153,7 +155,8 @@ def main() -> None:
     environments = [shared | {"XDG_CACHE_HOME": str(folder / f"{count}/cache")} for count in counts]
     projects = [create_project(folder / str(count), count, environment) for count, environment in zip(counts, environments, strict=True)]
 
-    print(f"| command | {counts[0]} packages, s | {counts[1]} packages, s | growth | uv, {counts[1]} packages, s |\n| --- | ---: | ---: | ---: | ---: |")
+    print(f"| command | {counts[0]} packages, s | {counts[1]} packages, s | growth | uv, {counts[1]} packages, s |")
+    print("| --- | ---: | ---: | ---: | ---: |")
     for name, row in ROWS.items():
         if name.startswith(tuple(options.only)):
             small, large = (measure(*pair, row.command, row.before, options.runs) for pair in zip(projects, environments, strict=True))
