@@ -2,10 +2,14 @@ package org.asaman.apps.cli.terminal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.Scanner;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.commons.io.input.CloseShieldInputStream;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.build.LongBuildsException;
@@ -36,24 +40,35 @@ public final class LongBuildPrompt {
         offers.isEmpty()
             ? "If you answer no, the sync ends."
             : "If you answer no, the sync uses the published wheels of " + offers + ".");
-    Scanner input =
-        new Scanner(
-            ExceptionTranslator.read(
-                Path.of(TERMINAL_OF_RUN),
-                () -> TERMINAL_OF_RUN.isEmpty() ? System.in : new FileInputStream(TERMINAL_OF_RUN)),
-            UTF_8);
     String answer;
     do {
       console.printPrompt("Compile now? [Y/n] ");
-      if (!input.hasNextLine()) {
-        throw new InterruptedException();
-      }
-      answer = input.nextLine().strip();
+      answer =
+          ExceptionTranslator.read(Path.of(TERMINAL_OF_RUN), LongBuildPrompt::readLine)
+              .orElseThrow(InterruptedException::new);
     } while (!answer.matches("(?i)|y|yes|n|no"));
     boolean confirms = !answer.matches("(?i)no?");
     if (!confirms && !offers.isEmpty()) {
       console.note(Message.of("using the published wheels for now", builds.buildLaterHint()));
     }
     return confirms;
+  }
+
+  /// Reads one line, or returns empty at the end of the input. A `Reader` would read on, and take
+  /// the lines that the user has typed ahead for the command of `asaman run`.
+  private static Optional<String> readLine() throws IOException {
+    try (InputStream in =
+        TERMINAL_OF_RUN.isEmpty()
+            ? CloseShieldInputStream.wrap(System.in)
+            : new FileInputStream(TERMINAL_OF_RUN)) {
+      ByteArrayOutputStream line = new ByteArrayOutputStream();
+      for (int next = in.read(); next != '\n'; next = in.read()) {
+        if (next < 0) {
+          return Optional.empty();
+        }
+        line.write(next);
+      }
+      return Optional.of(line.toString(UTF_8).strip());
+    }
   }
 }
