@@ -96,6 +96,7 @@ class ReviewCommandTest extends ReviewTestBase {
         "pylock.toml",
         "lock-version = '1.0'\ncreated-by = 'test'\nrequires-python = '==3.99.*'\npackages = []\n");
     project.commit();
+    project.write("pylock.toml", project.read("pylock.toml") + "# changed\n");
 
     String warning = "but this run uses Python";
     String note = "the project's is not installed";
