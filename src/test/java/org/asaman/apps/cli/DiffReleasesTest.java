@@ -77,7 +77,8 @@ final class DiffReleasesTest {
             -Version: 1.0
             +Version: 1.1
 
-            2 files, +2 -1
+            1 file, +1 -0
+            1 metadata file, +1 -1
             """);
     JsonNode json = JsonMapper.shared().readTree(report);
     assertThat(json.at("/right/sha256").stringValue()).isEqualTo(newWheel.statedHash());
