@@ -129,7 +129,7 @@ public record LockfileUpdatePlan(
 
   /// Plans the lock of a requirements file.
   ///
-  /// @param buildPython present for a Python that is no target, and only builds these packages
+  /// @param buildPython present if this Python only builds some packages for another Python
   static LockfileUpdatePlan ofRequirements(
       BuildPlan plan,
       Optional<BuildPythonPackages> buildPython,

@@ -25,7 +25,7 @@ public abstract class LockFileAdapter {
     AFTER_REQUIREMENTS
   }
 
-  /// What only some package managers do. The method that tests a trait describes it.
+  /// A behavior that only some package managers have. The method that tests for one explains it.
   enum Trait {
     HAS_DEFAULT_GROUPS,
     LOCK_IGNORED_BY_BUILDS,

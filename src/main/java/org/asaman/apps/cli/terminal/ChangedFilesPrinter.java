@@ -31,7 +31,7 @@ public final class ChangedFilesPrinter {
     }
     files.forEach(this::printFile);
     console.printLine("");
-    // The row of an update counts no metadata, and the first total must equal that row's.
+    // Total the metadata files separately, so that the first total matches `asaman review`.
     Map<Boolean, List<ChangedFile>> parts =
         files.stream()
             .collect(Collectors.partitioningBy(file -> WheelPath.isInDistInfo(file.path())));

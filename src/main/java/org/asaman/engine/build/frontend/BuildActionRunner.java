@@ -109,7 +109,7 @@ public final class BuildActionRunner {
           .findLastBuild(source.name())
           .ifPresent(time -> listener.onEvent(new ProgressEvent.DurationEstimate(subject, time)));
     }
-    // Only the scripts for parallel compilers read the share, and those run only on Linux.
+    // A build learns how many processors it may use only if it compiles in parallel, on Linux.
     boolean readsShare =
         system.usesParallelCompilers() && OperatingSystem.current() == OperatingSystem.LINUX;
     try (ProcessorBudget.Share share = processors.join()) {

@@ -107,7 +107,7 @@ final class ModuleMentions {
         String name = node.child(0).text();
         importedNames.put(node.text(), name);
         imports.add(name);
-        // The import's own name is a child node, and is no use of the module.
+        // The name in the `import` statement is visited too, but does not use the module.
         nameCounts.merge(name, -1, Integer::sum);
         listsModules |=
             name.startsWith("pkgutil.")

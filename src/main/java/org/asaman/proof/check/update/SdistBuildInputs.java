@@ -20,7 +20,7 @@ final class SdistBuildInputs {
           "(?is)(.*/)?(Cargo\\.(toml|lock)|\\.cargo/.*|rust-toolchain(\\.toml)?|go\\.(mod|sum)"
               + "|CMake\\w+\\.(txt|json)|meson[._][\\w.]+|(GNU)?Makefile(\\.\\w+)?|configure(\\.ac)?|.*\\.(cmake|mk|m4))");
 
-  /// Matches those of the files that mean nothing to Python or to a build backend.
+  /// Matches the files that only make, CMake, Meson or autoconf reads.
   private static final Pattern PROGRAM_SETTINGS_PATTERN =
       Pattern.compile(
           "(?is)(.*/)?((GNU)?Makefile(\\.(am|in))?|.*\\.(cmake|mk|m4)|CMakeLists\\.txt|meson\\.build|configure\\.ac)");
