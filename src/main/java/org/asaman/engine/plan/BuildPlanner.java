@@ -313,12 +313,13 @@ public record BuildPlanner(
   ///
   /// @param input the file that supplies options such as `--index-url`, in place of the request's
   public List<BuildPlan> planVerification(
-      BuildRequest options,
+      BuildRequest request,
       Optional<InterpreterFilteredRequirements> input,
       VerificationPythonFinder.Scope pythonScope) {
-    BuildRequest request = input.isEmpty() ? options : options.withOnlyInputs(List.of(), List.of());
+    BuildRequest pythonRequest =
+        input.isEmpty() ? request : request.withOnlyInputs(List.of(), List.of());
     List<TargetSystem> systems =
-        systemFactory.findVerificationPythons(request, pythonScope).stream()
+        systemFactory.findVerificationPythons(pythonRequest, pythonScope).stream()
             .map(python -> TargetSystem.of(python, resources, request.sandbox()))
             .toList();
     BuildPlan plan =
