@@ -62,7 +62,8 @@ public record PythonVersionName(String version, boolean freeThreaded) {
   /// Returns the value of the `python_version` marker, such as `3.14` for both `3.14.2` and
   /// `3.14t`.
   public String languageVersion() {
-    return version.replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
+    int secondDot = version.indexOf('.', version.indexOf('.') + 1);
+    return secondDot < 0 ? version : version.substring(0, secondDot);
   }
 
   /// Returns the version without its patch number. For example, `3.14.2t` becomes `3.14t`.

@@ -1,5 +1,7 @@
 package org.asaman.formats.requirements;
 
+import org.asaman.formats.text.ParseMemo;
+
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,6 +45,7 @@ public record Version(
               .replace("S*", "[" + PythonStringMethods.WHITESPACE_CHARS + "]*"),
           Pattern.CASE_INSENSITIVE);
   private static final Pattern DIGITS_PATTERN = Pattern.compile("[0-9]+");
+  private static final ParseMemo<Optional<Version>> PARSED = new ParseMemo<>(Version::read);
 
   /// Orders the segments of a local version label. Alphanumeric segments sort before numeric ones.
   private static final Comparator<String> LOCAL_PART_ORDER =
@@ -81,6 +84,10 @@ public record Version(
   }
 
   public static Optional<Version> tryParse(String text) {
+    return PARSED.parse(text);
+  }
+
+  private static Optional<Version> read(String text) {
     Matcher matcher = VERSION_PATTERN.matcher(text);
     if (!matcher.matches()
         || (text.length() > MAX_DIGITS

@@ -1,5 +1,7 @@
 package org.asaman.formats.wheel;
 
+import org.asaman.formats.text.ParseMemo;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,13 @@ public record WheelName(
 
   private static final Pattern UNSAFE_CHARACTER_PATTERN = Pattern.compile("[/\\\\\\p{Cc}]");
 
+  private static final ParseMemo<WheelName> PARSED = new ParseMemo<>(WheelName::read);
+
   public static WheelName parse(String fileName) {
+    return PARSED.parse(fileName);
+  }
+
+  private static WheelName read(String fileName) {
     if (!fileName.endsWith(SUFFIX)) {
       throw new IllegalArgumentException("'" + fileName + "' does not end in .whl");
     }

@@ -1,5 +1,13 @@
 package org.asaman.sync.check;
 
+import org.asaman.engine.host.concurrent.Lazy;
+
+import org.asaman.formats.wheel.WheelMetadataReader;
+
+import java.util.function.Supplier;
+
+import java.nio.file.Path;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +43,7 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
       Hint.of("if your application can use what the wheel requires, add that and lock again");
 
   private final SyncPlan plan;
+  private final Supplier<Map<Path, List<String>>> declared;
   private final Map<Digest, List<Requirement>> publishedRequirements = new HashMap<>();
   private final Map<PythonBuildTarget, TargetPackages> packagesByTarget = new HashMap<>();
   private final Set<String> warnings = new TreeSet<>();
@@ -55,6 +64,13 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
 
   LockedDependencyCheck(PlannedWheelChecker checker) {
     this.plan = checker.plan();
+    this.declared =
+        new Lazy<>(() ->
+            WheelFacts.read(
+                plan,
+                checker.engine().store(),
+                "requirements 1",
+                wheel -> WheelMetadataReader.readHeaders(wheel).values("Requires-Dist")));
     for (PackageBuildOutcome.Wheel wheel :
         PackageBuildOutcome.builtWheels(checker.results().outcomes())) {
       wheel
@@ -143,7 +159,7 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
 
   private TargetPackages packagesOf(PlannedWheel planned) {
     return packagesByTarget.computeIfAbsent(
-        planned.target().key(), _ -> new TargetPackages(plan, planned.target()));
+        planned.target().key(), _ -> new TargetPackages(plan, planned.target(), declared.get()));
   }
 
   private String describe(PlannedWheel planned, Requirement requirement) {

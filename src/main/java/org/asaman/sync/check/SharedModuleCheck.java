@@ -1,5 +1,11 @@
 package org.asaman.sync.check;
 
+import java.util.Objects;
+
+import java.nio.file.Path;
+
+import org.asaman.engine.host.cache.DiskCacheStore;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,7 +39,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Finds the modules that two wheels would install at one path with different bytes. No environment
 /// can then equal both wheels. The package whose name sorts last wins, as in `VenvFileVerifier`.
-public record SharedModuleCheck(SyncPlan plan) {
+public record SharedModuleCheck(SyncPlan plan, DiskCacheStore store) {
   /// Two wheels that have a module at the same path, in the order of their names.
   private record Pair(PlannedWheel loser, PlannedWheel winner) {
     List<Release> releases() {
@@ -44,11 +50,16 @@ public record SharedModuleCheck(SyncPlan plan) {
   /// Returns a stop for each pair of packages that share a module, if one of the two is among
   /// `wheels`.
   public List<WheelVerificationResult> run(List<PlannedWheel> wheels) {
+    if (wheels.isEmpty()) {
+      return List.of();
+    }
+    Map<Path, List<String>> modules =
+        WheelFacts.read(plan, store, "modules 1", SharedModuleCheck::listModules);
     Set<Release> releases =
         wheels.stream().map(PlannedWheel::lockedRelease).collect(Collectors.toSet());
     Map<List<Release>, WheelVerificationResult> stops = new LinkedHashMap<>();
-    for (SyncTarget target : wheels.isEmpty() ? List.<SyncTarget>of() : plan.project().targets()) {
-      for (Pair pair : findPairs(target)) {
+    for (SyncTarget target : plan.project().targets()) {
+      for (Pair pair : findPairs(target, modules)) {
         if (pair.releases().stream().anyMatch(releases::contains)
             && mayBeInstalledTogether(pair.releases(), target)) {
           compare(pair).ifPresent(stop -> stops.putIfAbsent(pair.releases(), stop));
@@ -58,8 +69,14 @@ public record SharedModuleCheck(SyncPlan plan) {
     return List.copyOf(stops.values());
   }
 
-  /// Reads only the wheels' lists of files, as few wheels share a path.
-  private Collection<Pair> findPairs(SyncTarget target) {
+  /// Reads only the wheel's list of files, as few wheels share a path.
+  private static List<String> listModules(Path wheel) {
+    return WheelContents.read(wheel).orElse(WheelContents.UNKNOWN).files().keySet().stream()
+        .flatMap(member -> toModule(member).stream())
+        .toList();
+  }
+
+  private Collection<Pair> findPairs(SyncTarget target, Map<Path, List<String>> modules) {
     List<PlannedWheel> wheels =
         plan.wheels(target).stream()
             .filter(planned -> !planned.isMissing() && planned.chosenWheel().exists())
@@ -68,12 +85,7 @@ public record SharedModuleCheck(SyncPlan plan) {
     Map<String, List<PlannedWheel>> ownersByModule = new HashMap<>();
     Map<List<Release>, Pair> pairs = new LinkedHashMap<>();
     for (PlannedWheel wheel : wheels) {
-      WheelContents contents =
-          WheelContents.read(wheel.chosenWheel().file()).orElse(WheelContents.UNKNOWN);
-      for (String module :
-          contents.files().keySet().stream()
-              .flatMap(member -> toModule(member).stream())
-              .toList()) {
+      for (String module : Objects.requireNonNull(modules.get(wheel.chosenWheel().file()))) {
         List<PlannedWheel> owners = ownersByModule.computeIfAbsent(module, _ -> new ArrayList<>());
         owners.stream()
             .map(loser -> new Pair(loser, wheel))

@@ -1,5 +1,7 @@
 package org.asaman.sync.check;
 
+import java.nio.file.Path;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,10 +35,10 @@ final class TargetPackages {
   /// may have no version for them.
   private final Set<ProjectName> unversioned = new HashSet<>();
 
-  /// Reads the requirements of the target's wheels.
-  ///
+  
   /// @param plan a plan in which every wheel has been built or downloaded
-  TargetPackages(SyncPlan plan, SyncTarget target) {
+  /// @param declared the `Requires-Dist` values of each wheel that exists
+  TargetPackages(SyncPlan plan, SyncTarget target, Map<Path, List<String>> declared) {
     markers = target.markers();
     DependencyFileReader.ParsedFile input = plan.project().input();
     input.allEntries().stream()
@@ -48,7 +50,10 @@ final class TargetPackages {
       ProjectName name = wheel.release().name();
       versions.putIfAbsent(name, wheel.release().version());
       requirements.putIfAbsent(
-          name, wheel.exists() ? WheelMetadataReader.readRequirements(wheel.file()) : List.of());
+          name,
+          declared.getOrDefault(wheel.file(), List.of()).stream()
+              .flatMap(text -> Requirement.tryParse(text).stream())
+              .toList());
       requests.addAll(select(name, Set.of()));
       if (planned.line().target() instanceof RequirementTarget.Named(Requirement requirement)) {
         requests.add(requirement);

@@ -67,7 +67,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
       }
     }
     obsolete.forEach(EnvironmentCleanup::delete);
-    obsolete.forEach(this::removeEmptyParents);
+    obsolete.forEach(this::removeEmptyPackages);
     return remaining;
   }
 
@@ -81,12 +81,14 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
   /// Deletes empty package folders, which Python would import as namespace packages.
   void removeEmptyFolders() {
     manifest.files().stream()
-        .map(ArchiveMemberPaths::parentDirectory)
-        .distinct()
-        .flatMap(folder -> PortablePath.parse(folder).stream())
-        .forEach(folder ->
-            removeEmptyParents(
-                environment.sitePackages().resolve(folder).resolve("__pycache__/x")));
+        .filter(file -> !environment.files().hasFile(environment.sitePackagesPath() + file))
+        .flatMap(file -> PortablePath.parse(file).stream())
+        .forEach(file -> removeEmptyPackages(environment.sitePackages().resolve(file)));
+  }
+
+  /// Deletes the parent folders of a deleted file that have at most an empty `__pycache__`.
+  private void removeEmptyPackages(Path file) {
+    removeEmptyParents(file.resolveSibling("__pycache__/x"));
   }
 
   /// Deletes the empty parent folders of a file, up to `site-packages`.

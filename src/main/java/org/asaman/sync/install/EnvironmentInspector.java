@@ -51,7 +51,7 @@ final class EnvironmentInspector {
     this.wheels = wheels;
     this.host = planner.resources();
     Path folder = target.environment().folder();
-    FileFactCache fileFacts = new FileFactCache(host.store(), folder);
+    FileFactCache fileFacts = new FileFactCache(host.store(), "hashes", folder);
     this.environment = VirtualEnvironment.of(folder, TreeSnapshot.take(folder), fileFacts);
     this.manifest = new InstallManifest(environment.root(), plan.request().input());
     this.legacy = LegacyEditables.find(environment.sitePackages());

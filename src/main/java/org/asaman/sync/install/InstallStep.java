@@ -105,7 +105,7 @@ public final class InstallStep {
     this.installer = new EnvironmentInstaller(planner.resources(), venv, python);
     this.uvSettings = new Lazy<>(installer::readUvSettings);
     this.manifest = new InstallManifest(venv.folder(), request.input());
-    this.fileFacts = new FileFactCache(planner.resources().store(), venv.folder());
+    this.fileFacts = new FileFactCache(planner.resources().store(), "hashes", venv.folder());
     this.environment = readEnvironment();
     this.foreign =
         environment.releases().stream()

@@ -81,20 +81,10 @@ public record WheelFile(
   /// Like [#readAll(Path)], but hashes only the wheels that may have changed since an earlier run.
   static Map<Release, List<WheelFile>> readAll(Path folder, DiskCacheStore store)
       throws InterruptedException {
-    FileFactCache digests = new FileFactCache(store, folder);
+    FileFactCache digests = new FileFactCache(store, "digests", folder);
+    Function<Path, String> hasher = file -> WheelWithBuildRecord.hashWheel(file).toString();
     Map<Release, List<WheelFile>> wheels =
-        readAll(
-            folder,
-            file -> {
-              UnixFileStat stat =
-                  ExceptionTranslator.read(file, () -> UnixFileStat.of(file.toRealPath()));
-              String digest =
-                  digests.get(
-                      String.valueOf(file.getFileName()),
-                      stat,
-                      () -> WheelWithBuildRecord.hashWheel(file).toString());
-              return Digest.tryParse(digest).orElseThrow();
-            });
+        readAll(folder, file -> Digest.tryParse(digests.get(file, hasher)).orElseThrow());
     digests.save();
     return wheels;
   }

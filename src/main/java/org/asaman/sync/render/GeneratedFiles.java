@@ -87,7 +87,7 @@ public record GeneratedFiles(
   /// Returns the error for a comment in the build lock that asaman would not have written.
   public static Optional<AsamanException> checkLockComments(SyncProject project) {
     Path file = project.request().lockFile();
-    return BuildLockFile.findUnknownComment(file, lock(project))
+    return BuildLockFile.findUnknownComment(file, () -> lock(project))
         .map(comment ->
             GeneratedFile.notGenerated(
                 file, "it has the comment " + GeneratedFile.quote(comment), "asaman sync"));

@@ -1,5 +1,11 @@
 package org.asaman.engine.host.cache;
 
+import org.asaman.formats.problem.ExceptionTranslator;
+
+import java.util.function.Function;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -44,24 +50,28 @@ public final class FileFactCache {
 
   private volatile boolean hasNewFacts;
 
-  public FileFactCache(DiskCacheStore store, Path folder) {
+  /// @param kind what the facts say, such as `hashes`
+  public FileFactCache(DiskCacheStore store, String kind, Path folder) {
     this.store = store;
-    this.key = Digest.ofLines("file facts 1", PathCanonicalizer.of(folder).toString());
+    this.key = Digest.ofLines("file facts 2", kind, PathCanonicalizer.of(folder).toString());
     store.findValue(key).ifPresent(bytes -> Uncheck.run(() -> load(bytes)));
   }
 
   private void load(byte[] bytes) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
     while (in.available() > 0) {
-      saved.put(in.readUTF(), new Fact(in.readLong(), in.readLong(), in.readLong(), in.readUTF()));
+      String name = in.readUTF();
+      String text = new String(in.readNBytes(in.readInt()), UTF_8);
+      saved.put(name, new Fact(in.readLong(), in.readLong(), in.readLong(), text));
     }
   }
 
   /// Returns the fact about a file, and calls `reader` only if the file may have changed.
-  public String get(String name, UnixFileStat stat, Supplier<String> reader) {
-    return find(name, stat)
+  public String get(Path file, Function<Path, String> reader) {
+    String name = String.valueOf(file.getFileName());
+    return find(name, ExceptionTranslator.read(file, () -> UnixFileStat.of(file.toRealPath())))
         .orElseGet(() -> {
-          String text = reader.get();
+          String text = reader.apply(file);
           put(name, text);
           return text;
         });
@@ -101,11 +111,13 @@ public final class FileFactCache {
     DataOutputStream out = new DataOutputStream(bytes);
     current.forEach((name, fact) ->
         Uncheck.run(() -> {
+          byte[] text = fact.text().getBytes(UTF_8);
           out.writeUTF(name);
+          out.writeInt(text.length);
+          out.write(text);
           out.writeLong(fact.inode());
           out.writeLong(fact.size());
           out.writeLong(fact.ctime());
-          out.writeUTF(fact.text());
         }));
     store.putValue(key, bytes.toByteArray());
   }

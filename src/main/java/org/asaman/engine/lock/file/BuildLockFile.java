@@ -1,5 +1,7 @@
 package org.asaman.engine.lock.file;
 
+import org.asaman.engine.host.concurrent.Lazy;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -177,7 +179,7 @@ public final class BuildLockFile {
                 .filter(stored -> render(stored, readSelection(file), file).equals(expected)))
         // Rendering omits the files that no build uses, but they must not stay in the lock unseen.
         .filter(stored -> toolHashes(lock).containsAll(toolHashes(stored)))
-        .filter(_ -> findUnknownComment(file, expected).isEmpty())
+        .filter(_ -> findUnknownComment(file, () -> expected).isEmpty())
         .isPresent();
   }
 
@@ -190,20 +192,19 @@ public final class BuildLockFile {
   }
 
   /// Returns the first comment in `file` that is neither a header nor a line of `expected`.
-  public static Optional<String> findUnknownComment(Path file, String expected) {
-    Set<String> known =
-        Stream.of(
-                expected,
-                BuildLockWriter.HEADER,
-                BuildLockWriter.SYNC_HEADER,
-                BuildLockV1Converter.HEADER)
-            .flatMap(String::lines)
-            .collect(Collectors.toSet());
-    return STRING_OR_COMMENT
-        .matcher(ProjectDependencyFiles.readText(file))
-        .results()
+  public static Optional<String> findUnknownComment(Path file, Supplier<String> expected) {
+    String headers =
+        BuildLockWriter.HEADER + BuildLockWriter.SYNC_HEADER + BuildLockV1Converter.HEADER;
+    Supplier<Set<String>> expectedLines =
+        new Lazy<>(() -> expected.get().lines().collect(Collectors.toSet()));
+    return ProjectDependencyFiles.readText(file)
+        .lines()
+        .filter(line -> line.contains("#"))
+        .flatMap(line -> STRING_OR_COMMENT.matcher(line).results())
         .flatMap(match -> Stream.ofNullable(match.group(1)))
-        .filter(comment -> !known.contains(BuildLockV1Converter.uncommentOptions(comment)))
+        .filter(comment -> headers.lines().noneMatch(comment::equals))
+        .filter(comment ->
+            !expectedLines.get().contains(BuildLockV1Converter.uncommentOptions(comment)))
         .findFirst();
   }
 

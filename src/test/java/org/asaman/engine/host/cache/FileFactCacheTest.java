@@ -16,8 +16,8 @@ class FileFactCacheTest {
   private String runOnce(Path file, String fresh) throws Exception {
     Thread.sleep(60);
     try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
-      FileFactCache facts = new FileFactCache(store, folder);
-      String fact = facts.get("file", UnixFileStat.of(file), () -> fresh);
+      FileFactCache facts = new FileFactCache(store, "test", folder);
+      String fact = facts.get(file, _ -> fresh);
       facts.save();
       return fact;
     }
